@@ -268,6 +268,7 @@ instance paused_client
     checked = false
     messages <= 8
     allow deadlock
+    allow unchecked errors
     check WritesAreInOrder
     expect violated WritesAreInOrder after 24 steps
 
@@ -285,5 +286,6 @@ instance clocks_apart
     checked = true
     messages <= 7
     allow deadlock
+    allow unchecked errors
     check SessionsAreAlive
     expect violated SessionsAreAlive after 5 steps

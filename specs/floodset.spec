@@ -91,6 +91,7 @@ instance two_crashes_two_rounds
     Value = 2
     rounds = 2
     crashes <= 2
+    allow unchecked errors
     check Agreement
     expect violated Agreement after 26 steps
 

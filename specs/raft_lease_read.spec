@@ -203,6 +203,7 @@ instance clocks_apart
     timeouts <= 2
     crashes <= 0
     messages <= 8
+    allow unchecked errors
     check ReadsAreFresh
     expect violated ReadsAreFresh after 22 steps
 

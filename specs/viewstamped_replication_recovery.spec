@@ -93,6 +93,7 @@ instance two_crashes
     second = rep1
     timeouts <= 1
     messages <= 13
+    allow unchecked errors
     check CommittedSurvivesViewChanges
     expect violated CommittedSurvivesViewChanges after 24 steps
 

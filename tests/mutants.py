@@ -3,7 +3,7 @@
 A `.mutant` file has comment lines (`#`), a line `base FILE` with the name of a file in `specs/`, hunks in which `+ `
 lines replace the `- ` lines before them, and an `instance mutant` block with the expected violation. The replaced lines
 must occur exactly once in the base. The mutant is the base without its instances, with the replacements and the new
-instance.
+instance, which ends at that violation.
 """
 
 from __future__ import annotations
@@ -48,7 +48,9 @@ def load_mutant(path: Path) -> Mutant:
         if (count := mutated.count(old)) != 1:
             raise ValueError(f"{path.name}: the old lines occur {count} times in {base.name}:\n{old}")
         mutated = mutated.replace(old, new)
-    source = Source(str(base.with_name(path.name)), _without_instances(mutated) + instance)
+    source = Source(
+        str(base.with_name(path.name)), _without_instances(mutated) + instance + "    allow unchecked errors\n"
+    )
     return Mutant(path.stem, base, source)
 
 

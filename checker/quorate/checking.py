@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate import engines
+from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import Answer
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
@@ -14,10 +15,11 @@ from quorate.explore.forecast import Forecast, command_line
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress, Progress
 from quorate.language import ir
+from quorate.portfolio.follow_up import follow_up
 from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import Outcome, Verdict
+from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
     from quorate.native.disk.storage import Storage
@@ -49,37 +51,37 @@ def check_instance(
     """The verdict of a steered search if there is a `route`, and otherwise of a search of the whole instance.
 
     Unless an option or the instance requires a certain engine, an instance that expects a violation `by hunt` is
-    hunted, and in any other the engines take turns. Without `may_hunt`, neither happens. Raises SpecError if the
-    instance cannot be explored in this way.
+    hunted, and in any other the engines take turns. Without `may_hunt`, neither happens. What this leaves open gets a
+    `follow_up`. Raises SpecError if the instance cannot be explored in this way.
     """
     chosen = engines.engine(engine)
     may_hunt = may_hunt and not options.inspects_states
     if options.coverage:
         require_plain_search("--coverage", engine, route, storage)
+    advised = replace(chosen, explore=SearchAdviser(chosen, spec, invocation or Invocation(decl.name)).explore)
     if storage is not None:
         if decl.view is not None:
             hint = "remove `--disk`, or delete this line"
             raise SpecError([Diagnostic("Q0713", "`--disk` does not work with a view", decl.view.span, hint)])
-        return check(spec, decl, options, progress, engine=engines.with_storage(chosen, storage))
-    advised = replace(chosen, explore=SearchAdviser(chosen, spec, invocation or Invocation(decl.name)).explore)
-    if route is not None:
+        verdict = check(spec, decl, options, progress, engine=engines.with_storage(chosen, storage))
+    elif route is not None:
         from quorate.steering.route import follow
 
         if engine == "bmc":
             raise unsteerable("--engine bmc")
         return follow(spec, decl, route, [advised.answer], options, progress)
-    if may_hunt and decl.is_hunted and engine == "auto" and options.depth is None:
+    elif may_hunt and decl.is_hunted and engine == "auto" and options.depth is None:
         from quorate.hunt.hunt import as_expected
 
         verdict = as_expected(spec, decl, options, progress)
-        if spec.source.invariants and verdict.outcome is Outcome.UNKNOWN:  # the hunt has run out of new states
-            return check(spec, decl, options, progress, engine=advised)
-        return verdict
-    if may_hunt and engine == "auto" and decl.engine in (None, "auto") and not needs_plain_search(decl, options):
+    elif may_hunt and engine == "auto" and decl.engine in (None, "auto") and not needs_plain_search(decl, options):
         from quorate.portfolio.turns import take_turns
 
-        return take_turns(spec, decl, options, progress, chosen, POLICY.for_instance(decl, options))
-    return check(spec, decl, options, progress, engine=advised)
+        verdict = take_turns(spec, decl, options, progress, chosen, POLICY.for_instance(decl, options))
+    else:
+        verdict = check(spec, decl, options, progress, engine=advised)
+    verdict = replace(verdict, agenda=instance_agenda(spec, decl, deadlock=options.deadlock))
+    return follow_up(spec, decl, options, progress, verdict, engine)
 
 
 def require_plain_search(

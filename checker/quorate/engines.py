@@ -74,13 +74,14 @@ class Automatic:
     """
 
     compiled: Interpreter | None = None
+    fallback: Engine = INTERPRETER
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
         named = problem.interpreter.instance.decl.engine or "auto"
         if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and not options.inspects_states)):
             return engine(named).answer(problem, options, progress)
         trial = () if problem.interpreter is self.compiled else (_TRIAL,)
-        answer = _in_turn("auto", (*trial, _NATIVE, INTERPRETER), problem, options, progress)
+        answer = _in_turn("auto", (*trial, _NATIVE, self.fallback), problem, options, progress)
         self.compiled = problem.interpreter if answer.engine == _NATIVE.name else None
         return answer
 
@@ -108,7 +109,7 @@ def first_of(name: str, engines: Sequence[Engine]) -> Engine:
 def _in_turn(name: str, engines: Sequence[Engine], problem: Problem, options: Options, progress: OnProgress) -> Answer:
     """The answer of the first engine that is available and does not stop at a limit of states of its own.
 
-    Those that suit the problem come first.
+    Those that suit the problem come first. The last of the `engines` may stop at such a limit.
     """
     spent, obstacle = 0.0, ""
     for each in sorted(engines, key=lambda each: not each.suits(problem, options)):
@@ -118,7 +119,7 @@ def _in_turn(name: str, engines: Sequence[Engine], problem: Problem, options: Op
             obstacle = str(reason)
             continue
         spent += answer.seconds
-        if answer.end is not End.STATES or answer.states > (options.states or inf):
+        if answer.end is not End.STATES or answer.states > (options.states or inf) or each is engines[-1]:
             slow = f"explored by the interpreter, which is about 100 times slower than compiled code: {obstacle}"
             return replace(answer, seconds=spent, notes=(slow, *answer.notes) if obstacle else answer.notes)
     decl = problem.interpreter.instance.decl

@@ -15,12 +15,8 @@ import pytest
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
 from quorate.ci.plan import plan
-from quorate.ci.run_job import perform
+from quorate.ci.run_job import agenda, perform
 from quorate.ci.settings import find_settings
-from quorate.engines import engine
-from quorate.explore.capabilities import Preserves
-from quorate.explore.expectations import expectations
-from quorate.interpret.instance import find_instance
 from quorate.language import ir
 from quorate.language.load import load
 from quorate.report.cases import NOT_DECIDED, Case, cases, numbers, whole
@@ -30,6 +26,7 @@ from quorate.report.text.style import clean
 from quorate.source import SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Outcome
+from quorate.verdict.agenda import Standing
 
 WHOLE = "verdict"
 """The name of the test for an instance or proof as a whole."""
@@ -117,34 +114,21 @@ class SpecFile(pytest.File):
             spec = load(path).spec
         except SpecError as error:
             raise self.CollectError(clean("\n".join(d.render() for d in error.diagnostics))) from None
-        for job in plan(session.settings, [path], session.cache).jobs:
+        planned = plan(session.settings, [path], session.cache)
+        for refused in planned.refused:
+            raise self.CollectError(clean(refused.message))
+        for job in planned.jobs:
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_names(spec, job))
 
 
 def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
     """The names of the tests of a job, each with its line in the spec."""
-    checked = ("invariant", "lemma", "step", "liveness")
-    if job.kind == "proof":
-        return {p.name: p.span.line for p in spec.claims if p.kind in checked} | {WHOLE: spec.span.line}
-    decl = find_instance(spec, job.name)
-    lines = {p.name: p.span.line for p in spec.claims if decl.only is None or p.name in decl.only}
-    finds_deadlocks = Preserves.DEADLOCKS in engine(decl.engine or "auto").preserves
-    if not decl.allow_deadlock and (finds_deadlocks if decl.only is None else "Deadlock" in decl.only):
-        lines["Deadlock"] = decl.span.line
-    if decl.is_hunted or job.limits.hunt:  # a hunt decides only what it looks for
-        sought = set(decl.expected_violations)
-        named = decl.only or () if decl.is_hunted else ()
-        sought |= {p.name for p in spec.properties if p.kind == "reachable" and p.name in named}
-        lines = {name: line for name, line in lines.items() if name in sought}
-    if job.limits.hunt:
-        decl = replace(decl, expected=tuple(e for e in decl.expected if isinstance(e, ir.ExpectViolated)))
-    for each in expectations(decl, (), 0, False):
-        lines[f"expect {each.text}"] = each.place.line if each.place is not None else decl.span.line
-    return {**lines, WHOLE: decl.span.line}
+    line = spec.span.line if job.place is None else job.place.line
+    return {item.name: item.place.line if item.place else line for item in agenda(spec, job)} | {WHOLE: line}
 
 
 class InstanceTests(pytest.Collector):
-    """An instance or proof, which contains a test for each property and expectation."""
+    """An instance or proof, which contains a test for each item of its agenda."""
 
     def __init__(self, *, job: Job, cases: dict[str, int], **given: Any) -> None:
         super().__init__(**given)
@@ -166,11 +150,11 @@ class InstanceTests(pytest.Collector):
         if any(case.type == NOT_DECIDED for case in mine) and not self._fails(result):
             mine = self._cases(session.result(self.job.thorough), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]
-        return mine or [Case(name, "error", "unknown", "the verdict does not contain it")]
+        return mine or [replace(whole(result), answer="error")]
 
     def _fails(self, result: Result) -> bool:
         """Whether a selected test fails because of the violation that ended the search."""
-        violated = {WHOLE, *(p.name for p in result.verdict.failures)} if result.verdict is not None else {WHOLE}
+        violated = {WHOLE, *(each.item.name for each in result.entries if each.standing is Standing.FAILED)}
         mine = [item for item in self.session.items if item.parent is self and item.name in violated]
         return any(not any(map(item.get_closest_marker, ("skip", "skipif", "xfail"))) for item in mine)
 
@@ -200,7 +184,15 @@ class PropertyTest(pytest.Item):
             if case.answer == "failure":
                 pytest.fail(clean(case.text or case.message), pytrace=False)
             if case.answer == "skipped":
+                self._warn_if_unchecked(clean(case.message))
                 pytest.skip(clean(case.message))
+
+    def _warn_if_unchecked(self, message: str) -> None:
+        session = _session(self.config)
+        if any(each.item.name == self.name for each in session.result(self.parent.job).unchecked):
+            if session.settings.deny_warnings:
+                pytest.fail(message, pytrace=False)
+            self.warn(pytest.PytestWarning(message))
 
     def reportinfo(self) -> tuple[Path, int, str]:
         return self.path, self.line - 1, f"{self.parent.name} {self.name}"

@@ -79,6 +79,7 @@ instance bug
     fixed = false
     timeouts <= 2
     crashes <= 0
+    allow unchecked errors
     check ReadsAreFresh
     expect violated ReadsAreFresh by hunt
 

@@ -51,6 +51,7 @@ instance bug
     timeouts <= 3
     crashes <= 0
     allow deadlock
+    allow unchecked errors
     check StableIsOnDisk
     expect violated StableIsOnDisk by hunt
 

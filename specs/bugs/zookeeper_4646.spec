@@ -43,6 +43,7 @@ instance bug
     fixed = false
     timeouts <= 2
     crashes <= 1
+    allow unchecked errors
     check DeliveredIsDurable, CommittedIsInherited
     expect violated DeliveredIsDurable by hunt
     expect violated CommittedIsInherited by hunt
@@ -56,6 +57,7 @@ instance delayed_answer
     fixed = false
     timeouts <= 2
     crashes <= 1
+    allow unchecked errors
     check CommittedIsInherited
     expect violated CommittedIsInherited by hunt
 

@@ -11,6 +11,7 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.reference import INTERPRETER
 from quorate.native.build import find_compiler
 from quorate.verdict import Outcome, Status
+from quorate.verdict.check import unchecked
 
 from tests.explore.exploring import result, verdict_of
 
@@ -48,16 +49,16 @@ def test_an_engine_is_passed_over_only_if_it_loses_what_is_needed(needed, lost):
 def test_a_verdict_claims_nothing_that_its_engine_loses():
     counts, runs, deadlocks, fairness = (verdict_of(COUNTER + NEEDS[lost], engine=without(lost)) for lost in NEEDS)
     assert (counts.expectations[0].met, counts.outcome) == (None, Outcome.UNKNOWN)
-    assert runs.expectations[0].text == "violated Zero"
+    assert [(e.met, e.found) for e in runs.expectations] == [(False, "violated after 1 steps")]
     assert [p.name for p in deadlocks.properties] == ["Low"]
-    assert deadlocks.notes == ("deadlocks are not checked: the engine `partial` does not find them",)
+    assert [each.item.name for each in unchecked(deadlocks)] == ["Deadlock"]
     assert (result(fairness, "Done").status, fairness.outcome) == (Status.UNKNOWN, Outcome.UNKNOWN)
     assert result(fairness, "Done").message == "not checked: the engine `partial` does not check liveness"
 
 
 def test_a_choice_never_takes_over_claims_of_the_engines_that_it_did_not_choose():
     verdict = verdict_of(COUNTER + "instance i\n", engine=first_of("auto", (without(Preserves.DEADLOCKS),)))
-    assert [p.name for p in verdict.properties] == ["Low"] and "deadlocks are not checked" in verdict.notes[0]
+    assert [p.name for p in verdict.properties] == ["Low"] and unchecked(verdict)[0].item.name == "Deadlock"
 
 
 # --- symmetry reduction is used, or the verdict says why not ------------------------------------------

@@ -9,6 +9,7 @@ import pytest
 import quorate
 from quorate.checking import check_instance
 from quorate.engines import has_compiler
+from quorate.explore.check import check
 from quorate.explore.history_errors import interpreter_of
 from quorate.explore.problem import Options, problem
 from quorate.export.tla import export
@@ -101,11 +102,11 @@ def test_symmetry_renames_the_view_and_not_the_hidden_variables():
     ids=str,
 )
 def test_any_influence_makes_the_view_an_assumption(parts):
-    assert checked(counter(**parts)).assumes_view
+    assert check(*typed(counter(**parts))).assumes_view
 
 
 def test_a_hidden_variable_may_influence_itself():
-    assert not checked(counter("if h == 0\n        h := 1")).assumes_view
+    assert not check(*typed(counter("if h == 0\n        h := 1"))).assumes_view
 
 
 def test_each_claim_names_the_assumption():
@@ -113,10 +114,10 @@ def test_each_claim_names_the_assumption():
     verdict, words = checked(counter("h := h + 1", more, lines, top=9999)), "assuming that `view x` hides nothing"
     assert verdict.outcome is Outcome.PASSED and words in answer(verdict)[0]
     assert [p.message for p in verdict.properties] == [words] * 2
-    assert [case.message for case in cases(of_verdict(verdict))[:2]] == [words] * 2
+    assert [case.message.endswith(words) for case in cases(of_verdict(verdict))] == [True] * 4
     assert verdict_from_json(verdict_to_json(verdict)).assumption == words
-    assert answer(checked(counter("h := h + 1")))[0].startswith("holds, assuming that `view without h`")
-    assert "assuming" in answer(checked(counter("h := h + 1"), depth=1))[0]
+    assert answer(checked(counter("h := h + 1", top=9999)))[0].startswith("holds, assuming that `view without h`")
+    assert "assuming" in answer(check(*typed(counter("h := h + 1")), Options(depth=1)))[0]
 
 
 @engines
@@ -139,8 +140,9 @@ def test_an_undefined_view_is_an_error_with_a_run(engine):
 
 def test_liveness_is_decided_only_if_the_view_is_no_assumption():
     assert checked(lamps(more=LIVE), sizes={"Lamp": 1}).properties[-1].status is Status.HOLDS
-    verdict = checked(lamps("without Lamp.lit", LIVE), sizes={"Lamp": 1})
+    verdict = checked(counter("h := h + 1", "liveness Flips\n    eventually not x", top=9999))
     assert verdict.outcome is Outcome.UNKNOWN and "the view may hide runs" in verdict.reason
+    assert checked(lamps("without Lamp.lit", LIVE), sizes={"Lamp": 1}).outcome is Outcome.PASSED  # without the view
 
 
 def test_an_engine_that_ignores_the_view_does_not_compare_its_count():

@@ -41,6 +41,7 @@ from quorate.verdict import (
     value_from_json,
     value_to_json,
 )
+from quorate.verdict.agenda import NO_ERRORS
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
 from report_examples import disagreement, holding, violated, violated_as_expected
 
@@ -120,6 +121,8 @@ def everything() -> Verdict:
         size_limit="one node",
         view="view x",
         assumes_view=True,
+        agenda=(NO_ERRORS,),
+        error_free=Assurance.BOUNDED,
         checks_assertions=True,
         coverage=Coverage(
             True,

@@ -12,11 +12,20 @@ from dataclasses import replace
 from quorate.ci.job_events import Crash, Interrupted, JobAnswer, Overrun
 from quorate.ci.jobs import Job
 from quorate.ci.plan import from_root
-from quorate.ci.settings import JobLimits, ProjectSettings, matches
+from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches
 from quorate.report.findings import findings
 from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
-from quorate.verdict import Assurance, Expectation, Outcome, Status, Verdict
+from quorate.verdict import Assurance, Outcome, Verdict
+from quorate.verdict.agenda import NO_ERRORS
+from quorate.verdict.check import COMPLETE, ERROR_NAMES, outcome
+
+_ACCEPTED: dict[Required, frozenset[Assurance]] = {
+    "sampled": COMPLETE | {Assurance.BOUNDED, Assurance.SAMPLED},
+    "bounded": COMPLETE | {Assurance.BOUNDED},
+    "exhaustive": COMPLETE,
+    "proved": COMPLETE,  # the proof is a job of its own
+}
 
 _FINISHED = (Outcome.PASSED, Outcome.KNOWN, Outcome.NOTHING)
 """After any other outcome, the search may have ended before a known violation."""
@@ -52,26 +61,17 @@ def _assessed(settings: ProjectSettings, job: Job, result: Result, verdict: Verd
     known = tuple(
         p.name for p in verdict.failures if any(matches(b, path, job.name, p.name) for b in settings.baseline)
     )
-    # A known violation is treated as expected. All other properties must still hold.
-    rest = tuple(Expectation(f"violated {name}", True, about=name) for name in known)
-    outcome = replace(verdict, expectations=(*verdict.expectations, *rest)).outcome
-    if outcome is Outcome.PASSED and any(p.is_error for p in verdict.failures):  # it has ended the search
-        outcome = Outcome.UNKNOWN
-    if outcome is Outcome.PASSED and (lack := _lack(job.limits, verdict)):
-        message = f"{lack}, but the settings require {job.limits.assurance}"
-        return replace(result, outcome=Outcome.WEAK, known=known, message=message)
-    if known and outcome is Outcome.PASSED:
-        return replace(result, outcome=Outcome.KNOWN, known=known)
-    undecided = known and outcome in (Outcome.BUDGET, Outcome.UNKNOWN)
-    message = "some properties were not decided, apart from the known violation" if undecided else ""
-    return replace(result, outcome=outcome, known=known, message=message)
+    result = replace(result, outcome=outcome(verdict, known), known=known, accepted=_ACCEPTED[job.limits.assurance])
+    if result.unchecked and (lack := _lack(job.limits, verdict)):
+        return replace(result, outcome=Outcome.WEAK, message=f"{lack}, but the settings require {job.limits.assurance}")
+    if known and result.outcome in (Outcome.BUDGET, Outcome.UNKNOWN):
+        return replace(result, message="some properties were not decided, apart from the known violation")
+    return result
 
 
 def _lack(limits: JobLimits, verdict: Verdict) -> str:
-    """How a verdict that passes is weaker than required, or an empty text."""
-    if limits.assurance == "sampled":
-        return ""
-    if limits.hunt and verdict.assurance is Assurance.SAMPLED:
+    """How the settings themselves have weakened the search, or an empty text. Any other gap is a warning."""
+    if limits.hunt:
         return "sampled by a hunt"
     is_bounded = verdict.depth_bound is not None and limits.assurance != "bounded"
     return f"bounded to depth {verdict.depth_bound}" if is_bounded else ""
@@ -133,10 +133,11 @@ def stale(
                 yield _stale(settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE")
 
 
-def _undecided(result: Result) -> list[str]:
-    if (verdict := result.verdict) is None:
-        return []
-    return [p.name for p in verdict.properties if p.status is Status.UNKNOWN or verdict.depth_bound is not None]
+def _undecided(result: Result) -> Iterator[str]:
+    """The names of the violations that the result does not exclude."""
+    for entry in result.entries:
+        if entry.assurance not in COMPLETE:
+            yield from ERROR_NAMES.values() if entry.item == NO_ERRORS else [entry.item.name]
 
 
 def _concerns(entry: str, path: str, name: str) -> bool:

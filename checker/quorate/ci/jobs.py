@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import asdict, field, replace
+from os.path import abspath, realpath
+from pathlib import Path
 from typing import Any, Literal
 
 from quorate.ci.digests import digest_of
 from quorate.ci.settings import JobLimits
-from quorate.source import Diagnostic
+from quorate.source import SUFFIXES, Diagnostic
 from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 from quorate.verdict import Place
@@ -34,8 +36,8 @@ class Outline:
 
     @property
     def is_current(self) -> bool:
-        """Whether the sources are unchanged."""
-        return all(digest_of(name) == value for name, value in self.sources)
+        """Whether the spec still has these sources, unchanged."""
+        return all(_has_fixed_bases(Path(name)) and digest_of(name) == value for name, value in self.sources)
 
     def to_json(self) -> Any:
         return [self.sources, [[name, asdict(place)] for name, place in self.instances], self.proves, self.hunted]
@@ -45,6 +47,11 @@ class Outline:
         sources, instances, proves, hunted = data
         places = tuple((name, Place(**at)) for name, at in instances)
         return Outline(tuple(map(tuple, sources)), places, proves, hunted=tuple(hunted))
+
+
+def _has_fixed_bases(file: Path) -> bool:
+    """Whether its text alone says which files it extends. In a linked directory, `..` depends on the link."""
+    return file.suffix in SUFFIXES and realpath(file.parent) == abspath(file.parent)
 
 
 @frozen

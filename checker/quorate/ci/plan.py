@@ -146,6 +146,6 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
         loaded.warnings,
         tuple(d.name for d in spec.instances if d.is_hunted),
     )
-    if not outline.warnings:  # warnings must be reported each time, and are not cached
+    if outline.is_current and not outline.warnings:  # warnings must be reported each time, and are not cached
         cache.write(key, outline.to_json())
     return outline

@@ -7,12 +7,15 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from quorate.ci.jobs import Job
+from quorate.explore.agenda import instance_agenda, proof_agenda
 from quorate.explore.progress import Progress
+from quorate.interpret.instance import find_instance
 from quorate.language.ir import Spec
 from quorate.source import Diagnostic, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
 from quorate.verdict import Verdict
+from quorate.verdict.agenda import Item
 from quorate.verdict.check import ERROR_NAMES
 
 MODULES = {
@@ -30,11 +33,20 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
     """
     from quorate.language.load import load
 
-    loaded, limits = load(job.file), job.limits
+    loaded = load(job.file)
     if digests(loaded.sources) != job.outline.sources:
         hint = "run the command again"
         raise SpecError([Diagnostic("Q0734", f"`{job.file}` changed while the command was running", hint=hint)])
-    spec = loaded.spec
+    return replace(_verdict(loaded.spec, job, threads, progress), agenda=agenda(loaded.spec, job))
+
+
+def agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
+    """All that a job must decide."""
+    return proof_agenda(spec) if job.kind == "proof" else instance_agenda(spec, find_instance(spec, job.name))
+
+
+def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Progress], None] | None) -> Verdict:
+    limits = job.limits
     if job.kind == "proof":
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
@@ -43,7 +55,6 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
         return prove(spec, ProofOptions(explore=0.0, total=Budget(limits.timeout), jobs=jobs))
     from quorate.checking import check_instance
     from quorate.explore.problem import Options
-    from quorate.interpret.instance import find_instance
 
     decl = find_instance(spec, job.name)
     depth = None if decl.is_hunted else limits.depth  # the settings give one depth for many instances

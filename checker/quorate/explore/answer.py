@@ -85,6 +85,8 @@ class Answer:
     branches: frozenset[int] = frozenset()
     """If the problem is `marked`, the numbers of the branches that were taken."""
     spread: Spread | None = None
+    view_hides: bool = False
+    """Whether the view has been seen to hide behaviour."""
 
 
 class TooManyStates(Exception):

@@ -8,13 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.coverage import coverage_of
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.grouping import grouped
-from quorate.explore.history_errors import interpreter_of
+from quorate.explore.history_errors import has_unread_history, interpreter_of
 from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
@@ -69,9 +70,8 @@ def check(
         question = replace(question, marked=marked(interpreter.spec) if options.coverage else None)
         answer = with_left_out(question, options, lambda: engine.answer(question, options, progress))
         answer = with_hidden_findings(question, answer)
-        if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
-            unchecked = f"deadlocks are not checked: the engine `{answer.engine}` does not find them"
-            question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
+        if Preserves.DEADLOCKS not in answer.preserves:
+            question = replace(question, deadlock=False)
         found = _liveness_results(spec, decl, engine, answer, options, progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
         advice = tuple(terminal_advice(question.interpreter, answer, verdict))
@@ -80,6 +80,9 @@ def check(
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
+    if remarks and has_unread_history(without_liveness(spec), decl):
+        verdict = replace(verdict, error_free=None)
+    verdict = replace(verdict, agenda=instance_agenda(spec, decl, deadlock=options.deadlock))
     remarks = (*remarks, *_without_symmetry(spec, question), *advice)
     return replace(verdict, notes=(*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes))
 
@@ -210,6 +213,7 @@ def to_verdict(
         seed=reach.seed,
         cut=reach.cut or liveness.cut,
         checks_assertions=has_assertions(instance.spec),
+        error_free=reach.assurance if reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED) else None,
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
     if open_ and verdict.assurance is Assurance.EXHAUSTIVE:

@@ -6,6 +6,7 @@ An expectation is met, not met, or undecided because the search did not cover en
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.explore.capabilities import Preserves
@@ -34,7 +35,7 @@ def expectations(
             met, found = None, "this engine does not count states"
         elif expected.up_to_symmetry and not up_to_symmetry:
             met, found = None, "this search did not use symmetry reduction"
-        return Expectation(_count(expected), met, found, place(expected.span))
+        return Expectation(as_written(expected), met, found, place(expected.span))
 
     return tuple(
         counted(each) if isinstance(each, ir.ExpectStates) else _of_property(each, by_name, complete, preserves)
@@ -42,8 +43,17 @@ def expectations(
     )
 
 
-def _count(expected: ir.ExpectStates) -> str:
-    return f"states {expected.count}" + " up to symmetry" * expected.up_to_symmetry
+def as_written(expected: ir.Expected) -> str:
+    """The text after `expect`."""
+    match expected:
+        case ir.ExpectStates():
+            return f"states {expected.count}" + " up to symmetry" * expected.up_to_symmetry
+        case ir.ExpectViolated(name, steps):
+            return f"violated {name}" + (" by hunt" * expected.by_hunt if steps is None else f" after {steps} steps")
+        case ir.ExpectUnreachable(name):
+            return f"unreachable {name}"
+        case _:
+            assert_never(expected)
 
 
 def _of_property(
@@ -52,17 +62,20 @@ def _of_property(
     complete: bool,
     preserves: Preserves,
 ) -> Expectation:
-    match expected:
-        case ir.ExpectViolated(name=name):
-            steps = expected.steps if Preserves.SHORTEST_RUNS in preserves else None
-            after = " by hunt" * expected.by_hunt if steps is None else f" after {steps} steps"
-            met, found = _violated(results.get(name), steps, complete)
-            return Expectation(f"violated {name}{after}", met, found, place(expected.span), name)
-        case ir.ExpectUnreachable(name=name):
-            met, found = _unreachable(results.get(name))
-            return Expectation(f"unreachable {name}", met, found, place(expected.span), name)
-        case _:
-            assert_never(expected)
+    result = results.get(expected.name)
+    if isinstance(expected, ir.ExpectUnreachable):
+        met, found = _unreachable(result)
+    else:
+        if Preserves.SHORTEST_RUNS not in preserves and not _is_shorter(result, expected.steps or 0):
+            expected = replace(expected, steps=None)  # the checklist keeps the whole line open
+        met, found = _violated(result, expected.steps, complete)
+    return Expectation(as_written(expected), met, found, place(expected.span), expected.name)
+
+
+def _is_shorter(result: PropertyResult | None, steps: int) -> bool:
+    """Whether there is a run that refutes this length of a shortest one."""
+    trace = None if result is None or result.kind == "liveness" else result.trace
+    return trace is not None and len(trace.steps) < steps
 
 
 def _violated(result: PropertyResult | None, steps: int | None, complete: bool) -> tuple[bool | None, str]:
@@ -95,7 +108,7 @@ def notes(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[str, ...]:
     about ghost state that is counted although nothing may need it."""
     written = next((each for each in spec.instances if each.name == decl.name), decl)
     dropped = [e for e in written.expected if isinstance(e, ir.ExpectStates) and e not in decl.expected]
-    found = [f"`expect {_count(e)}` is not compared: sizes were set from outside the file" for e in dropped]
+    found = [f"`expect {as_written(e)}` is not compared: sizes were set from outside the file" for e in dropped]
     if obstacle := why_history_is_kept(spec, decl.formulas):
         found.append(f"all ghost state is kept: {obstacle}")
     return tuple(found)

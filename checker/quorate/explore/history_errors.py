@@ -31,6 +31,8 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
     if not (others := _missing(small, whole)):
         return usual, ()
     trial = Interpreter(instantiate(whole, decl))
+    if options.all_history and has_unread_history(spec, decl):
+        return trial, ()
     limits = Limits(options.depth, options.budget, frozenset({FAULT}), deadlock=False)
     answer = search(trial, len(whole.actions), (), replace(limits, states=MOST_STATES))
     if answer.end is End.INTERRUPTED:
@@ -46,6 +48,15 @@ def unchecked_history(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -
     """The notes for a search that has only the variables of `searched`, and does not look for the other errors."""
     others = _missing(searched, for_instance(without_liveness(spec), decl, HistoryErrors.ALL))
     return (_note(others, "were not looked for"),) if others else ()
+
+
+def has_unread_history(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Whether an error can depend on a variable that no property reads.
+
+    Any other variable belongs to the properties that read it, so a `check` line leaves its errors out with them.
+    """
+    everything = replace(decl, only=None)
+    return bool(_missing(for_instance(spec, everything), for_instance(spec, everything, HistoryErrors.ALL)))
 
 
 def _missing(small: ir.Spec, whole: ir.Spec) -> list[str]:

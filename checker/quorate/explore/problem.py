@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
+from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
 from quorate.explore.progress import Progress
@@ -21,6 +22,7 @@ from quorate.language.views import AppliedView
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.frozen import frozen
+from quorate.verdict.agenda import NO_DEADLOCK
 
 
 @frozen
@@ -197,6 +199,10 @@ class Options:
     keep_states: Callable[[Visited], None] | None = None
     """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
     coverage: bool = False
+    all_history: bool = False
+    """Whether to store the ghost state that no checked property reads, if an error can depend on it."""
+    ends_early: bool = True
+    """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
 
     @property
     def inspects_states(self) -> bool:
@@ -215,8 +221,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
         if p.kind in ("invariant", "lemma", "step", "reachable")
     ]
     goals += [Goal(probe.property, "probe", (probe.condition,), probe.span) for probe in probes(spec)]
-    wanted = decl.only is None or "Deadlock" in decl.only
-    deadlock = options.deadlock and wanted and not decl.allow_deadlock
+    deadlock = NO_DEADLOCK in instance_agenda(spec, decl, deadlock=options.deadlock)
     counted = [expected.up_to_symmetry for expected in decl.expected if isinstance(expected, ir.ExpectStates)]
     exact, orbits = False in counted, True in counted
     exhaustive = Problem(interpreter, tuple(goals), deadlock=deadlock, exact=exact, whole=whole, orbits=orbits)
@@ -228,6 +233,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     expected = options.known | decl.expected_violations
     unexpected = frozenset(subject for name, subject in violations.items() if name not in expected)
     # If every violation is expected, the search ends when all violations and all witnesses are found.
+    # Freedom from errors is then still open, and gets a follow-up search.
     witnesses = (i for i, goal in enumerate(goals) if goal.kind == "reachable")
     continues = unexpected or counted or whole or not violations
     enough = frozenset() if continues else frozenset((*violations.values(), *witnesses))

@@ -20,17 +20,14 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.source import SpecError
 from quorate.support.plurals import count
 from quorate.support.work import Meter, TooCostly
-from quorate.verdict import Status, Verdict
+from quorate.verdict import Assurance, Status, Verdict
 
 _STARTS = 200  # initial states
 _STEP = 20  # the work to record a step
 
 
 def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
-    """The answer with notes about its view, and with the findings that the view is seen to hide.
-
-    A value out of range only gets a note, since a hidden counter without a bound needs some range as its type.
-    """
+    """The answer with notes about its view, and with the findings that the view is seen to hide."""
     if answer.view is None or answer.view.doubt is None or answer.end not in (End.COMPLETE, End.DEPTH):
         return answer
     if FAULT in (known := {each.subject for each in answer.found}):
@@ -43,15 +40,16 @@ def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
     for subject, run in first.missed.items():
         when = f"after {count(len(run) - 1, 'step')}"
         fault = problem.fault_after(run) if subject == FAULT else None
-        if fault is None or fault.kind != "range":
-            found.append(Found(subject, run))
+        found.append(Found(subject, run))
         what = fault.message if fault else _finding(problem, subject)
         seen.append(f"the view hides behaviour: without it, {when}, {what}")
+        if fault is not None and fault.kind == "range":
+            seen.append("if the view hides a counter without a bound, give it a wide range, such as `0..1000000`")
     if first.differing is not None:
         action = problem.interpreter.spec.actions[first.differing].qualified
         seen.append(f"the view merges states that behave differently: `{action}` takes them to different views")
     doubt = f"the view is an assumption: {answer.view.doubt}"
-    return replace(answer, found=tuple(found), notes=(*answer.notes, doubt, *seen))
+    return replace(answer, found=tuple(found), notes=(*answer.notes, doubt, *seen), view_hides=bool(seen))
 
 
 def _finding(problem: Problem, subject: int) -> str:
@@ -117,4 +115,22 @@ def under_view(verdict: Verdict, answer: Answer) -> Verdict:
         else p
         for p in verdict.properties
     )
-    return replace(verdict, properties=tuple(results))
+    verdict = replace(verdict, properties=tuple(results))
+    return with_refuted_view(verdict) if answer.view_hides else verdict
+
+
+def with_refuted_view(verdict: Verdict) -> Verdict:
+    """The verdict without its claims about all states, which assume that the view hides nothing."""
+    assumed = {p.name for p in verdict.properties if p.status in (Status.HOLDS, Status.UNREACHED)}
+    verdict = replace(
+        verdict,
+        properties=tuple(
+            replace(p, status=Status.UNKNOWN, message="") if p.name in assumed and not p.is_error else p
+            for p in verdict.properties
+        ),
+        expectations=tuple(replace(e, met=None) if e.about in assumed else e for e in verdict.expectations),
+        error_free=None,
+    )
+    if verdict.failures:
+        return verdict
+    return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=f"`{verdict.view}` hides behaviour")

@@ -41,7 +41,7 @@ def rules() -> tuple[TokenRule, ...]:
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach choose")
-    last = words("any deadlock fair hunt lemmas proof step steps symmetry sync")
+    last = words("any deadlock errors fair hunt lemmas proof step steps symmetry sync")
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),

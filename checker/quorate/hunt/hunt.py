@@ -132,7 +132,8 @@ def question_for(
     plain = replace(plain, goals=tuple(goal for goal in plain.goals if goal.kind != "probe"))  # these are the last
     subjects = _subjects(plain)
     asked = _asked(plain, options, witnesses, liveness) & subjects.keys()
-    return replace(plain, enough=frozenset(subjects[name] for name in asked or subjects), exact=False)
+    enough = frozenset(subjects[name] for name in asked or subjects if options.ends_early)
+    return replace(plain, enough=enough, exact=False)
 
 
 def _subjects(question: Problem) -> dict[str, int]:

@@ -1,4 +1,4 @@
-"""A result as test cases, one for each property and expectation, for JUnit reports and for pytest.
+"""A result as test cases, one for each entry of its checklist, for JUnit reports and for pytest.
 
 A violation is a `failure`. If the answer is unknown, the case is an `error` whose `type` gives the reason. A result
 that is not a success has at least one case that is not a success.
@@ -12,19 +12,25 @@ from typing import Literal
 from quorate.report.results import PLAIN, Result
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.unchecked import not_checked
 from quorate.report.text.verdicts import answer
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Outcome, PropertyResult, Status, Verdict
+from quorate.verdict.agenda import Standing
+from quorate.verdict.check import Entry
 
 CaseStatus = Literal["", "failure", "error", "skipped"]
 
 NOT_DECIDED = "not decided"
 """The type of cases that are undecided because the search ended with the violation of another property."""
 
+NOT_CHECKED = "not checked"
+"""The type of cases that are open although the result is a success."""
+
 
 @frozen
 class Case:
-    """One test case: a property, an expectation, or the result as a whole. `answer` is empty for success."""
+    """One test case: an entry of the checklist, or the result as a whole. `answer` is empty for success."""
 
     name: str
     answer: CaseStatus = ""
@@ -52,7 +58,7 @@ _WHOLE: dict[Outcome, CaseStatus] = {
 def cases(result: Result) -> tuple[Case, ...]:
     """The test cases of one result: at least one, and if the result is not a success, at least one that is not
     either."""
-    found = tuple(_cases(result)) if result.verdict is not None else ()
+    found = tuple(_cases(result))
     last = whole(result)
     if not found or last.answer == "error" or (last.answer and all(case.answer != last.answer for case in found)):
         return (*found, last)
@@ -68,41 +74,36 @@ def whole(result: Result) -> Case:
 
 
 def _cases(result: Result) -> Iterator[Case]:
-    verdict = result.verdict
-    assert verdict is not None
-    for p in verdict.properties:
-        yield _case(result, verdict, p)
-    for e in verdict.expectations:
-        name = f"expect {e.text.removeprefix('expect ')}"
-        if e.met:
-            yield Case(name)
-        elif e.met is False:
-            yield Case(name, "failure", "expectation not met", f"found {e.found}")
-        else:
-            yield Case(name, *_open(result), f"not decided: {e.found}")
+    if (verdict := result.verdict) is not None:
+        unchecked = {entry.item for entry in result.unchecked}
+        for entry in result.entries:
+            if entry.item in unchecked:
+                yield Case(entry.item.name, "skipped", NOT_CHECKED, not_checked([entry], verdict))
+            else:
+                yield _case(result, verdict, entry)
 
 
-def _case(result: Result, verdict: Verdict, p: PropertyResult) -> Case:
-    match p.status:
-        case Status.HOLDS | Status.REACHED:
-            return Case(p.name, message=p.message if p in verdict.qualified or verdict.assumes_view else "")
-        case Status.UNKNOWN if p in verdict.doubts:
-            return Case(p.name, *_open(result), headline(p, verdict), render_result(p, verdict, PLAIN))
-        case Status.VIOLATED | Status.UNREACHED:
-            if p not in verdict.failures:
-                return Case(p.name, message=verdict.assumption if p.status is Status.UNREACHED else "")
-            text, title = render_result(p, verdict, PLAIN), headline(p, verdict)
-            if not result.is_new(p):
-                return Case(p.name, "skipped", Outcome.KNOWN.value, f"known violation: {title}", text)
-            return Case(p.name, "failure", p.kind, title, text)
-        case Status.UNKNOWN:
-            text = "\n\n".join(_obligations(verdict, p))
-            return Case(p.name, *_open(result), p.message or "not decided", text)
+def _case(result: Result, verdict: Verdict, entry: Entry) -> Case:
+    name, p, expectation = entry.item.name, entry.result, entry.expectation
+    if entry.standing is Standing.PASSED:
+        return Case(name, message=p.message if p is not None and p in verdict.qualified else "")
+    if p is not None and p in (*verdict.failures, *verdict.doubts):
+        text, title = render_result(p, verdict, PLAIN), headline(p, verdict)
+        if entry.standing is Standing.KNOWN:
+            return Case(name, "skipped", Outcome.KNOWN.value, f"known violation: {title}", text)
+        return Case(name, *_open(result), title, text) if entry.is_open else Case(name, "failure", p.kind, title, text)
+    if p is not None:
+        return Case(name, *_open(result), p.message or "not decided", "\n\n".join(_obligations(verdict, p)))
+    if expectation is not None and entry.standing is Standing.FAILED:
+        return Case(name, "failure", "expectation not met", f"found {expectation.found}")
+    return Case(name, *_open(result), "not decided" + (f": {expectation.found}" if expectation else ""))
 
 
 def _open(result: Result) -> tuple[CaseStatus, str]:
     """The answer and type of an undecided case, by the outcome of the result as a whole."""
-    if result.outcome in (Outcome.PASSED, Outcome.KNOWN, Outcome.VIOLATED):
+    if result.outcome in (Outcome.PASSED, Outcome.KNOWN):
+        return "skipped", NOT_CHECKED
+    if result.outcome is Outcome.VIOLATED:
         return "skipped", NOT_DECIDED  # the violation has a case of its own
     return "error", result.outcome.value
 

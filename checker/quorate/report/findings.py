@@ -13,6 +13,7 @@ from typing import Literal, TypeVar
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.unchecked import not_checked
 from quorate.source import Diagnostic, Severity, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Outcome, Place, PropertyResult, Status, Trace, Verdict
@@ -56,6 +57,7 @@ RULES = {
         Rule("vacuous-refinement", "No step changes the image of a refinement."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
+        Rule("not-checked", "A check has passed, but has left a part of the instance open."),
         Rule("unused-lemma", "No proof depends on a lemma."),
         Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
     )
@@ -243,16 +245,25 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
 
 
 def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
-    """Actions that no instance takes, implications that no instance tests, and lemmas that no proof needs.
+    """Open entries, actions that no instance takes, implications that no instance tests, and unused lemmas.
 
     Only fully explored instances count. An action or implication is reported only if no such instance covers it.
     """
     by_file: dict[str, list[Verdict]] = {}
+    found: list[Finding] = []
     for result in results:
         if result.verdict is not None:
             by_file.setdefault(result.file, []).append(result.verdict)
+            found += _not_checked(result, result.verdict)
     needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
-    return tuple(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed))
+    return (*found, *(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed)))
+
+
+def _not_checked(result: Result, verdict: Verdict) -> Iterator[Finding]:
+    if entries := result.unchecked:
+        rule = "assumed-view" if verdict.assumes_view else "not-checked"
+        title = f"{result.name}: {not_checked(entries, verdict)}"
+        yield Finding(rule, "warning", result.file, title, title, result.name, result.place or entries[0].item.place)
 
 
 def _inherited_premises(verdict: Verdict) -> Iterator[Place]:
@@ -265,10 +276,6 @@ def _inherited_premises(verdict: Verdict) -> Iterator[Place]:
 
 def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator[Finding]:
     whole = [v for v in verdicts if v.assurance is Assurance.EXHAUSTIVE]
-    for verdict in (v for v in verdicts if v.assumes_view):
-        if held := [p for p in verdict.properties if p.status is Status.HOLDS]:
-            title = f"instance {verdict.instance} is checked {verdict.assumption}"
-            yield Finding("assumed-view", "note", file, title, title, verdict.instance, held[0].place)
     if all(v.assumes_view for v in whole):  # a view can hide the steps of an action
         whole = []
     idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])

@@ -12,7 +12,8 @@ from typing import Literal
 from quorate.report.text.style import Look
 from quorate.source import Diagnostic, is_option
 from quorate.support.frozen import frozen
-from quorate.verdict import Outcome, Place, PropertyResult, Verdict
+from quorate.verdict import Assurance, Outcome, Place, PropertyResult, Verdict
+from quorate.verdict.check import COMPLETE, Entry, checklist, unchecked
 from quorate.verdict.repair import ProofRepair
 
 PLAIN = Look(100)
@@ -41,6 +42,19 @@ class Result:
     known: tuple[str, ...] = ()
     digest: str = ""
     repair: ProofRepair | None = None
+    accepted: frozenset[Assurance] = COMPLETE | {Assurance.BOUNDED}
+    """The assurances that the user is content with."""
+
+    @property
+    def entries(self) -> tuple[Entry, ...]:
+        return () if self.verdict is None else checklist(self.verdict, self.known)
+
+    @property
+    def unchecked(self) -> tuple[Entry, ...]:
+        """The entries that a success must warn about."""
+        if self.verdict is None or self.outcome not in (Outcome.PASSED, Outcome.KNOWN):
+            return ()
+        return unchecked(self.verdict, self.known, self.accepted)
 
     @property
     def title(self) -> str:

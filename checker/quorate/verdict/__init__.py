@@ -4,7 +4,8 @@ These are plain data that can be converted to JSON. Values of the language are r
 reports can display and compare them without the spec.
 """
 
-from quorate.verdict.check import ActionCount, Census, Contribution, Expectation, PropertyResult, Verdict
+from quorate.verdict.census import ActionCount, Census, Contribution
+from quorate.verdict.check import Expectation, PropertyResult, Verdict
 from quorate.verdict.conformance import Conformance, Conforms, Deviation, EventAtFault, Obstacle
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status, cut_text

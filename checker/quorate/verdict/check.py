@@ -1,10 +1,18 @@
-"""The verdict about a spec, from a search or a proof."""
+"""The verdict about a spec, from a search or a proof, and the outcome that follows from it.
+
+The outcome is read from a *checklist*, which says how far the results settle each item of the agenda. An item without a
+result is open, so no engine can pass by leaving something out. Each case in which this is only a warning is listed.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator
 from dataclasses import field
+from typing import assert_never
 
 from quorate.support.frozen import frozen
+from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, Standing, Topic, expect_line
+from quorate.verdict.census import Census, Contribution
 from quorate.verdict.coverage import Coverage
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, Validation
@@ -45,40 +53,6 @@ class PropertyResult:
 
 
 @frozen
-class ActionCount:
-    """How often an action was taken, and how often that led to a new state."""
-
-    name: str
-    taken: int
-    discovered: int
-    place: Place | None = None
-
-
-@frozen
-class Census:
-    """Statistics of a search: distinct states, steps, depth, and states not yet expanded (`frontier`).
-
-    The depth is the greatest distance of a state from an initial state. `bounds` has, for the end of each order and
-    each limit of the instance, the number of states in which it disabled a step. `vacuous` has implications whose
-    premise was never true. `symmetry` has the sorts for which symmetry reduction was used: states that differ only by a
-    permutation of their elements count as one.
-
-    In a `reduced` search, each state stands for many. It knows no depth and no deadlocks, its runs may not be shortest,
-    and the counts of `actions` and `bounds` are 1 for some and 0 for none.
-    """
-
-    states: int = 0
-    transitions: int = 0
-    depth: int = 0
-    frontier: int = 0
-    actions: tuple[ActionCount, ...] = ()
-    bounds: tuple[tuple[str, int], ...] = ()
-    vacuous: tuple[Clause, ...] = ()
-    symmetry: tuple[str, ...] = ()
-    reduced: bool = False
-
-
-@frozen
 class Expectation:
     """An `expect` line of an instance, and whether it was met (None if unknown).
 
@@ -90,19 +64,6 @@ class Expectation:
     found: str = ""
     place: Place | None = None
     about: str | None = None
-
-
-@frozen
-class Contribution:
-    """One of several searches that took turns: the properties that it `decided`, and what it covered.
-
-    A random search has a `seed`.
-    """
-
-    engine: str
-    decided: tuple[str, ...]
-    census: Census
-    seed: int | None = None
 
 
 @frozen
@@ -122,6 +83,9 @@ class Verdict:
 
     If several engines took turns, there are `contributions`. Then `engine`, `census` and `seed` are those of the search
     that covered all states, or else of one that found a violation, or else of the plain search.
+
+    `agenda` has all that must be decided, whatever the engines have done. It is empty if the user has asked for a part,
+    such as a hunt. `error_free` is the scope in which a search has shown that there is no error, if it has.
     """
 
     spec: str
@@ -148,6 +112,8 @@ class Verdict:
     assumes_view: bool = False
     checks_assertions: bool = False
     coverage: Coverage | None = None
+    agenda: tuple[Item, ...] = ()
+    error_free: Assurance | None = None
 
     @property
     def assumption(self) -> str:
@@ -185,17 +151,144 @@ class Verdict:
     @property
     def outcome(self) -> Outcome:
         """The outcome. A verdict about a bound, a sample or some obligations passes, because the user requested it."""
-        if self.failures or any(e.met is False for e in self.expectations):
-            return Outcome.VIOLATED
-        if self.cut == "interrupted":
-            return Outcome.INTERRUPTED
-        if self.assurance is Assurance.SELECTED:
-            return Outcome.PASSED
-        if not (self.properties or self.obligations or self.checks_assertions) and self.engine != "prover":
-            return Outcome.NOTHING
-        undecided = any(p.status is Status.UNKNOWN for p in self.properties)
-        # Random walks leave properties that hold undecided.
-        open_ = self.assurance is Assurance.INCONCLUSIVE or (undecided and self.assurance is not Assurance.SAMPLED)
-        if open_ or any(e.met is None for e in self.expectations):
-            return Outcome.BUDGET if self.cut else Outcome.UNKNOWN
-        return Outcome.PASSED
+        return outcome(self)
+
+
+# --- the checklist ----------------------------------------------------------------------------------
+
+COMPLETE = frozenset({Assurance.EXHAUSTIVE, Assurance.INDUCTIVE, Assurance.PROVED})
+"""The assurances that cover all states of an instance."""
+
+_PARTS = (Assurance.SAMPLED, Assurance.SELECTED)
+"""The user has asked for a part of the work, which shows no property to hold."""
+
+
+@frozen
+class Entry:
+    """An item with its standing, and with the `result` or `expectation` from which this follows.
+
+    `assurance` is the scope in which it has passed. A run that settles an item does so for the whole instance.
+    """
+
+    item: Item
+    standing: Standing
+    assurance: Assurance = Assurance.INCONCLUSIVE
+    result: PropertyResult | None = None
+    expectation: Expectation | None = None
+
+    @property
+    def is_open(self) -> bool:
+        return self.standing in (Standing.UNDECIDED, Standing.UNCHECKED)
+
+
+def checklist(verdict: Verdict, known: Collection[str] = ()) -> tuple[Entry, ...]:
+    """An entry for each item of the agenda, and for each other result. `known` names the violations of a baseline."""
+    entries = [_entry(verdict, item, known) for item in verdict.agenda]
+    others = (_of_result(verdict, _item_of(verdict, p), p, known) for p in verdict.properties)
+    entries += [new for new in others if all(new.result is not each.result for each in entries)]
+    others = (_of_expectation(verdict, expect_line(e.text, e.place), e) for e in verdict.expectations)
+    return (*entries, *(new for new in others if all(new.expectation is not each.expectation for each in entries)))
+
+
+def outcome(verdict: Verdict, known: Collection[str] = ()) -> Outcome:
+    """The outcome of a verdict, if the `known` violations are accepted."""
+    entries = checklist(verdict, known)
+    standings = {each.standing for each in entries}
+    if Standing.FAILED in standings:
+        return Outcome.VIOLATED
+    if verdict.cut == "interrupted":
+        return Outcome.INTERRUPTED
+    has_claims = any(each.result or each.item.topic is Topic.PROPERTY for each in entries)
+    if not (has_claims or verdict.obligations or verdict.checks_assertions or verdict.engine == "prover"):
+        return Outcome.NOTHING
+    if Standing.UNDECIDED in standings or verdict.assurance is Assurance.INCONCLUSIVE:
+        return Outcome.BUDGET if verdict.cut else Outcome.UNKNOWN
+    return Outcome.KNOWN if Standing.KNOWN in standings else Outcome.PASSED
+
+
+def unchecked(
+    verdict: Verdict, known: Collection[str] = (), accepted: Collection[Assurance] = COMPLETE | {Assurance.BOUNDED}
+) -> tuple[Entry, ...]:
+    """The entries that lack an `accepted` assurance although the verdict passes. A sample has no agenda, so none."""
+    if not verdict.agenda or Assurance.SAMPLED in accepted:
+        return ()
+    if outcome(verdict, known) not in (Outcome.PASSED, Outcome.KNOWN):
+        return ()
+    entries = checklist(verdict, known)
+    return tuple(each for each in entries if each.standing is not Standing.KNOWN and each.assurance not in accepted)
+
+
+def _item_of(verdict: Verdict, result: PropertyResult) -> Item:
+    if result.is_error:
+        return WHOLE_PROOF if WHOLE_PROOF in verdict.agenda else NO_ERRORS
+    return NO_DEADLOCK if result.kind == "deadlock" else Item(Topic.PROPERTY, result.name, result.place)
+
+
+def _entry(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
+    for result in _results(verdict, item):
+        return _of_result(verdict, item, result, known)
+    match item.topic:
+        case Topic.PROPERTY:
+            return _open(item, is_warning=False)
+        case Topic.DEADLOCK:  # not every engine looks for one
+            return _open(item, is_warning=True)
+        case Topic.ERRORS if verdict.error_free is not None:
+            return _in_all_states(verdict, Entry(item, Standing.PASSED, verdict.error_free))
+        case Topic.PROOF if verdict.assurance in COMPLETE:
+            return Entry(item, Standing.PASSED, verdict.assurance)
+        case Topic.ERRORS | Topic.PROOF:  # an expected or known violation can end the work
+            return _open(item, is_warning=verdict.assurance is not Assurance.INCONCLUSIVE)
+        case Topic.EXPECTATION:
+            for expectation in (e for e in verdict.expectations if e.place == item.place):
+                return _of_expectation(verdict, item, expectation)
+            return _open(item, is_warning=verdict.assurance in _PARTS)
+        case _:
+            assert_never(item.topic)
+
+
+def _results(verdict: Verdict, item: Item) -> Iterator[PropertyResult]:
+    for result in (p for p in verdict.properties if p.is_error or p.name == item.name):
+        if _item_of(verdict, result).topic is item.topic:
+            yield result
+
+
+def _of_result(verdict: Verdict, item: Item, result: PropertyResult, known: Collection[str]) -> Entry:
+    if result.status is Status.UNKNOWN:
+        return Entry(item, Standing.UNCHECKED if verdict.assurance in _PARTS else Standing.UNDECIDED, result=result)
+    if result.status in (Status.VIOLATED, Status.UNREACHED) and result in verdict.failures:
+        excused = Standing.UNDECIDED if result.is_error else Standing.KNOWN  # no search continues after an error
+        return Entry(item, excused if result.name in known else Standing.FAILED, result=result)
+    if result.status in (Status.VIOLATED, Status.REACHED):
+        return Entry(item, Standing.PASSED, Assurance.EXHAUSTIVE, result)
+    return _in_all_states(verdict, Entry(item, Standing.PASSED, _scope(verdict), result))
+
+
+def _of_expectation(verdict: Verdict, item: Item, expectation: Expectation) -> Entry:
+    """An engine that knows no shortest runs meets only a part of a line with a number of steps."""
+    if not expectation.met:
+        return Entry(item, Standing.UNDECIDED if expectation.met is None else Standing.FAILED, expectation=expectation)
+    if expect_line(expectation.text, expectation.place) != item:
+        return Entry(item, Standing.UNCHECKED, expectation=expectation)
+    entry = Entry(item, Standing.PASSED, Assurance.EXHAUSTIVE, expectation=expectation)
+    is_universal = any(p.name == expectation.about and p.status is Status.UNREACHED for p in verdict.properties)
+    return _in_all_states(verdict, entry) if is_universal else entry
+
+
+def _scope(verdict: Verdict) -> Assurance:
+    """The assurance of the properties that hold, also if others do not."""
+    if verdict.engine == "prover":
+        return Assurance.PROVED
+    if verdict.depth_bound is not None:
+        return Assurance.BOUNDED
+    return Assurance.INDUCTIVE if verdict.obligations else Assurance.EXHAUSTIVE
+
+
+def _in_all_states(verdict: Verdict, passed: Entry) -> Entry:
+    """A claim about all states is open as long as it assumes a view."""
+    if verdict.assumes_view:
+        return Entry(passed.item, Standing.UNCHECKED, result=passed.result, expectation=passed.expectation)
+    return passed
+
+
+def _open(item: Item, *, is_warning: bool) -> Entry:
+    return Entry(item, Standing.UNCHECKED if is_warning else Standing.UNDECIDED)

@@ -105,7 +105,7 @@ DECLARATIONS = (
     | named(ir.DefinitionDecl, "parameters type body")
     | named(ir.Property, "clauses asserted", kind="invariant lemma step reachable terminal assume", ignored="explicit")
     | named(ir.InstanceDecl, "sizes quorums constants limits constraints")
-    | named(ir.InstanceDecl, ignored="expected only implied_deadlock allow_deadlock engine view")
+    | named(ir.InstanceDecl, ignored="expected only implied_deadlock allow_deadlock allow_unchecked_errors engine view")
     | named(ir.Majorities)
     | named(ir.OfSize, "size")
     | named(ir.Listed, "members")

@@ -57,6 +57,7 @@ class _Lines:
     only: list[str] | None = None
     unnamed: int = 0  # the lines `check without lemmas`
     allow_deadlock: bool = False
+    allow_unchecked_errors: bool = False
     engine: ir.EngineName | None = None
     constraints: list[ir.Expr] = field(default_factory=list)
     view: ir.View | None = None
@@ -97,6 +98,7 @@ class _Instance:
             tuple(lines.constraints),
             (lines.only or []).count(DEADLOCK) == lines.unnamed > 0,
             lines.view,
+            lines.allow_unchecked_errors,
         )
 
     def _line(self, line: s.InstanceLine) -> None:
@@ -138,6 +140,8 @@ class _Instance:
                         lines.only.append(self._checkable(word))
             case s.AllowDeadlock():
                 lines.allow_deadlock = True
+            case s.AllowUncheckedErrors():
+                lines.allow_unchecked_errors = True
             case s.EngineLine(span, name):
                 self._once(s.Word(span, "engine"))
                 lines.engine = self._engine(name)

@@ -575,6 +575,7 @@ class InstanceDecl(Declared):
     constraints: tuple[Expr, ...] = ()
     implied_deadlock: bool = field(repr=False, default=False)  # `only` has it because of `check without lemmas` alone
     view: View | None = field(repr=False, default=None)  # it changes no run; only `explore.check` applies it
+    allow_unchecked_errors: bool = field(repr=False, default=False)  # freedom from errors is not on the agenda
 
     @property
     def formulas(self) -> tuple[Expr, ...]:
@@ -706,4 +707,5 @@ class Spec(Declared):
     @property
     def has_proof(self) -> bool:
         """Whether the spec is meant to be proved: it has lemmas, proofs or rankings."""
-        return bool(self.proofs or self.rankings) or any(p.kind == "lemma" and not p.asserted for p in self.properties)
+        lemmas = [p for p in self.properties if p.kind == "lemma" and not p.asserted]
+        return bool(lemmas or self.proofs or self.step_proofs or self.rankings)

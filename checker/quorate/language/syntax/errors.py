@@ -398,7 +398,7 @@ _SHAPES = {
     "view": "`view produced - consumed` or `view without count, Server.history`",
     "engine": "`engine native`",
     "check": "`check Agreement, Validity`",
-    "allow": "`allow deadlock`",
+    "allow": "`allow deadlock` or `allow unchecked errors`",
     "expect": "`expect states 3921`, `expect violated Agreement after 12 steps` or `expect unreachable Done`",
     "forall": "`forall x in S: condition`",
     "exists": "`exists x in S: condition`",

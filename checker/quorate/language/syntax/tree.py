@@ -943,6 +943,11 @@ class AllowDeadlock(Tree):
 
 
 @frozen
+class AllowUncheckedErrors(Tree):
+    """`allow unchecked errors`"""
+
+
+@frozen
 class ConstraintLine(Tree):
     """`constraint condition`, a state constraint."""
 
@@ -972,7 +977,7 @@ class EngineLine(Tree):
 
 InstanceLine: TypeAlias = (
     Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock | ConstraintLine | EngineLine
-    | ViewLine | ViewWithoutLine
+    | ViewLine | ViewWithoutLine | AllowUncheckedErrors
 )  # fmt: skip
 
 

@@ -355,6 +355,7 @@ class Builder(Transformer[Any, Any]):
     limit = s.Limit
     check = s.CheckLine
     allow_deadlock = s.AllowDeadlock
+    allow_unchecked_errors = s.AllowUncheckedErrors
     constraint = s.ConstraintLine
     engine = s.EngineLine
 

@@ -72,12 +72,16 @@ def _result_to_json(result: Result, number: int | None) -> JsonObject:
         "known": list(result.known),
         "digest": result.digest,
         "verdict": number,
+        "checklist": [
+            {"name": each.item.name, "standing": encode(each.standing), "assurance": encode(each.assurance)}
+            for each in result.entries
+        ],
     }
 
 
 def verdict_to_json(verdict: Verdict) -> JsonObject:
     """One complete verdict; `verdict_from_json` is the inverse."""
-    optional = ("contributions", "view", "assumes_view", "coverage")
+    optional = ("contributions", "view", "assumes_view", "coverage", "agenda", "error_free")
     return {name: value for name, value in encode(verdict).items() if value or name not in optional}
 
 

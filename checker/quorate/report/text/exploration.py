@@ -13,10 +13,12 @@ from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
+from quorate.report.text.unchecked import entry_names, not_checked
 from quorate.source import is_option
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Trace, Verdict
-from quorate.verdict.check import FAILED_ASSERTION
+from quorate.verdict.agenda import NO_DEADLOCK
+from quorate.verdict.check import FAILED_ASSERTION, unchecked
 from quorate.verdict.values import readable_sizes
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
@@ -65,6 +67,8 @@ def instance(verdict: Verdict) -> str:
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
     text, tone = _answer(verdict)
+    if not verdict.assumes_view and (entries := unchecked(verdict)):
+        return f"{text}; not fully checked: {some_names(entry_names(entries))}", "warn"
     is_universal = any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)
     if not verdict.assumes_view or not (is_universal or _assertions_hold(verdict)):
         return text, tone
@@ -149,7 +153,7 @@ def _whole(verdict: Verdict) -> str:
     covered = f"every reachable state, covered by {_states(verdict)}"
     states = covered if reduced else f"all {_states(verdict)}, depth {verdict.census.depth:,}"
     is_open = (reduced or verdict.engine == "reduced") and all(p.kind != "deadlock" for p in verdict.properties)
-    deadlocks = ", except for deadlocks" if is_open else ""
+    deadlocks = ", except for deadlocks" if is_open and NO_DEADLOCK not in verdict.agenda else ""
     return f"{states}; exhaustive for this instance{deadlocks}"
 
 
@@ -401,7 +405,8 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
 def _extent(result: PropertyResult, verdict: Verdict) -> str:
     """The scope in which a property holds."""
     census = verdict.source(result).census
-    match Assurance.EXHAUSTIVE if verdict.contributions else verdict.assurance:
+    is_whole = verdict.contributions and verdict.depth_bound is None
+    match Assurance.EXHAUSTIVE if is_whole else verdict.assurance:
         case Assurance.PROVED:
             return "proved for every size"
         case Assurance.INDUCTIVE:
@@ -457,6 +462,8 @@ def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
         yield from _remark(_expectation(expectation), look, tone)
     for note in verdict.notes:
         yield from (f"  {line}" for line in wrap_advice(printable(note), look.width - 2))
+    if entries := unchecked(verdict):
+        yield from _remark(f"warning: {not_checked(entries, verdict)}", look, "warn")
 
 
 def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:

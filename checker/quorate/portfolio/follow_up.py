@@ -1,0 +1,175 @@
+"""Follow-up searches, for the entries of a checklist that the search of an instance has left open.
+
+A plain search without a view comes first, and continues after each violation. If it cannot cover the instance, a hunt
+looks deeper. Both are bounded by counted work and use one thread, so each machine gets the same result.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from quorate import engines
+from quorate.explore.check import check
+from quorate.explore.engine import Engine
+from quorate.explore.problem import Options
+from quorate.explore.progress import OnProgress
+from quorate.explore.reference import up_to
+from quorate.explore.views import with_refuted_view
+from quorate.language import ir
+from quorate.language.liveness import without_liveness
+from quorate.source import SpecError
+from quorate.support.budget import STOPS, cause_of
+from quorate.support.plurals import count
+from quorate.verdict import Assurance, Contribution, Outcome, PropertyResult, Status, Verdict
+from quorate.verdict.agenda import NO_ERRORS, Standing
+from quorate.verdict.check import Entry, checklist, outcome
+
+MOST_STATES = 1_000_000
+"""The new states of a search. It may also repeat up to `MOST_REPEATED_STATES` of an earlier plain search."""
+
+MOST_REPEATED_STATES = 10_000_000
+MOST_INTERPRETED_STATES = 20_000
+MOST_ROUNDS = 4
+
+MOST_DEPTH_WITHOUT_VIEW = 1_000
+"""A view often hides a counter without a bound. A deeper search would only find the end of its declared range."""
+
+_PLAIN = ("interpreter", "native")
+
+
+def follow_up(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    options: Options,
+    progress: OnProgress,
+    verdict: Verdict,
+    engine: ir.EngineChoice,
+) -> Verdict:
+    """The verdict with what further searches settle. `engine` is the user's choice."""
+    if not _open(verdict, options.known) or not _may_help(verdict, options.known, engine):
+        return verdict
+    options = replace(options, stop_at_first=False, threads=1, keep_states=None, coverage=False)
+    plain = up_to(MOST_INTERPRETED_STATES)
+    if engine != "interpreter":
+        plain = replace(engines.engine("auto"), explore=engines.Automatic(fallback=plain).explore)
+    may_hunt = engine != "interpreter" and options.depth is None and not verdict.assumes_view
+    try:
+        for only_errors in (False, True):  # the ghost state for errors must not change a count of states
+            entries = _open(verdict, options.known)
+            if entries and only_errors == all(each.item == NO_ERRORS for each in entries):
+                further = _search(spec, decl, replace(options, all_history=only_errors), progress, verdict, plain)
+                verdict = _merged(verdict, further, options.known)
+                if further.cut or further.depth_bound is not None:
+                    break
+        if may_hunt and _open(verdict, options.known):
+            verdict = _merged(verdict, _hunt(spec, decl, options, progress), options.known)
+    except SpecError as error:
+        return replace(verdict, notes=(*verdict.notes, f"a follow-up has failed: {error.diagnostics[0].message}"))
+    except STOPS as stop:
+        return replace(verdict, cut=cause_of(stop))
+    return verdict
+
+
+def _open(verdict: Verdict, known: Collection[str]) -> list[Entry]:
+    """The open entries, unless a limit, a failure or an error has ended the check."""
+    if verdict.cut or outcome(verdict, known) is Outcome.VIOLATED or any(p.is_error for p in verdict.properties):
+        return []
+    return [each for each in checklist(verdict, known) if each.is_open]
+
+
+def _may_help(verdict: Verdict, known: Collection[str], engine: ir.EngineChoice) -> bool:
+    """An inconclusive verdict stands if the user has chosen its engine, or if it is that of a plain search."""
+    if outcome(verdict, known) is not Outcome.UNKNOWN or verdict.assumes_view:
+        return True
+    return engine == "auto" and verdict.engine not in _PLAIN
+
+
+def _search(
+    spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, first: Verdict, plain: Engine
+) -> Verdict:
+    entries = _open(first, options.known)
+    names = {each.expectation.about if each.expectation else each.item.name for each in entries}
+    counts = None in names and decl.view is None  # `expect states` is about no property
+    expected = tuple(each for each in decl.expected if counts or not isinstance(each, ir.ExpectStates))
+    depth = MOST_DEPTH_WITHOUT_VIEW if first.assumes_view and options.depth is None else options.depth
+    repeated = min(first.census.states, MOST_REPEATED_STATES) if first.engine in _PLAIN else 0
+    return check(
+        spec if any(p.name in names for p in spec.liveness) else without_liveness(spec),
+        replace(decl, engine=None, view=None, expected=expected),
+        replace(options, depth=depth, states=repeated + MOST_STATES),
+        progress,
+        engine=plain,
+    )
+
+
+def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+    from quorate.hunt.hunt import hunt
+    from quorate.hunt.rounds import Hunt
+
+    return hunt(without_liveness(spec), decl, Hunt(rounds=MOST_ROUNDS), replace(options, ends_early=False), progress)
+
+
+def _merged(first: Verdict, further: Verdict, known: Collection[str]) -> Verdict:
+    """The first verdict, with the results of the further one for its open entries, and with any new failure."""
+    is_as_deep = further.depth_bound in (None, first.depth_bound)
+    decided = [p for p in further.properties if p.status is not Status.UNKNOWN and (p.trace or is_as_deep)]
+    is_whole = is_as_deep and not further.cut and further.error_free is not None
+    if first.assumes_view and any(_is_new_finding(p, first) for p in decided):
+        first = with_refuted_view(first)
+    entries = [each for each in checklist(first, known) if each.is_open]
+    lines = {each.item.place for each in entries if each.expectation}
+    compared = {e.place: e for e in further.expectations if e.place in lines and e.met is not None}
+    names = {each.item.name for each in entries} | {e.about for e in compared.values()}
+    taken = [p for p in decided if p.name in names or _is_new_finding(p, first)]
+    merged = replace(
+        first,
+        properties=tuple({(p.name, p.kind): p for p in (*first.properties, *taken)}.values()),
+        expectations=tuple(compared.get(e.place, e) for e in first.expectations),
+        error_free=first.error_free or further.error_free,
+        contributions=(*_searches(first, taken), _contribution(further, taken)) if taken else first.contributions,
+        notes=(*first.notes, *_notes(further, taken)),
+        seconds=first.seconds + further.seconds,
+        cut="" if further.cut == "states" else further.cut,
+    )
+    if first.assumes_view and is_whole:
+        merged = _without_assumption(merged, further)
+    has_failed = any(p in taken and p.name not in known for p in merged.failures)
+    is_decided = is_whole and all(each.standing is not Standing.UNDECIDED for each in checklist(merged, known))
+    if not has_failed and not (is_decided and first.assurance is Assurance.INCONCLUSIVE):
+        return merged
+    assurance = Assurance.VIOLATED if merged.failures else further.assurance
+    merged = replace(merged, engine=further.engine, census=further.census, seed=further.seed, view="")
+    return replace(merged, assurance=assurance, reason="", assumes_view=False)
+
+
+def _without_assumption(verdict: Verdict, whole: Verdict) -> Verdict:
+    """A verdict under a view, whose claims are now those of a whole search. It keeps its count of states."""
+    census = replace(verdict.census, actions=whole.census.actions, vacuous=whole.census.vacuous)
+    notes = (*verdict.notes, "the results do not assume the view: a search without it has decided them")
+    return replace(verdict, assumes_view=False, error_free=whole.error_free, census=census, notes=notes)
+
+
+def _is_new_finding(result: PropertyResult, first: Verdict) -> bool:
+    """Whether a result has a run that shows what the first search has not found."""
+    before = [p.status for p in first.properties if (p.name, p.kind) == (result.name, result.kind)]
+    return result.trace is not None and before != [result.status]
+
+
+def _searches(first: Verdict, replaced: Collection[PropertyResult]) -> tuple[Contribution, ...]:
+    own = [p for p in first.properties if p.status is not Status.UNKNOWN and all(p.name != q.name for q in replaced)]
+    return first.contributions or (_contribution(first, own),)
+
+
+def _contribution(verdict: Verdict, decided: Collection[PropertyResult]) -> Contribution:
+    return Contribution(verdict.engine, tuple(p.name for p in decided), verdict.census, verdict.seed)
+
+
+def _notes(further: Verdict, taken: Collection[PropertyResult]) -> tuple[str, ...]:
+    """What a search has covered, unless the report lists it with its results."""
+    if taken:
+        return ()
+    if further.seed is not None:
+        return (f"a follow-up hunt found no error in {count(further.census.transitions, 'step')}",)
+    states = "all " * (further.error_free is Assurance.EXHAUSTIVE) + count(further.census.states, "state")
+    return (f"a follow-up search found no error in {states}",)

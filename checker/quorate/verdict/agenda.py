@@ -1,0 +1,42 @@
+"""The items of an agenda: what a check must decide. `explore.agenda` derives them, and a verdict settles them."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+
+from quorate.support.frozen import frozen
+from quorate.verdict.trace import Place
+
+
+class Topic(Enum):
+    PROPERTY = auto()
+    DEADLOCK = auto()
+    ERRORS = auto()  # false assertions, undefined operations and values out of range
+    EXPECTATION = auto()
+    PROOF = auto()  # all obligations, which include freedom from errors
+
+
+class Standing(Enum):
+    PASSED = auto()
+    FAILED = auto()
+    KNOWN = auto()  # violated, as the baseline says
+    UNDECIDED = auto()  # open, so the check is inconclusive
+    UNCHECKED = auto()  # open, because the search that was asked for does not cover it; this is a warning
+
+
+@frozen
+class Item:
+    """One thing to decide. Its `name` is also that of its test in JUnit and pytest."""
+
+    topic: Topic
+    name: str
+    place: Place | None = None
+
+
+NO_DEADLOCK = Item(Topic.DEADLOCK, "Deadlock")
+NO_ERRORS = Item(Topic.ERRORS, "no errors")
+WHOLE_PROOF = Item(Topic.PROOF, "all obligations")
+
+
+def expect_line(text: str, place: Place | None) -> Item:
+    return Item(Topic.EXPECTATION, f"expect {text.removeprefix('expect ')}", place)

@@ -1,0 +1,141 @@
+"""What no engine settles is named: as a warning if the check passes, and otherwise in the outcome."""
+
+import json
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate.portfolio import follow_up
+from quorate.support.budget import Stopped
+from quorate.verdict import Outcome
+from quorate.verdict.check import unchecked
+
+pytestmark = pytest.mark.compiler
+
+LARGE = """spec Large
+state digit: Map[1..12, 0..9] = []
+action turn(i in 1..12)
+    digit[i] := (digit[i] + 1) % 10
+    assert (sum j in 1..12: digit[j]) < {limit}
+invariant Known
+    digit[1] == 0
+reachable Turned
+    digit[2] == 1
+instance i
+    allow deadlock
+    expect violated Known
+"""
+CORRECT = LARGE.format(limit=200)
+COUNTER = """spec Counter
+state x: 0..9 = 0
+action up
+    x := min(x + 1, 9)
+    assert x < {limit}
+invariant Known
+    x != 1
+reachable Moved
+    x > 0
+instance i
+    allow deadlock
+"""
+
+
+@pytest.fixture
+def few_states(monkeypatch):
+    monkeypatch.setattr(follow_up, "MOST_STATES", 100)
+
+
+@pytest.fixture
+def command(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("QUORATE_CACHE", str(tmp_path / ".cache"))
+
+    def run(*words, cwd="."):
+        done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True, cwd=cwd)
+        return done.returncode, " ".join(done.stdout.split())
+
+    return run
+
+
+def test_a_result_that_is_left_out_is_not_a_success():
+    verdict = quorate.loads(COUNTER.format(limit=10) + "    check Moved\n    expect states 10\n").check()
+    assert verdict.outcome is Outcome.PASSED and not unchecked(verdict)
+    assert replace(verdict, properties=()).outcome is replace(verdict, expectations=()).outcome is Outcome.UNKNOWN
+    assert [each.item.name for each in unchecked(replace(verdict, error_free=None))] == ["no errors"]
+
+
+def test_a_hunt_finds_an_error_beyond_the_follow_up_search(few_states):
+    assert [p.code for p in quorate.loads(LARGE.format(limit=40)).check().failures] == ["Q0451"]
+
+
+def test_the_remedy_of_the_warning_works(few_states):
+    verdict = quorate.loads(CORRECT).check()
+    assert verdict.outcome is Outcome.PASSED and "`allow unchecked errors`" in quorate.as_text(verdict)
+    allowed = quorate.loads(CORRECT + "    allow unchecked errors\n").check()
+    assert allowed.outcome is Outcome.PASSED and not unchecked(allowed) and not allowed.notes
+
+
+def test_an_error_that_is_found_is_never_allowed():
+    text = COUNTER.format(limit=1) + "    allow unchecked errors\n"
+    assert [p.code for p in quorate.loads(text).check().failures] == ["Q0451"]
+
+
+@pytest.mark.parametrize(
+    ("stop", "outcome"), [(Stopped("time"), Outcome.PASSED), (KeyboardInterrupt(), Outcome.INTERRUPTED)]
+)
+def test_a_follow_up_that_is_stopped_settles_nothing(stop, outcome, monkeypatch):
+    def search(*_):
+        raise stop
+
+    monkeypatch.setattr(follow_up, "_search", search)
+    verdict = quorate.loads(CORRECT).check()
+    assert (verdict.outcome, verdict.error_free) == (outcome, None) and verdict.cut
+
+
+def test_a_view_that_is_seen_to_hide_behaviour_does_not_pass(few_states):
+    text = "spec V\nstate n: 0..99999 = 0\nstate x: Bool = false\naction up\n    n := n + 1\n    x := n > 1\n"
+    verdict = quorate.loads(text + "instance i\n    view x\n").check()
+    assert (verdict.outcome, verdict.reason) == (Outcome.UNKNOWN, "`view x` hides behaviour")
+
+
+@pytest.mark.slow
+def test_an_open_entry_is_a_warning_in_ci_and_pytest(command):
+    Path("large.spec").write_text(CORRECT)
+    for denied in (False, True):
+        Path("quorate.toml").write_text(f"deny-warnings = {json.dumps(denied)}\n")
+        for code, text in (command("quorate", "ci"), command("pytest")):
+            assert code == denied and "not fully checked: errors" in text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("limit", "code"), [(6, 1), (10, 0)])
+def test_a_known_violation_hides_no_error(limit, code, command):
+    Path("counter.spec").write_text(COUNTER.format(limit=limit))
+    Path("quorate.toml").write_text('deny-warnings = true\nbaseline = ["counter.spec:i:Known"]\n')
+    assert command("quorate", "ci")[0] == code
+
+
+@pytest.mark.slow
+def test_a_proof_of_steps_alone_is_a_job(command):
+    Path("few.spec").write_text(
+        "spec Few\nsort Node\nstate inside: Set[Node] = {}\naction enter(n in Node)\n    inside := inside union {n}\n"
+        "invariant Few\n    size(inside) <= 2\nproof Few by every step from Few\ninstance two\n    Node = 2\n"
+    )
+    code, text = command("quorate", "ci")
+    assert code == 1 and "1 proof" in text
+
+
+@pytest.mark.slow
+def test_a_cached_verdict_is_not_reused_for_another_base_behind_a_link(command):
+    for value, code in ((1, 0), (3, 1)):
+        (variants := Path(f"checkout{value}/lib/variants")).mkdir(parents=True)
+        Path(f"checkout{value}/specs").symlink_to("lib/variants")
+        (variants.parent / "base.spec").write_text(
+            f"spec Base\nstate x: 0..3 = 0\naction a\n    x := {value}\n"
+            "invariant Low\n    x <= 2\nreachable Moved\n    x > 0\n"
+        )
+        (variants / "variant.spec").write_text("spec Variant extends ../base\ninstance i\n")
+        assert command("quorate", "ci", "specs", cwd=f"checkout{value}")[0] == code
