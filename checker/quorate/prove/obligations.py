@@ -24,7 +24,7 @@ from quorate.prove.guidance import ClauseGoal, Guide
 from quorate.prove.known_start import is_step_known
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, range_ends
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
@@ -296,8 +296,7 @@ class _Planner:
 
     def bounds(self) -> None:
         """Add the obligations that the ends of all ranges are defined. An instance needs them for its types."""
-        ranges = (part for part in everything(replace(self.spec, instances=())) if isinstance(part, ty.Range))
-        for end in dict.fromkeys(end for each in ranges for end in (each.low, each.high)):
+        for end in range_ends(self.spec):
             if not self.e.analysis.total(end):
                 with placed(end.span):
                     condition = has_value(end, self.here, self.e)

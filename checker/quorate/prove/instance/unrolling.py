@@ -177,6 +177,7 @@ class Unrolling:
         values = self.interpreter.instance.worlds[self.world].constants
         for c in self.spec.constants:
             Seeding(self.e, self.domains, grounder).fix(c.type, Uninterpreted(Stored(c.name)), (), values[c.name])
+        for c in self.spec.constants:  # a range can mention any constant, and the grounder remembers what it has seen
             with suppress(TooCostly):  # then no other formula is grounded either
                 grounder.require(self.e.signature.well_typed(c.type, self.e.constants[c.name]))
 
