@@ -9,7 +9,8 @@ from quorate.language.endless import endless_orders
 from quorate.language.liveness import watched_steps
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
-from quorate.prove.liveness.orders import missing_maxima
+from quorate.prove.liveness.models import unknown_counts
+from quorate.prove.liveness.orders import missing_maxima, missing_sizes
 from quorate.prove.obligations import ProofPlan
 
 
@@ -40,6 +41,8 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
     finiteness = Finiteness(plan.spec, endless_orders(plan.spec))
     yield from _infinite_sets(finiteness, claim.ranking)
     yield from missing_maxima(finiteness, property_, claim.ranking)
+    yield from missing_sizes(finiteness, property_, claim.ranking)
+    yield from unknown_counts(plan, finiteness.endless)
     if plan.ends.get(property_.name) == "certainly":
         orders = " or ".join(sorted(finiteness.endless))
         yield f"it assumes that {orders} has an end, so a proof would be vacuous; bound only the elements that runs use"

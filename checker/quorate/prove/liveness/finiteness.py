@@ -45,9 +45,9 @@ class Finiteness:
 
     def endless_in(self, type_: ty.Type) -> list[str]:
         """The orders without an end that occur in the values of a type."""
-        return [p.name for p in self._parts(type_) if isinstance(p, ty.Order | ty.Sort) and p.name in self.endless]
+        return [p.name for p in self.parts(type_) if isinstance(p, ty.Order | ty.Sort) and p.name in self.endless]
 
-    def _parts(self, type_: ty.Type) -> list[ty.Type]:
+    def parts(self, type_: ty.Type) -> list[ty.Type]:
         """The type and all types in its values, also those of the members of quorums."""
         found = [*ty.types_in(type_, self.spec)]
         return found + [family.of for family in self.spec.quorums if ty.Quorum(family.name) in found]
@@ -63,7 +63,7 @@ class Finiteness:
             case ty.Option() | ty.Record() | ty.Message():
                 return all(map(self.can_be_bounded, ty.component_types(type_, self.spec)))
             case ty.Set() | ty.Map() | ty.Seq() | ty.Quorum() | ty.Bag() | ty.Queue():
-                return all(isinstance(part, _FINITE) for part in self._parts(type_)) and not self.endless_in(type_)
+                return all(isinstance(part, _FINITE) for part in self.parts(type_)) and not self.endless_in(type_)
             case _:
                 assert_never(type_)
 

@@ -5,9 +5,12 @@ A finite structure cannot show this, so a solver looks for one in which these or
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
 
+from quorate.language import types as ty
 from quorate.prove.assumptions import Assumption
+from quorate.prove.counting.first_order import SizeRemover
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
@@ -42,9 +45,21 @@ def needs_an_end(plan: ProofPlan, facts: Sequence[Assumption], child: Child) -> 
     return any(_sees_all(plan, fact) for fact in facts) and assumed_end(plan, facts, child) == "certainly"
 
 
+def unknown_counts(plan: ProofPlan, endless: AbstractSet[str]) -> Iterator[str]:
+    """The reasons why a structure would say nothing: a solver gets an unknown integer for the size of a set."""
+    for fact in (*plan.axioms, *plan.initial, *plan.ranges) if endless else ():
+        whole = with_axioms(fact.formula)
+        counted = {v.sort for x in t.subterms(whole) if x.op == "count" for v in x.bound}
+        if orders := [name for name in endless if ty.Order(name) in counted]:
+            sizes = SizeRemover(plan.vocabulary, generous=False)
+            sizes.without_sizes(whole)
+            if sizes.obstacle:
+                yield f"a `size` in `{fact.name}` may give {min(orders)} an end; proofs {sizes.obstacle}"
+
+
 def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
     """Whether the truth of a fact may change when an endless order gets more elements."""
-    return any(x.op == "var" and x.sort in plan.vocabulary.endless for x in t.subterms(with_axioms(fact.formula)))
+    return any(v.sort in plan.vocabulary.endless for x in t.subterms(with_axioms(fact.formula)) for v in x.bound)
 
 
 def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: Child, seconds: float) -> SolverAnswer:

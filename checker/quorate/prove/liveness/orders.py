@@ -6,7 +6,7 @@ for the invariants, must be true in the states of these runs. Apart from the spe
 * the axioms of a total order, of `zero`, `.next` and `.prev`, and induction. The natural numbers satisfy them.
 * a limit for an order that is encoded as integers. `Vocabulary.endless` makes this limit optional.
 * counting facts. They are about sorts, never about orders. The size of a set of terms becomes a formula about a few
-  elements, and `size(Term)` any positive number.
+  elements, and `size(Term)` any positive number. `missing_sizes` ensures that no run depends on this number.
 * the axiom that a set with an element has a least and a greatest one. Only `max` of infinitely many keys lacks this.
   Keys that are integers are finitely many, because variables and maps hold only integers of ranges.
 """
@@ -22,7 +22,7 @@ from quorate.language import types as ty
 from quorate.language.endless import endless_orders
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
-from quorate.language.traverse import everything, subterms
+from quorate.language.traverse import everything, reached, subterms
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.obligations import ProofPlan
 
@@ -37,11 +37,42 @@ def missing_maxima(finiteness: Finiteness, *also: object) -> Iterator[str]:
     """The reasons why a `max` may have no value in the steps, in the properties of states, or in further parts."""
     spec = finiteness.spec
     proved = tuple(p for p in spec.properties if p.kind not in ("reachable", "terminal"))
-    rest = replace(
-        spec, properties=proved, definitions=(), liveness=(), rankings=(), proofs=(), step_proofs=(), instances=(),
+    return _missing(finiteness, (replace(_system(spec), properties=proved), *also))
+
+
+def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
+    """The reasons why the runs, or further parts of the spec, depend on the size of an endless order.
+
+    The only allowed use is an assumed lower bound, which the natural numbers satisfy. Invariants do not restrict runs.
+    """
+    spec = finiteness.spec
+    assumed = (finiteness.inlined(clause) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
+    rest = [part for clause in assumed for part in _without_lower_bounds(clause)]
+    for part in reached(spec, (rest, _system(spec), *also)):
+        if isinstance(part, ir.SizeOf) and (orders := finiteness.endless_in(part.of)):
+            yield (
+                f"`size` in line {part.span.line} needs an end of {orders[0]}, but proofs of liveness take it as "
+                "endless; use a range of integers if it has an end, or assume only a lower bound of its size"
+            )
+
+
+def _without_lower_bounds(assumed: ir.Expr) -> list[ir.Expr]:
+    """The conjuncts of an assumption, with only `e` in place of `size(S) >= e`."""
+    match assumed:
+        case ir.And():
+            return [part for item in assumed.items for part in _without_lower_bounds(item)]
+        case ir.Binary(">" | ">=", ir.SizeOf(), bound) | ir.Binary("<" | "<=", bound, ir.SizeOf()):
+            return [bound]
+        case _:
+            return [assumed]
+
+
+def _system(spec: ir.Spec) -> ir.Spec:
+    """The spec without its properties, definitions, proofs and instances."""
+    return replace(
+        spec, properties=(), definitions=(), liveness=(), rankings=(), proofs=(), step_proofs=(), instances=(),
         refinements=(),
     )  # fmt: skip
-    return _missing(finiteness, (rest, *also))
 
 
 def needing_an_end(spec: ir.Spec) -> dict[str, str]:

@@ -13,6 +13,7 @@ from quorate.language.traverse import everything
 from quorate.prove.kernel import Accepted
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
+from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.results import Discharged
@@ -51,13 +52,14 @@ def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: S
 
 
 def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator[str]:
-    """The assumptions of the proofs: fair steps, and finitely many elements."""
+    """The assumptions of the proofs: fair steps, endless orders, and finitely many elements."""
     known = claims(plan.spec)
     proved = [known[p.name] for p in found if p.status is Status.HOLDS]
     yield from assumptions(plan.spec, [(claim.liveness, _used(plan, claim)) for claim in proved])
-    if any(claim.liveness.name in plan.ends for claim in proved):
-        orders = " and ".join(sorted(endless_orders(plan.spec)))
-        yield f"liveness is proved for {orders} without an end; it is not known whether the assumptions allow this"
+    if proved and (orders := " and ".join(sorted(endless_orders(plan.spec)))):
+        is_open = any(claim.liveness.name in plan.ends for claim in proved)
+        doubt = "; it is not known whether the assumptions allow this" if is_open else ""
+        yield f"liveness is proved for {orders} without an end{doubt}"
     sorts = {name: None for claim in proved for name in _counted(plan, claim)}
     if sorts:
         yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"
@@ -72,10 +74,10 @@ def _used(plan: ProofPlan, claim: Claim) -> list[ir.ActionDecl]:
 
 def _counted(plan: ProofPlan, claim: Claim) -> Iterator[str]:
     """The sorts and orders whose elements form the sets of a ranking. Endless orders have a bound instead."""
-    endless = endless_orders(plan.spec)
-    for each in claim.ranking.sets:
-        for binder in each.binders:
-            if not isinstance(binder.domain, ir.SetLiteral):
-                for part in everything((binder.type,)):
-                    if isinstance(part, ty.Sort | ty.Order) and part.name not in endless:
-                        yield part.name
+    finiteness = Finiteness(plan.spec, endless_orders(plan.spec))
+    ranking = claim.ranking
+    for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
+        if not isinstance(binder.domain, ir.SetLiteral):
+            for part in everything(finiteness.parts(binder.type)):  # a range can mention a size
+                if isinstance(part, ty.Sort | ty.Order) and part.name not in finiteness.endless:
+                    yield part.name
