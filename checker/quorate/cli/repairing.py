@@ -4,21 +4,22 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import command_line
-from quorate.cli.errors import exceeded
+from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.next_command import Next, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
-from quorate.cli.output.spec_files import edit_in_place, require_editable
+from quorate.cli.output.spec_files import edit_in_place, is_current, require_editable
 from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
-from quorate.language.load import Loaded
+from quorate.language.load import Loaded, load
 from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
@@ -66,9 +67,10 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
     for path, _ in found.loaded if request.write else ():
         require_editable(path)
     results, repairs, advice = list[Result](), list[object](), dict[str, Next | None]()
-    for path, loaded in found.loaded:
-        search = _FileSearch(path, loaded, request, console)
+    settled = set[str]()
+    for path, loaded in _bases_first(found) if request.write else found.loaded:
         try:
+            search = _FileSearch(path, _as_it_is_now(path, loaded, request), request, console)
             repair = search.result()
         except Stopped as reason:
             console.diagnose([exceeded(reason)])
@@ -82,7 +84,8 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             results.append(interrupted(path, "proof", "proof"))
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
-        results.append(replace(search.finish(repair, printed=not formats.fill_stdout), repair=repair))
+        results.append(replace(search.finish(repair, settled, printed=not formats.fill_stdout), repair=repair))
+        settled.update(os.path.realpath(source.name) for source in search.loaded.sources)
         advice[path] = None if results[-1].verdict is None else search.advice(repair)
         repairs.append(
             repair_to_json(repair, path, repair.repaired is not None and results[-1].verdict is repair.repaired)
@@ -94,6 +97,24 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
     formats.write(console, whole, {**document(whole), "repairs": repairs})
     recommend(console, formats, results, advice)
     return code
+
+
+def _bases_first(found: LoadedSpecs) -> Iterator[tuple[str, Loaded]]:
+    """The files, each after those that it extends or refines. So no edit changes a spec that already has its result."""
+    left = dict(found.loaded)
+    bases = {path: {os.path.realpath(base.name) for base in loaded.spec.bases} for path, loaded in found.loaded}
+    while left:
+        pending = {os.path.realpath(path) for path in left}
+        _, _, first = min((len(bases[path] & pending), i, path) for i, path in enumerate(left))
+        yield first, left.pop(first)
+
+
+def _as_it_is_now(path: str, loaded: Loaded, request: RepairRequest) -> Loaded:
+    """The spec with the lemmas that earlier searches have written. Raises SpecError and Stopped."""
+    if not request.write or all(map(is_current, loaded.sources)):
+        return loaded
+    with ResourceGuard(request.total or _TOTAL, request.memory):
+        return load(path)
 
 
 class _FileSearch:
@@ -131,11 +152,17 @@ class _FileSearch:
             candidates = (stored or b"").decode().splitlines()
             return find_lemmas(spec, options, total, candidates, line, hunt=self.request.solver["hunt"])
 
-    def finish(self, found: ProofRepair, printed: bool) -> Result:
-        """Writes the repair if that is requested, and prints it. The result is about the file as it is then."""
+    def finish(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
+        """Writes the repair if that is requested, and prints it. The result is about the file as it is then.
+
+        `settled` has the files that earlier results rest on. Through links, one file can be two different specs.
+        """
         written, refusal = "", None
         if self.request.write and found.repaired is not None:
             try:
+                if os.path.realpath(self.path) in settled:
+                    message = f"`{self.path}` is not written: an earlier result is about the same file"
+                    raise usage("Q0715", message, "name the file only once, or replace the link by a copy")
                 edit_in_place(self.path, self.loaded.sources, found.edits)
                 written = self.path
             except SpecError as error:

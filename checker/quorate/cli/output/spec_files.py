@@ -36,7 +36,7 @@ def edit_in_place(file: str, sources: Sequence[Source], changes: Sequence[TextCh
     require_editable(file)
     before = _content(file)
     for source in sources:
-        if not _is_current(source):
+        if not is_current(source):
             message = f"`{file}` is not written: `{source.name}` has changed during the search"
             raise usage("Q0715", message, "run the command again, or paste the lemmas")
     save_bytes(changed(before, changes), os.path.realpath(file))
@@ -49,7 +49,8 @@ def _content(file: str) -> bytes:
         raise usage("Q0715", f"`{file}` cannot be written: {error.strerror}") from None
 
 
-def _is_current(source: Source) -> bool:
+def is_current(source: Source) -> bool:
+    """Whether the file of a source still has its text."""
     try:
         return read_source(source.name).text == source.text
     except SpecError:
