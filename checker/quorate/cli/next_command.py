@@ -154,6 +154,8 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         return _as_page(verdict, context)
     if any(o.kind == "refused" for o in verdict.obligations):
         return Next("replace the unsupported construct", ["explain", "Q0902"])
+    if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):
+        return None  # no lemma or ranking helps the second solver
     has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:

@@ -65,7 +65,7 @@ from quorate.support.resource_limits import ResourceGuard
     help="Write the proof graph for Graphviz.",
 )
 @click.option("--smt2", metavar="DIR", help="Write each proved obligation as SMT-LIB 2.")
-@click.option("--recheck", is_flag=True, help="Check each proved obligation with cvc5, if it is installed.")
+@click.option("--recheck", is_flag=True, help="Accept only the proofs that cvc5 confirms.")
 @click.option("--suggest", is_flag=True, hidden=True)
 @click.option("--repair", is_flag=True, hidden=True)  # with the next three, the former spelling of `quorate infer`
 @click.option("--write", is_flag=True, hidden=True)
@@ -128,6 +128,8 @@ def command(
         raise usage("Q0713", "`--k` needs `--finite`", "k-induction is available only for a finite instance")
     if solver["only"] and instance is not None:
         raise usage("Q0713", "`--only` cannot be used with `--finite`", "it selects a part of a proof for every size")
+    if solver["recheck"] and instance is not None:
+        raise usage("Q0713", "`--recheck` cannot be used with `--finite`", "cvc5 checks only proofs for every size")
     request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit, memory, overrides)
     results = list(proof_results(found, request, console, found.watchers(watches)))
     code = worst(of_outcome(result.outcome) for result in results)

@@ -13,6 +13,8 @@ from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
 from quorate.support.frozen import frozen
 
+_DOUBTS = {"sat": "cvc5 contradicts its proof", "missing": "its proof is not confirmed, since cvc5 is not installed"}
+
 
 @frozen
 class Opinion:
@@ -30,27 +32,25 @@ def files(results: Iterable[Discharged]) -> Iterator[tuple[str, str]]:
             yield f"{number:03}-{name}.smt2", f"{comment(r.obligation.name)}\n{r.script.text}"
 
 
-def opinions(results: Iterable[Discharged], seconds: float, jobs: int) -> tuple[Opinion, ...] | None:
-    """The answers of cvc5 for all obligations that a solver proved; None if cvc5 is not installed."""
-    proved = [r for r in results if r.script is not None]
+def rechecked(results: Sequence[Discharged], seconds: float, jobs: int) -> tuple[tuple[Discharged, ...], tuple[str]]:
+    """The results after a check with cvc5, and a note about it. A solver's proof remains only if cvc5 confirms it."""
+    proved = [r for r in results if r.status == "proved" and not r.obligation.decided]
     threads: Threads[Discharged, Opinion] = Threads(jobs)
     with closing(threads):
-        found = tuple(future.result() for future in [threads.submit(partial(_ask, seconds), r) for r in proved])
-    return None if any(o.answer == "missing" for o in found) else found
+        opinions = [future.result() for future in [threads.submit(partial(_ask, seconds), r) for r in proved]]
+    doubts = {o.obligation: o.answer for o in opinions if o.answer != "unsat"}
 
+    def confirmed(r: Discharged) -> Discharged:
+        if (answer := doubts.get(r.obligation.name)) is None:
+            return r
+        return Discharged(r.obligation, "unknown", reason=_DOUBTS.get(answer, "cvc5 does not confirm its proof"))
 
-def rechecked(results: Sequence[Discharged], seconds: float, jobs: int) -> tuple[tuple[Discharged, ...], tuple[str]]:
-    """The results after a check with cvc5, and a note about it. An obligation that cvc5 contradicts is undecided."""
-    checked = opinions(results, seconds, jobs)
-    if checked is None:
-        return tuple(results), ("the proof was not checked with cvc5, which is not installed",)
-    if against := [o.obligation for o in checked if o.answer == "sat"]:
-        why = "cvc5 contradicts its proof"
-        kept = (Discharged(r.obligation, "unknown", reason=why) if r.obligation.name in against else r for r in results)
-        return tuple(kept), (f"cvc5 contradicts: {', '.join(against)}",)
-    undecided = [o.obligation for o in checked if o.answer != "unsat"]
-    note = f"cvc5 agrees on {len(checked) - len(undecided)} of {len(checked)} obligations"
-    return tuple(results), (note + (f"; undecided by cvc5: {', '.join(undecided)}" if undecided else ""),)
+    note = f"cvc5 agrees on {len(opinions) - len(doubts)} of {len(opinions)} obligations"
+    if against := [name for name, answer in doubts.items() if answer == "sat"]:
+        note = f"cvc5 contradicts: {', '.join(against)}"
+    elif "missing" in doubts.values():
+        note = "`--recheck` needs cvc5: install it with `pip install cvc5`"
+    return tuple(map(confirmed, results)), (note,)
 
 
 def _ask(seconds: float, r: Discharged) -> Opinion:
