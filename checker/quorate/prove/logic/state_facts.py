@@ -35,13 +35,9 @@ class FactWriter:
         if v is None:
             return ""
         args = (self.element(*argument) for argument in zip(sorts, values, strict=True))
-        entry = _Entry(self.spec, iter(name.path), args, bool(value))
         if v.kind == "cut":
             return _literal(f"{next(args)}.reaches({next(args)})", not value)
-        text = entry.variable(v)
-        if name.path[-1:] == ("flag",):
-            return f"{text} {'!=' if value else '=='} none"
-        return text if isinstance(sort, ty.Bool) else f"{text} == {self.element(sort, value)}"
+        return _Entry(self.spec, iter(name.path), args, bool(value), self.element(sort, value)).variable(v)
 
     def element(self, sort: Sort, value: int) -> str:
         match sort:
@@ -67,13 +63,14 @@ def _literal(text: str, holds: bool) -> str:
 class _Entry:
     """Writes one scalar inside a variable. It consumes the path of the symbol and the texts of its arguments.
 
-    A Boolean is negated unless it `holds`.
+    A Boolean is negated unless it `holds`. Any other scalar has the `value`.
     """
 
     spec: ir.Spec
     path: Iterator[Part]
     args: Iterator[str]
     holds: bool
+    value: str
 
     def variable(self, v: ir.VariableDecl) -> str:
         if v.message is not None:
@@ -85,25 +82,32 @@ class _Entry:
         return self.inside(v.name, v.type)
 
     def inside(self, text: str, type_: ty.Type) -> str:
-        """The expression for the scalar inside `text`; for a flag, that for its option."""
+        """The fact about the scalar inside `text`."""
         match type_:
             case ty.Map(key, value):
                 return self.inside(f"{text}[{self.argument(key)}]", value)
             case ty.Set(item):
                 return f"{self.argument(item)} {'in' if self.holds else 'not in'} {text}"
             case ty.Seq(_, item):
-                is_length = next(self.path) == "length"
-                return f"length({text})" if is_length else self.inside(f"{text}[{next(self.args)}]", item)
+                if next(self.path) == "length":
+                    return f"length({text}) == {self.value}"
+                return self.inside(f"{text}[{next(self.args)}]", item)
             case ty.Option(item):
-                return text if next(self.path) == "flag" else self.inside(text, item)
+                if next(self.path) == "flag":
+                    return f"{text} {'!=' if self.holds else '=='} none"
+                return self.inside(text, item)
             case ty.Record() | ty.Message():
                 part = next(self.path)
                 assert isinstance(part, FieldName)
-                return self.inside(f"{text}.{part.name}", dict(ty.fields(self.spec, type_))[part.name])
+                union = ty.union(self.spec, type_)
+                if union and part.name == ty.CASE:
+                    return f"{text} is {self.value}"
+                inner = text if union and union.untagged else f"{text}.{part.name}"
+                return self.inside(inner, dict(ty.fields(self.spec, type_))[part.name])
             case ty.Bool():
                 return _literal(text, self.holds)
             case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                return text
+                return f"{text} == {self.value}"
             case ty.Bag() | ty.Queue():
                 raise TypeError(f"{ty.show(type_)} has no symbols")
             case _:
@@ -113,9 +117,18 @@ class _Entry:
         """A key or an element. Only options, records and messages are split into several arguments."""
         if isinstance(type_, ty.Option):
             return "none" if next(self.path) == "absent" else self.argument(type_.item)
+        if union := ty.union(self.spec, type_):
+            return self.case(union, {name: self.argument(ft) for name, ft in union.fields})
         if isinstance(type_, ty.Record):
             return f"{type_.name}({', '.join(self.argument(ft) for _, ft in ty.fields(self.spec, type_))})"
         return self.message(type_.name) if isinstance(type_, ty.Message) else next(self.args)
+
+    def case(self, union: ir.UnionDecl, shown: Mapping[str, str]) -> str:
+        """A value of a union or of an enum with fields, from the texts of the fields of all cases."""
+        names = next(e.values for e in self.spec.enums if ty.Enum(e.name) == union.fields[0][1])
+        name = shown[ty.CASE]
+        own = ", ".join(shown[field] for field, _ in union.cases[names.index(name)])
+        return own if union.untagged else f"{name}({own})" if own else name
 
     def message(self, kind: str) -> str:
         """`M(…) from a to b`."""
