@@ -18,14 +18,20 @@ from quorate.prove.logic.values import NotInLogic, OptionV, RecordV, Signature, 
 
 def first(signature: Signature, type_: ty.Type, contains: Callable[[SymbolicValue], Term]) -> SymbolicValue:
     """The first element of a set."""
+    variables, element, is_value = one_pattern(signature, type_)
+    chosen = choice(variables, t.and_(is_value, contains(element)), FIRST)
+    return signature.filled(type_, element, {v.name: x for v, x in zip(variables, chosen.values, strict=True)})
+
+
+def one_pattern(signature: Signature, type_: ty.Type) -> tuple[tuple[Term, ...], SymbolicValue, Term]:
+    """Variables, one pattern over them for all values of the type, and the condition that they must satisfy."""
     variables: list[Term] = []
     bits: list[Term] = []
     element = _pattern(signature, type_, variables, bits)
     used = signature.equal(type_, element, signature.arbitrary(type_)).free  # the case of an enum decides most bits
     variables = [v for v in variables if v.name in used]
     are_bits = (t.or_(t.eq(v, t.integer(0)), t.eq(v, t.integer(1))) for v in bits if v in variables)
-    chosen = choice(variables, t.and_(*are_bits, contains(element)), FIRST)
-    return signature.filled(type_, element, {v.name: x for v, x in zip(variables, chosen.values, strict=True)})
+    return tuple(variables), element, t.and_(*are_bits)
 
 
 def _pattern(signature: Signature, type_: ty.Type, variables: list[Term], bits: list[Term]) -> SymbolicValue:
