@@ -23,6 +23,7 @@ from quorate.prove.solver.finite_scope import (
     contradiction,
     counted_scopes,
     further_scopes,
+    named_scopes,
     scope,
     without_slots,
 )
@@ -119,6 +120,7 @@ def _other_scopes(plan: ProofPlan, *alternatives: Sequence[Assumption]) -> Itera
     yield from (replace(two, sizes={**two.sizes, ty.Order(order.name): 1}) for order in plan.spec.orders)
     if objects := plan.evaluator.signature.reified:  # a formula can name more sets than there are elements
         yield from (replace(two, sizes={**two.sizes, **dict.fromkeys(objects, size)}) for size in (3, 4))
+    yield from named_scopes(plan, tuple(formulas))
 
 
 def _possible_in(scopes: Iterable[FiniteScope], *alternatives: Sequence[Assumption]) -> bool:

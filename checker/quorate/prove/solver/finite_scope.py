@@ -9,6 +9,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import islice, product
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -29,6 +30,7 @@ from quorate.prove.solver.slots import SlotGrounder
 from quorate.support.frozen import frozen
 
 _MOST_LITERALS = 8
+_MOST_GUESSES, _MOST_ELEMENTS = 8, 128  # of scopes with named sizes, and of a sort in them
 _MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds
 _COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
 
@@ -207,9 +209,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     """
     formulas = {goal, *(f.formula for f in facts if f.source != COUNTING)}
     parts = [x for formula in formulas for x in t.subterms(with_axioms(formula))]
-    sorts = {v.sort for x in parts if x.op == "count" for v in x.bound}
-    sorts |= {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
-    counted = [sort for sort in sorts if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums]
+    counted = [sort for sort in _counted(parts) if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums]
     small, total = scope(plan, 2), 0
     for size in _COUNTED_SIZES if counted else ():
         integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
@@ -218,6 +218,37 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
         if total > _MOST_INSTANCES:
             return
         yield larger
+
+
+def named_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
+    """Scopes with sizes that the spec names: in its instances, or by literals that it compares sizes with.
+
+    Sorts whose size the formulas do not use stay small. Scopes in which the formulas become too large are left out.
+    """
+    small = scope(plan, 2)
+    near: dict[ty.Sort | ty.Order, set[int]] = {}
+    for comparison in (x for formula in formulas for x in t.subterms(formula) if x.op in ("eq", "le")):
+        parts = list(t.subterms(comparison))
+        for sort in _counted(parts) - plan.vocabulary.enums.keys():
+            if isinstance(sort, ty.Sort | ty.Order):
+                literals = (x.number for x in parts if x.op == "int" and x.number > 1)
+                near.setdefault(sort, set()).update(size for n in literals for size in (n, n + 1))
+    declared = [tuple(dict(decl.sizes).get(sort.name, 2) for sort in near) for decl in plan.spec.instances]
+    guessed = islice(product(*(sorted(sizes) or [2] for sizes in near.values())), _MOST_GUESSES)
+    left = _MOST_INSTANCES
+    for sizes in dict.fromkeys((*declared, *guessed)) if near else ():
+        if max(sizes) <= _MOST_ELEMENTS:
+            chosen: dict[Sort, int] = dict(zip(near, sizes, strict=True))
+            larger = FiniteScope({**small.sizes, **chosen}, scope(plan, max(sizes)).integers)
+            if (cost := sum(instances(formula, larger) for formula in formulas)) <= left:
+                left -= cost
+                yield larger
+
+
+def _counted(parts: Sequence[Term]) -> set[Sort]:
+    """The sorts whose elements these terms count."""
+    sorts = {v.sort for x in parts if x.op == "count" for v in x.bound}
+    return sorts | {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
 
 
 def _beyond(integers: range, spec: ir.Spec) -> set[int]:
