@@ -57,6 +57,7 @@ from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
+from tests.fuzz.range_specs import ranges_text
 from tests.fuzz.refusals import tables
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
@@ -226,6 +227,7 @@ KINDS = {
     "guards": (guards_text, {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "counting": (counting_text, COUNTING),
     "counters": (counters_text, {counting.counts_hold: 1, validation.formulas_agree: 3}),
+    "ranges": (ranges_text, {safety.bounded_runs_agree: 1, safety.induction_agrees: 1}),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
     "choices": (choices_text, CHOICES),

@@ -60,6 +60,12 @@ def test_engines_agree_on_fair_lossy_links() -> None:
 
 
 @pytest.mark.slow
+def test_engines_agree_on_computed_bounds_of_ranges() -> None:
+    campaign = compare(seed=1, specs=8, kind="ranges")
+    assert campaign.checked["induction_agrees"] and not campaign.refused and not campaign.unsupported.total()
+
+
+@pytest.mark.slow
 def test_names_change_no_proof() -> None:
     campaign = compare(seed=1, specs=40, kind="quantifiers")
     assert campaign.checked["names_for_solvers"] - campaign.unsupported["names_for_solvers"] > 30
