@@ -13,6 +13,7 @@ import platform
 import shlex
 import shutil
 import tempfile
+import threading
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
@@ -30,6 +31,7 @@ RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "liv
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
 LEAST_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
+STACK_BYTES = 64 << 20  # as in model_thread.h
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
 
@@ -108,9 +110,20 @@ def kept(work: Work) -> ctypes.CDLL | None:
     """The cached library of a program, or None. Raises BuildError if there is no compiler."""
     place = _store().path(_library_name(work))  # loading a damaged library would crash this process
     try:
-        return None if place is None else ctypes.CDLL(str(place))
+        return None if place is None else _load(place)
     except OSError:  # made for another system: compile it again
         return None
+
+
+def use_large_stacks() -> None:
+    """Give all threads that Python starts from now on enough stack to run a model."""
+    if (before := threading.stack_size(STACK_BYTES)) > STACK_BYTES:
+        threading.stack_size(before)
+
+
+def _load(file: Path) -> ctypes.CDLL:
+    use_large_stacks()
+    return ctypes.CDLL(str(file))
 
 
 def build(work: Work, budget: Budget = UNLIMITED) -> ctypes.CDLL:
@@ -173,7 +186,7 @@ class Compilation:
         made = self._place / "model.so"
         try:
             _store().put(_library_name(self._work), made.read_bytes())
-            return kept(self._work) or ctypes.CDLL(str(made))
+            return kept(self._work) or _load(made)
         except OSError as error:
             raise BuildError(f"the compiled library cannot be loaded: {error}") from None
 

@@ -14,6 +14,7 @@ from functools import partial
 from typing import TypeVar
 
 from quorate.explore.answer import End
+from quorate.native.build import use_large_stacks
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
 from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
 from quorate.native.disk.local.directory import file_names
@@ -31,6 +32,7 @@ class Member:
     def __init__(self, shard: Shard, settings: ShardSettings) -> None:
         shard.open(settings)
         self.shard, self.settings = shard, settings
+        use_large_stacks()  # the threads start before the model is loaded
         self.pool = ThreadPoolExecutor(settings.threads)
         self.names: set[int] = set()
 

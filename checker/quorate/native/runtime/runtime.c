@@ -122,7 +122,7 @@ static void start_helpers(Search *search)
 {
     while (search->helpers + 1 < search->options.threads) {
         Worker *w = &search->workers[search->helpers + 1];
-        if (pthread_create(&w->thread, NULL, help, w)) return;
+        if (!start_thread(&w->thread, help, w)) return;
         search->helpers++;
     }
 }

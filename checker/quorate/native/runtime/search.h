@@ -15,6 +15,7 @@
 #define SEARCH_H
 
 #include "model.h"
+#include "model_thread.h"
 #include "runtime.h"
 
 #include <pthread.h>

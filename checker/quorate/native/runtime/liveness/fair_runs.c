@@ -190,7 +190,7 @@ static void take_all_steps(FairGraph *g)
         part->source = (uint32_t)(g->states * i / threads);
         part->to = (uint32_t)(g->states * (i + 1) / threads);
     }
-    while (running < threads && !pthread_create(&workers[running].thread, NULL, take_steps, &workers[running])) running++;
+    while (running < threads && start_thread(&workers[running].thread, take_steps, &workers[running])) running++;
     take_steps(&workers[0]);
     for (uint32_t i = 1; i < running; i++) pthread_join(workers[i].thread, NULL);
     for (uint32_t i = running; i < threads; i++) take_steps(&workers[i]);

@@ -13,11 +13,11 @@
 #include "classes.h"
 #include "containers/queue.h"
 #include "coverage.h"
+#include "model_thread.h"
 #include "runs.h"
 
-#define STACK_BYTES ((size_t)64 << 20) /* generated code has whole states on its stack */
-#define FIRST_PAUSE 4                  /* expanded states; early classes save work, but are soon out of date */
-#define FEW_STATES 64                  /* one thread expands these, because more take longer to start */
+#define FIRST_PAUSE 4 /* expanded states; early classes save work, but are soon out of date */
+#define FEW_STATES 64 /* one thread expands these, because more take longer to start */
 
 /* The limits of the guess (alone.h). A complete guess saves rounds, but an incomplete one is wasted work. */
 #define GUESS_WORK 512   /* evaluations for each expanded state */
@@ -42,16 +42,12 @@ static void *run_job(void *worker)
 static bool run(Search *search, void (*job)(Worker *w), uint64_t threads)
 {
     if (GET(search->end) != RUNNING) return false;
-    pthread_attr_t attributes;
-    pthread_attr_init(&attributes);
-    pthread_attr_setstacksize(&attributes, STACK_BYTES);
     search->job = job;
     search->cursor = 0;
     Worker *w = search->workers;
-    while (w < search->workers + threads && !pthread_create(&w->thread, &attributes, run_job, w)) w++;
+    while (w < search->workers + threads && start_thread(&w->thread, run_job, w)) w++;
     if (w == search->workers) reduced_stop(search, STOPPED_MEMORY);
     while (w > search->workers) pthread_join((--w)->thread, NULL);
-    pthread_attr_destroy(&attributes);
     return GET(search->end) == RUNNING;
 }
 
@@ -83,7 +79,9 @@ static void begin_round(Worker *w)
     for (uint32_t finding = 0; finding < FIRST_GOAL + w->task->goal_count; finding++)
         SET(search->findings[finding].pending, false);
     search->analysis = NULL;
-    search->queue.count = search->stored = search->expanded = 0;
+    search->queue.count = 0; /* clang 14 rejects a chain of assignments to atomic variables */
+    search->stored = 0;
+    search->expanded = 0;
     search->rounds++;
     prepare_caches(w);
     store_initial_states(w);

@@ -1,0 +1,86 @@
+"""The code in C with the compiler and the small stacks of macOS and Alpine."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+
+import pytest
+from quorate.explore.problem import Options
+from quorate.native import build
+from quorate.native.compiler.program import generate
+from quorate.reduction.native import engine, library
+from quorate.reduction.split import split
+
+from tests.reduction.native.test_reduced_search import ELECTION, problem_of
+
+pytestmark = pytest.mark.slow
+
+PACKAGE = build.SOURCES.parents[1]
+MODELS = {
+    "breadth_first.c": {"symmetric": True},
+    "fair_runs.c": {"symmetric": True, "fairness": True},
+    "walker.c": {"symmetric": False, "fairness": True, "walks": True},
+}
+
+
+class Generated(Exception):
+    """Ends a search with the text of its model."""
+
+
+def program_with(file, monkeypatch):
+    question = problem_of(ELECTION)
+    if file.name == "adaptor.c":
+
+        def stop(_, work):
+            raise Generated(work.source)
+
+        monkeypatch.setattr(library, "with_runtime", stop)
+        with pytest.raises(Generated) as found:
+            engine.search(question, split(question), Options())
+        return str(found.value)
+    model = generate(question, 16, **MODELS[file.name]).text if file.name in MODELS else ""
+    return f'{model}\n#include "{file}"\n'
+
+
+@pytest.mark.skipif(shutil.which("clang") is None, reason="clang is not installed")
+@pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.c")), ids=lambda file: file.name)
+def test_clang_compiles_each_kernel_without_warnings(file, tmp_path, monkeypatch):
+    (tmp_path / "program.c").write_text(program_with(file, monkeypatch))
+    flags = [*(flag for flag in build.FLAGS if flag != "-w"), "-Wall", "-Wextra", "-Werror"]
+    flags += ["-Wno-ignored-optimization-argument"]  # one of the flags is for gcc
+    flags += ["-Wno-unused-function"]  # kernels share headers
+    if file.name in (*MODELS, "adaptor.c"):
+        flags += ["-Wno-unused", "-Wno-unused-parameter", "-Wno-parentheses-equality"]  # as in every model
+    subprocess.run(["clang", *flags, f"-I{build.SOURCES}", "-c", "program.c"], cwd=tmp_path, check=True)
+
+
+WITH_SMALL_STACKS = """
+import ctypes, sys
+if sys.platform == "linux":
+    libc, attributes = ctypes.CDLL(None), ctypes.create_string_buffer(128)
+    libc.pthread_attr_init(attributes)
+    libc.pthread_attr_setstacksize(attributes, ctypes.c_size_t(128 << 10))
+    assert libc.pthread_setattr_default_np(attributes) == 0
+from quorate.cli import main
+main()
+"""
+
+LARGE_STATES = """
+spec Disk
+state block: Map[0..20000, 0..999999999999999999] = []
+action write(b in 0..6)
+    block[b] := 1
+invariant NotFull
+    exists b in 0..6: block[b] == 0
+instance one
+"""
+
+
+@pytest.mark.parametrize("command", ["check --engine native", "check --disk states", "hunt"])
+def test_a_state_can_be_larger_than_the_default_stack_of_a_thread(command, tmp_path):
+    (tmp_path / "disk.spec").write_text(LARGE_STATES)
+    words = [sys.executable, "-c", WITH_SMALL_STACKS, *command.split(), "-q", "--jobs", "2", "disk.spec"]
+    ran = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True)
+    assert (ran.returncode, "NotFull" in ran.stdout) == (1, True), ran.stderr
