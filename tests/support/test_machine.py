@@ -44,6 +44,7 @@ CASES = {
         {"memory/memory.limit_in_bytes": 4 * GIB, "memory/inner/memory.limit_in_bytes": GIB},
         (6, GIB),
     ),
+    "a limit that throttles": ((V2, "/", "0::/\n"), {"memory.max": 4 * GIB, "memory.high": GIB}, (6, GIB)),
     "limits above the machine": ((V2, "/", "0::/\n"), {"memory.max": 99 * GIB, "cpu.max": "900 100"}, (6, 16 * GIB)),
     "damaged limits": ((V2, "/", "0::/\n"), {"memory.max": "", "cpu.max": "1 0"}, (6, 16 * GIB)),
     "damaged lists": (("\n", "/", "what\n"), {}, (6, 16 * GIB)),

@@ -24,6 +24,7 @@ from quorate.support.budget import UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, source_digest
 from quorate.support.frozen import frozen
+from quorate.support.host import install_command
 from quorate.support.store import Store
 
 SOURCES = Path(__file__).parent / "runtime"
@@ -53,13 +54,20 @@ def find_compiler() -> Compiler | None:
     """The compiler named by $CC, else `cc`, `gcc` or `clang`, else the one in the `ziglang` package, else None."""
     if found := _working(*_wished()):
         return replace(found, is_wished=True)
-    if found := _working("cc") or _working("gcc") or _working("clang"):
+    found = _working("cc") or _working("gcc") or _working("clang")
+    if importlib.util.find_spec("ziglang") is None or (found is not None and _has_headers(found)):
         return found
-    if importlib.util.find_spec("ziglang") is not None:
-        from importlib import metadata
+    from importlib import metadata
 
-        return Compiler((*processes.module("ziglang", "cc"), _FOR_ZIG), f"ziglang {metadata.version('ziglang')}")
-    return None
+    return Compiler((*processes.module("ziglang", "cc"), _FOR_ZIG), f"ziglang {metadata.version('ziglang')}")
+
+
+def _has_headers(compiler: Compiler) -> bool:
+    """Whether it finds the headers of the C library, which many systems have in a package of their own."""
+    try:
+        return processes.run([*compiler.command, "-E", RUNTIME], directory=SOURCES, seconds=10).returncode == 0
+    except OSError:
+        return False
 
 
 def compiler_notes() -> tuple[str, ...]:
@@ -159,9 +167,7 @@ class Compilation:
                 files = ["-include", "model.c", str(SOURCES / kernel)]
                 files += [] if kernel == WALKER else [str(_runtime_object(self._place))]
             command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", *files]
-            with open(self._place / "errors", "wb") as errors:
-                command += ["-shared", "-o", "model.so"]
-                self._process = processes.start(command, stderr=errors.fileno(), directory=self._place)
+            self._process = _start_compiler([*command, "-shared", "-o", "model.so"], self._place)
         except OSError as error:
             raise BuildError(f"the C compiler cannot be started: {error}") from None
 
@@ -202,6 +208,23 @@ class Compilation:
         self._scratch.cleanup()
 
 
+def _start_compiler(command: list[str], scratch: Path) -> processes.Process:
+    """Start the compiler in a directory, where it writes the file `errors`. Raises OSError."""
+    variables: dict[str, str] = {}
+    if _FOR_ZIG in command and not _zig_has_cache():
+        variables["ZIG_GLOBAL_CACHE_DIR"] = str(directory("zig") or scratch)
+    with open(scratch / "errors", "wb") as errors:
+        return processes.start(command, stderr=errors.fileno(), directory=scratch, variables=variables)
+
+
+def _zig_has_cache() -> bool:
+    """Whether zig can write to its own cache, without which it fails."""
+    caches = os.environ.get("XDG_CACHE_HOME") or (os.environ.get("HOME") or os.devnull) + "/.cache"
+    place = Path(os.environ.get("ZIG_GLOBAL_CACHE_DIR") or f"{caches}/zig")
+    nearest = next((each for each in (place, *place.parents) if os.path.exists(each)), place)
+    return os.path.isdir(nearest) and os.access(nearest, os.W_OK)
+
+
 def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
     """Wait for the compiler, with reports of the wait, and return whether it has ended."""
     clock = Stopwatch()
@@ -215,7 +238,7 @@ def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
 def _compiler() -> Compiler:
     found = find_compiler()
     if found is None:
-        raise BuildError("there is no C compiler (`cc`, or `pip install ziglang`)")
+        raise BuildError(f"there is no C compiler (`cc`, or `{install_command('ziglang')}`)")
     return found
 
 
@@ -230,8 +253,7 @@ def _runtime_object(scratch: Path) -> Path:
     if (place := store.path(name)) is not None:
         return place
     command = [*_compiler().command, *options, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME), "-o", str(made)]
-    with open(scratch / "errors", "wb") as errors:
-        process = processes.start(command, stderr=errors.fileno(), directory=scratch)
+    process = _start_compiler(command, scratch)
     try:
         _ends_within(process, None)
     finally:

@@ -43,12 +43,21 @@ def directory(name: str = "") -> Path | None:
 
 def trusted(name: str = "") -> Path:
     """Like `directory`, but raises Untrusted, OSError or RuntimeError if it cannot be used."""
-    found = location().absolute()
+    found = _outside_of_dotfiles(location().absolute())
     for place in dict.fromkeys((found, found / name)):
         place.mkdir(mode=0o700, parents=True, exist_ok=True)
         if why := _doubt(place):
             raise Untrusted(f"the cache `{place}` is not used: {why}")
     return found / name
+
+
+def _outside_of_dotfiles(place: Path) -> Path:
+    """If the checkout is the home directory, the usual cache is in it. No commit can add a file to `.git`."""
+    if os.environ.get("QUORATE_CACHE") or not _is_checked_out(place.resolve()):
+        return place
+    home = Path.home().resolve()
+    is_home = work_tree(Path.cwd().resolve()) == home and (home / ".git").is_dir()
+    return home / ".git" / "quorate" if is_home else place
 
 
 def _doubt(place: Path) -> str:

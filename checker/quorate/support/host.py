@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+import shutil
 import sys
 import time
 from importlib.util import find_spec
@@ -13,6 +15,21 @@ IN_BROWSER = sys.platform == "emscripten"
 def thread_time() -> float:
     """The CPU seconds of this thread, or elapsed seconds in a browser. Only differences have a meaning."""
     return time.perf_counter() if IN_BROWSER else time.thread_time()
+
+
+def install_command(requirement: str) -> str:
+    """The command that adds a package to the environment of this program. Those of uv and pipx have no `pip`."""
+    prefix, pip = Path(sys.prefix), shutil.which("pip")
+    settings = prefix / "pyvenv.cfg"
+    if (prefix / "pipx_metadata.json").exists():
+        words = ["pipx", "inject", "--force", prefix.name]
+    elif settings.exists() and b"\nuv = " in settings.read_bytes():
+        words = ["uv", "pip", "install", "--python", sys.executable]
+    elif IN_BROWSER or (pip is not None and Path(pip).parent == prefix / "bin"):
+        words = ["pip", "install"]
+    else:
+        words = [sys.executable, "-m", "pip", "install"]
+    return shlex.join([*words, requirement])
 
 
 def solver_version() -> str:

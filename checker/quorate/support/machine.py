@@ -8,7 +8,10 @@ import re
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from functools import cache
+from importlib import import_module
 from pathlib import Path
+from types import ModuleType
 from typing import Literal
 
 PROCESS = Path("/proc/self")
@@ -24,7 +27,8 @@ def cores() -> int:
 def memory() -> int:
     """The bytes of memory of the machine, or the lowest limit of a control group of this process."""
     physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    limits = [*_limits("memory", "memory.max"), *_limits("memory", "memory.limit_in_bytes")]
+    files = ("memory.max", "memory.high", "memory.limit_in_bytes")  # above `high`, Linux almost stops a process
+    limits = [numbers for file in files for numbers in _limits("memory", file)]
     return min([physical if physical > 0 else 1 << 30, *(numbers[0] for numbers in limits)])
 
 
@@ -35,11 +39,38 @@ def memory_used() -> int:
 
 def resident_memory(process: int | Literal["self"]) -> int:
     """The bytes that a process uses now; 0 if it has ended, or if the system does not say."""
+    if (psutil := _psutil()) is not None:
+        with suppress(psutil.Error):
+            return int(psutil.Process(None if process == "self" else process).memory_info().rss)
+        return 0
     try:
         with open(f"/proc/{process}/statm", encoding="ascii") as file:
             return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
     except (OSError, ValueError, IndexError):
         return 0
+
+
+def descendants(process: int) -> list[int]:
+    """The processes that a process has started, also indirectly, as far as the system says."""
+    found: list[int] = []
+    if (psutil := _psutil()) is not None:
+        with suppress(psutil.Error):
+            found = [child.pid for child in psutil.Process(process).children(recursive=True)]
+        return found
+    with suppress(OSError):
+        for thread in Path(f"/proc/{process}/task").iterdir():
+            with suppress(OSError):
+                found += map(int, (thread / "children").read_bytes().split())
+    return [each for child in dict.fromkeys(found) for each in (child, *descendants(child))]
+
+
+@cache
+def _psutil() -> ModuleType | None:
+    """The library that measures processes on systems without Linux's /proc."""
+    try:
+        return None if sys.platform == "linux" else import_module("psutil")
+    except ImportError:  # in a browser
+        return None
 
 
 def _peak_memory() -> int:

@@ -47,11 +47,12 @@ def start(
     stdout: int = NOWHERE,
     stderr: int = NOWHERE,
     directory: Path | None = None,
+    variables: Mapping[str, str] | None = None,
 ) -> Process:
     """Start a program in its own process group, which `end` kills. Raises OSError."""
     process = subprocess.Popen(
         command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
-        env={**os.environ, **_variables()}, process_group=_group,
+        env={**os.environ, **_variables(), **(variables or {})}, process_group=_group,
     )  # fmt: skip
     _started.add(ref(process, _started.discard))
     return process

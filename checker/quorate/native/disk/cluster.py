@@ -21,12 +21,13 @@ from typing import Any, cast
 
 from quorate.native.disk.errors import ShardLost, no_cluster
 from quorate.native.disk.local.shard import Shard, ShardSettings
+from quorate.support.host import install_command
 from quorate.support.processes import environment
 
 OLDEST_RAY = (2, 61)
 """Earlier versions accept connections without a token by default."""
 
-_INSTALL = "run `pip install 'ray>={}.{}'`".format(*OLDEST_RAY)
+_INSTALL = f"run `{install_command('ray>={}.{}'.format(*OLDEST_RAY))}`"
 _START = "start one as `quorate explain scaling` shows, and check it with `ray status`"
 _TOKEN = "run `ray get-auth-token` on the cluster's first machine, and put the token into `~/.ray/auth_token` here"
 
