@@ -45,9 +45,16 @@ class Advanced:
 
 
 @frozen
+class Postponed:
+    """The job was ended because another one needs the memory. It starts again later."""
+
+    job: Job
+
+
+@frozen
 class Finished:
     job: Job
     answer: JobAnswer
 
 
-JobEvent: TypeAlias = "Started | Advanced | Finished"
+JobEvent: TypeAlias = "Started | Advanced | Postponed | Finished"

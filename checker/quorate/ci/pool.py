@@ -2,25 +2,31 @@
 
 An interrupted job can still return a partial answer. A job that does not stop after its timeout is killed and
 reported.
+
+The jobs share the memory. If they need too much, the largest continues alone, and the others start again after it.
+No job gets a lower limit because of the others, since a limit can change its answer.
 """
 
 from __future__ import annotations
 
-import multiprocessing
 import os
 import signal
+import tempfile
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from multiprocessing.connection import Connection, wait
+from multiprocessing.context import ForkServerContext, SpawnContext
 from multiprocessing.process import BaseProcess
 
-from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEvent, Overrun, Started
+from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEvent, Overrun, Postponed, Started
 from quorate.ci.job_process import main
 from quorate.ci.jobs import Job
 from quorate.ci.run_job import MODULES
+from quorate.support import machine
+from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.machine import cores
 from quorate.support.processes import safe_paths
 
@@ -29,6 +35,9 @@ _GRACE = 15.0
 
 _TICK = 0.2
 
+_LONGEST_TMPDIR = 64
+"""In bytes. The fork server has a socket below this directory, and the path of a socket has at most 103 bytes."""
+
 
 @dataclass
 class _Running:
@@ -36,6 +45,13 @@ class _Running:
     process: BaseProcess
     pipe: Connection
     end: float
+    is_alone: bool = False
+
+    @property
+    def memory(self) -> int:
+        """The bytes that the job uses, with its solvers and other engines."""
+        pid = self.process.pid
+        return 0 if pid is None else sum(map(machine.resident_memory, (pid, *machine.descendants(pid))))
 
 
 class Pool:
@@ -46,7 +62,11 @@ class Pool:
         self.slots = max(1, slots)
         self.running: list[_Running] = []
         self.interrupted = False
-        self.context = multiprocessing.get_context("forkserver")  # so Python starts only once
+        self.memory = UNLIMITED.memory_left
+        self._pause = Budget(_TICK)
+        self.context: ForkServerContext | SpawnContext = ForkServerContext()  # so Python starts only once
+        if len(os.fsencode(tempfile.gettempdir())) > _LONGEST_TMPDIR:
+            self.context = SpawnContext()
         needed = Counter(module for job in jobs for module in MODULES[job.kind])
         shared = [module for module, count in needed.items() if count > 1]
         self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
@@ -55,13 +75,14 @@ class Pool:
         """The events of all jobs, until they have ended or the pool is interrupted or stopped."""
         try:
             while self.running or (self.waiting and not self.interrupted):
-                while self.waiting and len(self.running) < self.slots and not self.interrupted:
+                while self.waiting and self._has_room() and not self.interrupted:
                     yield Started(self._start(self.waiting.pop(0)))
                 for ready in wait([r.pipe for r in self.running], _TICK):
                     running = next((r for r in self.running if r.pipe is ready), None)
                     if running is not None:  # otherwise it was stopped in the meantime
                         yield self._receive(running)
                 yield from self._overdue()
+                yield from self._free_memory()
         finally:
             self.stop()
 
@@ -82,6 +103,25 @@ class Pool:
         for running in self.running:
             _kill(running.process)
         self.running.clear()
+
+    def _has_room(self) -> bool:
+        return len(self.running) < self.slots and not any(running.is_alone for running in self.running)
+
+    def _free_memory(self) -> list[Postponed]:
+        """Postpones all jobs but the largest, if they use too much memory together."""
+        if len(self.running) < 2 or not self._pause.is_late:
+            return []
+        self._pause = Budget(_TICK)
+        used = [running.memory for running in self.running]
+        if sum(used) <= self.memory:
+            return []
+        self.running[used.index(max(used))].is_alone = True
+        others = [running for running in self.running if not running.is_alone]
+        for running in others:
+            _kill(running.process)
+            self._remove(running)
+        self.waiting[:0] = [running.job for running in others]
+        return [Postponed(running.job) for running in others]
 
     def _start(self, job: Job) -> Job:
         ours, theirs = self.context.Pipe(duplex=False)
@@ -137,9 +177,10 @@ class Pool:
 
 
 def _kill(process: BaseProcess) -> None:
-    """Kills a process and all processes in its group."""
+    """Kills a process and all processes that it has started."""
     if process.pid is not None:
-        with suppress(OSError):
-            os.killpg(process.pid, signal.SIGKILL)
+        for leader in (process.pid, *machine.descendants(process.pid)):  # solvers and engines have their own groups
+            with suppress(OSError):
+                os.killpg(leader, signal.SIGKILL)
     process.kill()
     process.join(_GRACE)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.ci.job_events import Advanced, JobEvent
+from quorate.ci.job_events import Advanced, JobEvent, Postponed
 from quorate.ci.jobs import Job
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
@@ -22,13 +22,17 @@ class Board(ProgressLine):
         self.running: dict[Job, str] = {}
 
     def advance(self, event: JobEvent) -> None:
-        """Shows that a job has started or advanced."""
+        """Shows that a job has started, advanced or been postponed."""
         from quorate.explore.engine import ReducedProgress
 
         self.running[event.job] = ""
         if isinstance(event, Advanced):
             states = "reduced states" if isinstance(event.progress, ReducedProgress) else "states"
             self.running[event.job] = f" {event.progress.states:,} {states}"
+        elif isinstance(event, Postponed):
+            del self.running[event.job]
+            if not self.live:
+                self.console.note(f"memory is short, so {event.job.file} {event.job.name} starts again later", "soft")
         self._redraw()
 
     def done(self, job: Job, result: Result) -> None:
