@@ -38,6 +38,7 @@ runs:
         python-version: "3.13"
         update-environment: false
 
+    # The job's environment stays as it is, so each step says where libpython is. Self-hosted runners need that.
     # `-I` keeps Python from importing modules of the checkout, which a pull request can add.
     - name: Install Quorate
       id: install
@@ -46,6 +47,7 @@ runs:
         PYTHON: ${{ steps.python.outputs.python-path }}
         USE: ${{ github.job }} ${{ toJSON(matrix) }} ${{ inputs.category }} ${{ inputs.arguments }}
       run: |
+        export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         home="$RUNNER_TEMP/quorate"
         "$PYTHON" -I -m venv "$home/environment"
         "$home/environment/bin/pip" install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
@@ -66,10 +68,12 @@ runs:
       shell: bash
       env:
         ARGUMENTS: ${{ inputs.arguments }}
+        PYTHON: ${{ steps.python.outputs.python-path }}
         HOME_OF_QUORATE: ${{ steps.install.outputs.home }}
         REPORTS: ${{ steps.install.outputs.reports }}
         QUORATE_CACHE: ${{ steps.install.outputs.home }}/cache
       run: |
+        export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         set -f # the shell splits the arguments into words, and expands no patterns in them
         # shellcheck disable=SC2086
         "$HOME_OF_QUORATE/environment/bin/quorate" ci --sarif "$REPORTS/quorate.sarif" \
@@ -91,6 +95,7 @@ runs:
         PYTHON: ${{ steps.python.outputs.python-path }}
         REPORTS: ${{ steps.install.outputs.reports }}
       run: |
+        export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         [ -f "$REPORTS/quorate.sarif" ] || exit 0
         "$PYTHON" -I -c '
         import json, sys
