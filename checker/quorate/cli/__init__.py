@@ -36,17 +36,20 @@ def run(arguments: Sequence[str]) -> int:
     """Runs a command line and returns its exit code. Raises only the `SystemExit` of shell completion."""
     from quorate.cli import errors
     from quorate.cli.app import quorate
+    from quorate.cli.output.output_files import reported
 
-    debug = "--debug" in arguments
+    reported.clear()
     try:
         code = quorate.main(list(arguments), prog_name="quorate", standalone_mode=False, obj=tuple(arguments))
         return int(code or Exit.OK)
-    except KeyboardInterrupt:
-        return Exit.INTERRUPTED
-    except (Exception, Stopped) as error:
-        if debug and not errors.is_expected(error):
-            raise
+    except (Exception, Stopped, KeyboardInterrupt) as error:
         failure, diagnostics = errors.explain(error, arguments)
+        with suppress(MemoryError, ImportError, KeyboardInterrupt):
+            from quorate.cli.output.missing_reports import write_missing_reports
+
+            write_missing_reports(arguments, failure, diagnostics)
+        if "--debug" in arguments and not errors.is_expected(error):
+            raise
         if failure is Exit.USAGE:  # after other failures, there may be no memory for an import
             from quorate.cli.next_command import recommend_after_errors
 

@@ -24,7 +24,8 @@ from quorate.verdict import Variable
 
 def is_expected(error: BaseException) -> bool:
     """Whether the exception is an error that the user can fix, or a normal exit."""
-    return isinstance(error, SpecError | Stopped | click.ClickException | click.exceptions.Exit | click.Abort)
+    of_click = isinstance(error, click.ClickException | click.exceptions.Exit | click.Abort)
+    return of_click or isinstance(error, SpecError | Stopped | KeyboardInterrupt)
 
 
 def explain(error: BaseException, arguments: Sequence[str]) -> tuple[Exit, Sequence[Diagnostic]]:
@@ -38,7 +39,7 @@ def _meaning(error: BaseException, arguments: Sequence[str]) -> tuple[Exit, Sequ
     match error:
         case click.exceptions.Exit():
             return Exit(error.exit_code), ()
-        case click.Abort():
+        case click.Abort() | KeyboardInterrupt():
             return Exit.INTERRUPTED, ()
         case SpecError():
             return Exit.USAGE, error.diagnostics

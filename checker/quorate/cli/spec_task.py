@@ -10,10 +10,10 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read
-from quorate.cli.next_command import recommend_page
 from quorate.cli.options import max_states_option, set_option, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.language.ir import Spec
+from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
 
@@ -25,13 +25,14 @@ class SpecTask:
     states: int
     timeout: float | None
 
-    def load(self, console: Console) -> Spec | None:
-        """Loads the spec. Prints its errors and returns None if there are any."""
+    def load(self, console: Console) -> Spec:
+        """Loads the spec. Raises SpecError if it has errors."""
         with ResourceGuard(self.timeout):
             found = read([self.path])
-        console.diagnose([*found.errors, *found.warnings])
-        recommend_page(console, found.errors)
-        return None if found.errors else found.loaded[0][1].spec
+        console.diagnose(found.warnings)
+        if found.errors:
+            raise SpecError(found.errors)
+        return found.loaded[0][1].spec
 
 
 def spec_task(

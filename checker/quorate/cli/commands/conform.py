@@ -81,15 +81,13 @@ def command(
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform
     from quorate.conform.resolve.map_file import read_map
-    from quorate.report.results import invalid, of_verdict
-    from quorate.report.text.conform import as_verdict, headline, report, to_json
+    from quorate.report.results import of_verdict
+    from quorate.report.text.conform import as_verdict, headline, quiet_report, report, to_json
     from quorate.report.text.trace import View
 
     if not (traces := (*traces, *more_traces)):
         raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
-    if (spec := task.load(console)) is None:
-        formats.write_failure(invalid((), task.path))
-        return Exit.USAGE
+    spec = task.load(console)
     renaming = read_map(map_file) if map_file is not None else None
     options = ConformanceOptions(
         most_states=task.states,
@@ -108,7 +106,7 @@ def command(
     with CountProgress(console, "events") as progress, ResourceGuard(task.timeout):
         answer = conform(spec, traces, renaming, options, progress, announce)
     if not formats.fill_stdout:
-        console.out(report(answer, console.look, View(full)))
+        console.out(quiet_report(answer, console.look) if console.quiet else report(answer, console.look, View(full)))
     code = _code(answer)
     formats.write(console, report_of([of_verdict(as_verdict(answer), task.path)], exit_code=code), to_json(answer))
     if not formats.fill_stdout:

@@ -41,8 +41,7 @@ def command(task: SpecTask, instances: tuple[str, ...], out: str | None, console
     from quorate.scenarios.documents import to_json
     from quorate.scenarios.generation import generate_all
 
-    if (spec := task.load(console)) is None:
-        return Exit.USAGE
+    spec = task.load(console)
     with CountProgress(console, "states") as progress, ResourceGuard(task.timeout):
         decls = selected_instances(spec, instances, task.overrides)
         scenarios = generate_all(spec, decls, task.states, task.timeout, progress)

@@ -13,6 +13,9 @@ from quorate.cli.output.console import Console
 
 _OPEN_FILES = ("/dev", "/dev/fd", "/proc/self/fd")
 
+reported: set[str] = set()
+"""The targets to which the running command has written a report."""
+
 
 def save_document(data: Any, target: str, console: Console) -> None:
     """Writes JSON to a file, or to stdout if the target is `-`."""
@@ -27,6 +30,7 @@ def save_report(text: str, target: str, console: Console) -> None:
         console.document(text.removesuffix("\n"))
     else:
         save_text(text, target)
+    reported.add(target)
 
 
 def save_text(text: str, target: str) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import functools
 import os
 from collections.abc import Callable, Iterable
-from contextlib import suppress
 from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
@@ -14,13 +13,12 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from quorate.cli.errors import usage
-from quorate.cli.exit_codes import Exit, of_outcome
+from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.help_layout import GroupedCommand
 from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
-from quorate.report.results import Report, Result, invalid, unknown
-from quorate.source import Diagnostic, SpecError, has_spec_suffix
-from quorate.support.budget import Stopped
+from quorate.report.results import Report, Result
+from quorate.source import Diagnostic, has_spec_suffix
 from quorate.support.cache_directory import work_tree
 from quorate.support.frozen import frozen
 from quorate.support.version import __version__
@@ -38,8 +36,6 @@ _TEXTS = {
     "html": "quorate.report.html.page",
 }
 """Formats with one text for the whole report: the name of the option, and the module with a function of that name."""
-
-_FOR_CI = ("junit", "sarif", "gitlab")
 
 _ANY_FILE = ("itf",)
 """Options that may name a directory."""
@@ -81,12 +77,6 @@ class Formats:
                 save_document(json.document(report) if document is None else document, target, console)
             else:
                 save_report(getattr(import_module(_TEXTS[name]), name)(report), target, console)
-
-    def write_failure(self, result: Result) -> None:
-        """Writes the files for CI systems if a command ends early, so that they do not show an earlier success."""
-        files = tuple((name, target) for name, target in self.targets if name in _FOR_CI and target != STDOUT)
-        with suppress(SpecError):  # the first error is the one to report
-            Formats(files).write(Console(), report_of([result], exit_code=of_outcome(result.outcome)))
 
     def write_trace(self, console: Console, trace: Trace, sequel: str = "") -> None:
         """Writes a trace without a verdict as HTML. Raises SpecError (Q0717) for other formats, which need a
@@ -167,20 +157,25 @@ class JsonCommand(GroupedCommand):
     """
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        joined: list[str] = []
-        rest = iter(args)
-        for argument in rest:
-            if argument == "--":
-                joined += [argument, *rest]
-            elif argument != "--json":
-                joined.append(argument)
+        return super().parse_args(ctx, with_json_values(args))
+
+
+def with_json_values(arguments: Iterable[str]) -> list[str]:
+    """The arguments with `--json=TARGET` for each `--json`."""
+    joined: list[str] = []
+    rest = iter(arguments)
+    for argument in rest:
+        if argument == "--":
+            joined += [argument, *rest]
+        elif argument != "--json":
+            joined.append(argument)
+        else:
+            following = next(rest, None)
+            if following is not None and following.endswith(".json") and not following.startswith("--"):
+                joined.append(f"--json={following}")
             else:
-                following = next(rest, None)
-                if following is not None and following.endswith(".json"):
-                    joined.append(f"--json={following}")
-                else:
-                    joined += ["--json=-", *([] if following is None else [following])]
-        return super().parse_args(ctx, joined)
+                joined += ["--json=-", *([] if following is None else [following])]
+    return joined
 
 
 json_option = click.option(
@@ -213,16 +208,7 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
         requested = tuple((name, target) for name, target in where.items() if target is not None)
         if sum(target == STDOUT for _, target in requested) > 1:
             raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
-        formats = Formats(requested, frozenset(given.get("witness", ())))
-        try:
-            return body(formats=formats, **given)
-        except SpecError as error:
-            if all(d.code != "Q0715" for d in error.diagnostics):  # otherwise some reports may be new
-                formats.write_failure(invalid(error.diagnostics))
-            raise
-        except Stopped as reason:
-            formats.write_failure(unknown("", "", "file", str(reason)))
-            raise
+        return body(formats=Formats(requested, frozenset(given.get("witness", ()))), **given)
 
     for option in reversed(_OPTIONS):
         command = option(command)

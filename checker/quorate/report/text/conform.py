@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.report.formats.json import encode
 from quorate.report.text.exploration import labelled, witnesses
-from quorate.report.text.style import TIED, Look, Tone, printable, seconds, table, wrap
+from quorate.report.text.style import TIED, Look, Tone, named_sentence, printable, seconds, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -47,6 +47,11 @@ def report(found: Conformance, look: Look, view: View = DEFAULT_VIEW) -> str:
     blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", look.width, indent=4)))
     blocks.append(look.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
     return "\n\n".join(block for block in blocks if block)
+
+
+def quiet_report(found: Conformance, look: Look) -> str:
+    """Only the answer, with the name of the spec."""
+    return named_sentence(printable(found.spec), (printable(sentence(found)), _TONES[found.answer]), look)
 
 
 def _notes(found: Conformance) -> tuple[str, ...]:

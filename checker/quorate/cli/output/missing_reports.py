@@ -1,0 +1,79 @@
+"""The reports of a command that has ended early. Without them, a program would read nothing, or an earlier success.
+
+The command line may be wrong, so its words are searched for the options, and no file but a report is replaced.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import pairwise, takewhile
+
+import click
+
+from quorate.cli.app import quorate
+from quorate.cli.exit_codes import Exit
+from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import reported
+from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, report_of, with_json_values
+from quorate.report.results import Report, invalid
+from quorate.source import Diagnostic, SpecError, has_spec_suffix
+from quorate.support.version import __version__
+from quorate.verdict import Outcome
+
+_BEGINNINGS = {
+    "json": rb'\{\s*"format": "quorate[.-](verdicts|outline|conformance|history)"',
+    "junit": rb"(<\?xml.*)?<testsuite",
+    "sarif": rb'\{\s*"\$schema": "[^"]*sarif',
+    "gitlab": rb'\[(\s*\]|.*"check_name")',
+    "html": rb"(?i)<!doctype html",
+}
+
+_OUTCOMES = {Exit.USAGE: Outcome.INVALID, Exit.INCONCLUSIVE: Outcome.BUDGET, Exit.INTERRUPTED: Outcome.INTERRUPTED}
+
+
+def write_missing_reports(arguments: Sequence[str], code: Exit, diagnostics: Sequence[Diagnostic]) -> None:
+    """Writes the failure as each report that was requested and is not written yet."""
+    result = replace(invalid(diagnostics), outcome=_OUTCOMES.get(code, Outcome.INTERNAL))
+    if code is Exit.INTERRUPTED:
+        result = replace(result, message="interrupted")
+    try:
+        report = report_of([result], exit_code=code)
+    except FileNotFoundError:  # the working directory was deleted
+        report = Report((result,), exit_code=code, version=__version__)
+    for name, target in _requested(arguments):
+        with suppress(SpecError, OSError):  # the first error is the one to report
+            if target not in reported and _may_write(name, target):
+                Formats(((name, target),)).write(Console(), report)
+
+
+def _requested(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """The formats with their targets, except for a file that may also be an input."""
+    verb = next((word for word in arguments if not word.startswith("-")), "")
+    command = quorate.get_command(click.Context(quorate), verb)
+    if not isinstance(command, JsonCommand):
+        return
+    flags = {flag for each in command.params for flag in each.opts}
+    words = [part for word in with_json_values(arguments) for part in word.split("=", word.startswith("--"))]
+    values = dict(pairwise(takewhile("--".__ne__, words)))
+    for name in _BEGINNINGS:
+        if f"--{name}" in flags and (target := values.get(f"--{name}")):
+            is_input = [*map(os.path.normpath, words)].count(os.path.normpath(target)) > 1
+            is_input |= (verb, name) == ("show", "json") and target in arguments  # `show --json saved.json`
+            if target == STDOUT or not is_input:
+                yield name, target
+
+
+def _may_write(name: str, target: str) -> bool:
+    if target == STDOUT:
+        return name == "json"
+    if has_spec_suffix(target) or target.startswith("-"):
+        return False
+    if not os.path.isfile(target):
+        return True
+    with open(target, "rb") as file:
+        beginning = file.read(1 << 16)
+    return not beginning or re.match(_BEGINNINGS[name], beginning, re.DOTALL) is not None
