@@ -13,6 +13,7 @@ import platform
 import shlex
 import shutil
 import tempfile
+import threading
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
@@ -23,6 +24,7 @@ from quorate.support.budget import UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, source_digest
 from quorate.support.frozen import frozen
+from quorate.support.host import install_command
 from quorate.support.store import Store
 
 SOURCES = Path(__file__).parent / "runtime"
@@ -30,6 +32,7 @@ RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "liv
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
 LEAST_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
+STACK_BYTES = 64 << 20  # as in model_thread.h
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
 
@@ -51,13 +54,20 @@ def find_compiler() -> Compiler | None:
     """The compiler named by $CC, else `cc`, `gcc` or `clang`, else the one in the `ziglang` package, else None."""
     if found := _working(*_wished()):
         return replace(found, is_wished=True)
-    if found := _working("cc") or _working("gcc") or _working("clang"):
+    found = _working("cc") or _working("gcc") or _working("clang")
+    if importlib.util.find_spec("ziglang") is None or (found is not None and _has_headers(found)):
         return found
-    if importlib.util.find_spec("ziglang") is not None:
-        from importlib import metadata
+    from importlib import metadata
 
-        return Compiler((*processes.module("ziglang", "cc"), _FOR_ZIG), f"ziglang {metadata.version('ziglang')}")
-    return None
+    return Compiler((*processes.module("ziglang", "cc"), _FOR_ZIG), f"ziglang {metadata.version('ziglang')}")
+
+
+def _has_headers(compiler: Compiler) -> bool:
+    """Whether it finds the headers of the C library, which many systems have in a package of their own."""
+    try:
+        return processes.run([*compiler.command, "-E", RUNTIME], directory=SOURCES, seconds=10).returncode == 0
+    except OSError:
+        return False
 
 
 def compiler_notes() -> tuple[str, ...]:
@@ -108,9 +118,20 @@ def kept(work: Work) -> ctypes.CDLL | None:
     """The cached library of a program, or None. Raises BuildError if there is no compiler."""
     place = _store().path(_library_name(work))  # loading a damaged library would crash this process
     try:
-        return None if place is None else ctypes.CDLL(str(place))
+        return None if place is None else _load(place)
     except OSError:  # made for another system: compile it again
         return None
+
+
+def use_large_stacks() -> None:
+    """Give all threads that Python starts from now on enough stack to run a model."""
+    if (before := threading.stack_size(STACK_BYTES)) > STACK_BYTES:
+        threading.stack_size(before)
+
+
+def _load(file: Path) -> ctypes.CDLL:
+    use_large_stacks()
+    return ctypes.CDLL(str(file))
 
 
 def build(work: Work, budget: Budget = UNLIMITED) -> ctypes.CDLL:
@@ -146,9 +167,7 @@ class Compilation:
                 files = ["-include", "model.c", str(SOURCES / kernel)]
                 files += [] if kernel == WALKER else [str(_runtime_object(self._place))]
             command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", *files]
-            with open(self._place / "errors", "wb") as errors:
-                command += ["-shared", "-o", "model.so"]
-                self._process = processes.start(command, stderr=errors.fileno(), directory=self._place)
+            self._process = _start_compiler([*command, "-shared", "-o", "model.so"], self._place)
         except OSError as error:
             raise BuildError(f"the C compiler cannot be started: {error}") from None
 
@@ -173,7 +192,7 @@ class Compilation:
         made = self._place / "model.so"
         try:
             _store().put(_library_name(self._work), made.read_bytes())
-            return kept(self._work) or ctypes.CDLL(str(made))
+            return kept(self._work) or _load(made)
         except OSError as error:
             raise BuildError(f"the compiled library cannot be loaded: {error}") from None
 
@@ -189,6 +208,23 @@ class Compilation:
         self._scratch.cleanup()
 
 
+def _start_compiler(command: list[str], scratch: Path) -> processes.Process:
+    """Start the compiler in a directory, where it writes the file `errors`. Raises OSError."""
+    variables: dict[str, str] = {}
+    if _FOR_ZIG in command and not _zig_has_cache():
+        variables["ZIG_GLOBAL_CACHE_DIR"] = str(directory("zig") or scratch)
+    with open(scratch / "errors", "wb") as errors:
+        return processes.start(command, stderr=errors.fileno(), directory=scratch, variables=variables)
+
+
+def _zig_has_cache() -> bool:
+    """Whether zig can write to its own cache, without which it fails."""
+    caches = os.environ.get("XDG_CACHE_HOME") or (os.environ.get("HOME") or os.devnull) + "/.cache"
+    place = Path(os.environ.get("ZIG_GLOBAL_CACHE_DIR") or f"{caches}/zig")
+    nearest = next((each for each in (place, *place.parents) if os.path.exists(each)), place)
+    return os.path.isdir(nearest) and os.access(nearest, os.W_OK)
+
+
 def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
     """Wait for the compiler, with reports of the wait, and return whether it has ended."""
     clock = Stopwatch()
@@ -202,7 +238,7 @@ def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
 def _compiler() -> Compiler:
     found = find_compiler()
     if found is None:
-        raise BuildError("there is no C compiler (`cc`, or `pip install ziglang`)")
+        raise BuildError(f"there is no C compiler (`cc`, or `{install_command('ziglang')}`)")
     return found
 
 
@@ -217,8 +253,7 @@ def _runtime_object(scratch: Path) -> Path:
     if (place := store.path(name)) is not None:
         return place
     command = [*_compiler().command, *options, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME), "-o", str(made)]
-    with open(scratch / "errors", "wb") as errors:
-        process = processes.start(command, stderr=errors.fileno(), directory=scratch)
+    process = _start_compiler(command, scratch)
     try:
         _ends_within(process, None)
     finally:
