@@ -22,6 +22,7 @@ from tests.pages import BLOCKS
 INSTANCE = re.compile(r"^instance \w+.*$", re.MULTILINE)
 CLAIMS = ("invariant", "lemma", "step", "reachable", "liveness", "proof", "private", "folded", "instance")
 SMALL = ("spin_lock", "peterson", "token_ring", "lock_epochs", "ticket_lock", "two_phase_commit", "classic/echo")
+LARGE = ("echo_starts_again", "peterson_keeps_seen_processes")  # mutants with too many states after the violation
 
 
 def declarations(text):
@@ -36,7 +37,7 @@ def with_first_instance(text):
 
 CASES = {path.stem: path.read_text() for path in sorted((Path(__file__).parent / "cases").glob("*.spec"))}
 BASES = [SPECS / f"{name}.spec" for name in SMALL]
-MUTATED = [load_mutant(path) for path in MUTANTS if any(base.stem in path.stem for base in BASES)]
+MUTATED = [load_mutant(p) for p in MUTANTS if any(base.stem in p.stem for base in BASES) and p.stem not in LARGE]
 TEXTS = {
     **CASES,
     **{path.stem: with_first_instance(path.read_text()) for path in BASES},
