@@ -16,6 +16,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import fault_in_step
 from quorate.language import ir
+from quorate.language.analysis import Analysis
 from quorate.language.branches import Marked
 from quorate.language.views import AppliedView
 from quorate.source import Diagnostic, Span, SpecError
@@ -40,6 +41,10 @@ class Goal:
     def is_violation(self) -> bool:
         """Whether the goal is a violation of a property."""
         return self.kind in ("invariant", "lemma", "step")
+
+    def is_partial(self, analysis: Analysis) -> bool:
+        """Whether it is a property that may be undefined. Each search evaluates it also after it is found."""
+        return (self.is_violation or self.kind == "reachable") and not all(map(analysis.total, self.clauses))
 
 
 @frozen

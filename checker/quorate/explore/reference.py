@@ -21,6 +21,7 @@ from quorate.explore.spread import spread_of
 from quorate.explore.visited import Visited
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, State
+from quorate.language.analysis import Analysis
 from quorate.support.frozen import frozen
 
 
@@ -61,11 +62,12 @@ class _Model:
 
 def watch(interpreter: Interpreter, goal: Goal) -> Watch:
     """The predicate on states or steps that detects a goal."""
+    blank = Watch(beyond=goal.is_violation, is_partial=goal.is_partial(Analysis(interpreter.spec)))
     if goal.kind == "step":
         keeps = interpreter.step_predicate(goal.clauses)
-        return Watch(on_step=lambda before, after: not keeps(before, after), beyond=True)
+        return replace(blank, on_step=lambda before, after: not keeps(before, after))
     holds = interpreter.predicate(goal.clauses)
-    return Watch(on_state=(lambda state: not holds(state)) if goal.is_violation else holds, beyond=goal.is_violation)
+    return replace(blank, on_state=(lambda state: not holds(state)) if goal.is_violation else holds)
 
 
 def reference_runs(

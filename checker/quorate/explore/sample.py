@@ -16,6 +16,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.interpret.metered import MeteredInterpreter
+from quorate.language.analysis import Analysis
 from quorate.source import SpecError
 from quorate.support.work import Meter, TooCostly
 
@@ -151,9 +152,12 @@ class SampledSteps:
     # --- goals
 
     def _evaluate_goals(self, work: int) -> None:
-        """Each open goal gets an equal share of the work that the goals before it have left."""
+        """Each open or partial goal gets an equal share of the work that the goals before it have left."""
+        analysis = Analysis(self.problem.interpreter.spec)
         goals = [
-            (i, g) for i, g in enumerate(self.problem.goals) if i not in self._found and not self.problem.ignores(i)
+            (i, g)
+            for i, g in enumerate(self.problem.goals)
+            if (i not in self._found or g.is_partial(analysis)) and not self.problem.ignores(i)
         ]
         goals.sort(key=lambda each: each[1].is_violation)  # these matter most, and get what is left
         states: list[tuple[State | None, State]] = [(None, state) for state in self._reached]

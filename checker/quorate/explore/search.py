@@ -36,12 +36,14 @@ class Model(Protocol):
 class Watch:
     """A predicate on states (`on_state`) or steps (`on_step`) to search for until it is true. It may raise Fault.
 
-    With `beyond`, it also applies to the steps that a constraint cuts, and to their new states.
+    With `beyond`, it also applies to the steps that a constraint cuts, and to their new states. One that `is_partial`
+    is evaluated to the end of the search, so that its faults do not depend on the order of states.
     """
 
     on_state: Callable[[Any], bool] | None = None
     on_step: Callable[[Any, Any], bool] | None = None
     beyond: bool = False
+    is_partial: bool = False
 
     def shows(self, before: Any, after: Any) -> bool:
         """Whether the predicate is true for a step or its new state."""
@@ -181,9 +183,11 @@ class _Search:
 
     # --- watches ------------------------------------------------------------------------------------
 
+    def is_watched(self, subject: int) -> bool:
+        return subject not in self.found or subject == self.limits.target or self.watches[subject].is_partial
+
     def choose_watches(self) -> None:
-        """Stop evaluating the predicates that have already been true once, except for the target."""
-        wanted = [(i, w) for i, w in enumerate(self.watches) if i not in self.found or i == self.limits.target]
+        wanted = [(i, w) for i, w in enumerate(self.watches) if self.is_watched(i)]
         self.on_states = [(i, watch.on_state) for i, watch in wanted if watch.on_state is not None]
         self.on_steps = [(i, watch.on_step) for i, watch in wanted if watch.on_step is not None]
 
@@ -208,7 +212,7 @@ class _Search:
     def look_beyond(self, state: Any, successor: Any) -> None:
         for i, watch in enumerate(self.watches):
             try:
-                if watch.beyond and i not in self.found and watch.shows(state, successor):
+                if watch.beyond and self.is_watched(i) and watch.shows(state, successor):
                     self.hit(i, state, successor)
             except Fault:
                 self.hit(FAULT, state, successor)

@@ -25,6 +25,7 @@ from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
+from quorate.language.analysis import Analysis
 from quorate.language.specialise import for_instance
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.support.frozen import frozen
@@ -135,7 +136,8 @@ class _Walker:
     reported: float = 0.0
 
     def run(self) -> Answer:
-        self.clock = Stopwatch()
+        self.clock, analysis = Stopwatch(), Analysis(self.question.interpreter.spec)
+        self.partial = {i for i, goal in enumerate(self.question.goals) if goal.is_partial(analysis)}
         actions = len(self.question.interpreter.spec.actions)
         self.counts, self.news = [0] * actions, [0] * actions
         try:
@@ -190,9 +192,8 @@ class _Walker:
             self.seen.add(run[-1])
             if action is not None:
                 self.news[action] += 1
-        goals = (
-            i for i, goal in enumerate(self.question.goals) if i not in self.found and (new or goal.kind == "step")
-        )
+        done = self.found.keys() - self.partial
+        goals = (i for i, goal in enumerate(self.question.goals) if i not in done and (new or goal.kind == "step"))
         for subject in self.question.findings(run, goals):
             self._hit(subject, run)
 

@@ -16,6 +16,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
+from quorate.language.analysis import Analysis
 from quorate.support.budget import Budget
 
 
@@ -36,6 +37,17 @@ class ReferenceRuns:
         self.states = len(self._space.states)
 
     def find(self, question: Question) -> FoundRun | None:
+        found, property_ = next(self._runs(question), None), question.property_
+        if found is not None and question.clause is not None:
+            analysis = Analysis(self._interpreter.spec)
+            for clause in property_.clauses:  # a violation must not hide that another clause or choice is undefined
+                formulas = (clause.premise, clause.goal, *property_.assumed, *(b.domain for b in clause.binders))
+                if not all(each is None or analysis.total(each) for each in formulas):
+                    list(self._runs(replace(question, clause=clause)))
+        return found
+
+    def _runs(self, question: Question) -> Iterator[FoundRun]:
+        """A run for each choice of names that has one."""
         graph = self._within if question.within_bounds else self._space.graph
         excluded = {
             n for n, a in enumerate(self._interpreter.spec.actions) if a.qualified in question.property_.excluded
@@ -48,8 +60,7 @@ class ReferenceRuns:
                 wanted = replace(wanted, during=lambda _: True, again=wanted.during)
             run = fair_run(graph, self._space.initial.intersection(world), world, wanted)
             if run is not None:
-                return FoundRun(tuple(self._space.states[number] for number in run.states), run.loop_from, names)
-        return None
+                yield FoundRun(tuple(self._space.states[number] for number in run.states), run.loop_from, names)
 
     def begins(self, clause: ir.LeadsTo) -> bool:
         return any(any(map(self._violation(clause, names)[0], world)) for names, world in self._choices(clause))

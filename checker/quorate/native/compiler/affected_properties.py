@@ -1,8 +1,8 @@
 """The properties that a step can affect: those that read a variable that the step writes.
 
 The search evaluates only these properties after a step. All others have the same value as in the state before, where
-they were already checked: if one was violated there, the search has found it and no longer looks for it. Sets of
-properties are words with one bit for each property.
+they were already checked: if one was violated or undefined there, the search has found that. Sets of properties
+are words with one bit for each property.
 
 For the same reason, a property of each node (`local_properties`) is evaluated only for the node that takes the step, if
 the step changes nothing that the property reads for other nodes. The highest bits of the word contain this node.
@@ -13,6 +13,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Sequence, Set
 
+from quorate.explore.answer import FAULT
 from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
@@ -49,12 +50,13 @@ class Touch:
     goal that is a property of each node its form, unless `whole` is set: then all steps affect all nodes.
     `reads`: the variables of each goal. `obstacles`: why an analysis is not used, so that more is evaluated.
 
-    `past_faults`: the search goes on from a state in which a goal is undefined. There the goal is not known to be true
-    for the other nodes, so only a goal that is always defined is local.
+    `partial`: the goals that may be undefined. `passed`: the subjects after which the search goes on. An undefined
+    operation hides what a goal says about the other nodes, and a false clause hides whether a later one is defined for
+    them. So a partial goal is not local if the search passes such a state.
     """
 
     def __init__(
-        self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False, past_faults: bool = False
+        self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False, passed: Set[int] = frozenset()
     ) -> None:
         self._analysis = analysis
         unknown, unknown_to_local = (
@@ -66,9 +68,9 @@ class Touch:
         self.still = sum({self.bit(i) for i, goal in steps if unknown or not _stays(analysis, goal)})
         whole = whole or bool(self.obstacles)
         forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
-        self.local: dict[int, Local] = {
-            i: form for i, form in forms if form and (not past_faults or all(map(analysis.total, goals[i].clauses)))
-        }
+        self.partial = frozenset(i for i, goal in enumerate(goals) if goal.is_partial(analysis))
+        hiding = {i for i in self.partial if FAULT in passed or (i in passed and len(goals[i].clauses) > 1)}
+        self.local: dict[int, Local] = {i: form for i, form in forms if form and i not in hiding}
 
     def bit(self, goal: int) -> int:
         """The bit of a goal, by its number."""

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound, EndOf
-from quorate.explore.answer import FAULT
 from quorate.explore.problem import Problem
 from quorate.language.endless import node_orders
 from quorate.native.compiler import code_tree as c
@@ -93,7 +92,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     if fairness:
         sorts = tuple(for_liveness(sorts, spec))
     # A canonical state has other names for the nodes, so each step affects all of them.
-    touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts), past_faults=FAULT not in problem.stop_on)
+    touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts), passed={*problem.subjects} - problem.stop_on)
     nodes = nodes_of(encoding) if walks else None
     functions = [*map(optimised, _functions(encoding, problem, touch, fairness, nodes))]
     functions += map(optimised, _renamings(compared, sorts, fairness))
@@ -104,6 +103,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         "ACTIONS": max(1, len(spec.actions)),
         "FINDINGS": branch_findings(problem).stop,
         "STILL": touch.still,
+        **({"PARTIAL_GOALS": sum({*map(touch.bit, touch.partial)})} if touch.partial else {}),
         **({"FAIRNESS": 1} if fairness else {}),
         **({"WALKS": 1} if walks else {}),
         **({"VIEW_AT": view.first_word} if view else {}),
@@ -181,7 +181,8 @@ def _checks(name: str, goals: Sequence[c.Function], touch: Touch, parameters: tu
     calls = [
         c.When(
             c.both(
-                TOUCHED & touch.bit(i), c.TRUE if i < SHARED_BIT else c.operation("wanted", THE_WORKER, FIRST_GOAL + i)
+                TOUCHED & touch.bit(i),
+                c.TRUE if i < SHARED_BIT or i in touch.partial else c.operation("wanted", THE_WORKER, FIRST_GOAL + i),
             ),
             (_call(goal, *((NODE,) if i in touch.local else ()), *parameters),),
         )

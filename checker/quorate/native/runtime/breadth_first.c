@@ -16,6 +16,11 @@ static inline bool wanted(const Worker *w, uint32_t finding)
     return !record_at(w->search->records, finding, STATE_WORDS)->found;
 }
 
+HOT uint64_t sought(const Worker *w)
+{
+    return w->search->sought | PARTIAL_GOALS;
+}
+
 static __attribute__((noinline, cold)) void
 keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s, uint32_t action, const State *next)
 {
@@ -32,8 +37,9 @@ keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s, uint32
 
 static inline void found(Worker *w, uint32_t finding, const State *s)
 {
+    if (!wanted(w, finding)) return;
     ((Local *)w->batch)->memo.finding = true;
-    if (wanted(w, finding)) keep_finding(w, finding, IN_STORED, s, UINT32_MAX, NULL);
+    keep_finding(w, finding, IN_STORED, s, UINT32_MAX, NULL);
 }
 
 static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action, const State *next)
@@ -79,7 +85,7 @@ static __attribute__((noinline)) void flush(Worker *w)
     }
     for (const Candidate *c = local->batch, *end = c + take_batch(w); c < end; c++) {
         if (!settle(w, c)) continue;
-        check_new_state(w, &local->memo, c->touched & w->search->sought, &c->state);
+        check_new_state(w, &local->memo, c->touched & sought(w), &c->state);
 #ifdef VIEW_AT
         if (c->state.w[STATE_WORDS - 1] & UNDEFINED_VIEW) found(w, FAULT, &c->state);
 #endif
@@ -90,14 +96,14 @@ HOT void emit_still(Worker *w, uint32_t action)
 {
     w->taken[action]++;
     w->steps++;
-    if (STILL) check_step(w, STILL & w->search->sought, (const State *)w->state, action, (const State *)w->state);
+    if (STILL) check_step(w, STILL & sought(w), (const State *)w->state, action, (const State *)w->state);
 }
 
 static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next)
 {
     w->taken[action]++;
     w->steps++;
-    check_step(w, touched & w->search->sought, (const State *)w->state, action, next);
+    check_step(w, touched & sought(w), (const State *)w->state, action, next);
     if (push_with(w, &((Local *)w->batch)->parts, touched, next, link_of(action, w->parent))) flush(w);
 }
 

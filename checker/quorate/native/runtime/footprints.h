@@ -17,7 +17,7 @@ typedef struct {
     uint64_t checked; /* as `touched`: the goals without a finding for these values, and the node */
 } Recent;
 
-/* The tables of one worker, initially zero. The kernel must set `finding` in `found`. */
+/* The tables of one worker, initially zero. The kernel must set `finding` in `found`, if it is `wanted`. */
 typedef struct {
 #ifdef FOOTPRINTS
     Recent tables[FOOTPRINTS][1 << RECENT_BITS];

@@ -15,6 +15,7 @@
  *     #define BOUNDS 2         // number of bounds of the instance that can disable a step, at most 64
  *     #define LAST_NODES 2     // only if some are ends of orders of nodes: their bits. These do not prevent a deadlock
  *     #define STILL 0          // bits of the step properties that a step without any change can violate
+ *     #define PARTIAL_GOALS 4  // only if some goals may be undefined: their bits. They are checked also after they are found
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define VIEW_AT 3        // only with a view: its first word in a state
  *     #define FAIRNESS 1       // only if it calls `fair`
@@ -85,6 +86,10 @@ static inline uint64_t mix(uint64_t a, uint64_t b)
 #ifdef STATE_BYTES /* the parts of a search that are compiled once for all models cannot use the rest */
 
 _Static_assert(STATE_BYTES >= 1 && ACTIONS >= 1 && ACTIONS <= MAX_ACTIONS && BOUNDS <= 64, "limits of a model");
+
+#ifndef PARTIAL_GOALS
+#define PARTIAL_GOALS UINT64_C(0)
+#endif
 
 #ifndef LAST_NODES
 #define LAST_NODES UINT64_C(0)

@@ -103,11 +103,12 @@ static inline void found_step(Worker *w, uint32_t finding, const State *s, uint3
 static void evaluate(Worker *w, uint64_t touched, const uint64_t *before, const uint64_t *after)
 {
     w->hit_count = 0;
-    if (!(touched & w->goals & ALL_TOUCHED)) return;
+    touched &= w->goals | (w->wanted[FAULT] ? PARTIAL_GOALS : 0);
+    if (!(touched & ALL_TOUCHED)) return;
     bool spoiled = w->spoiled;
     w->spoiled = false;
-    if (before) check_step(w, touched & w->goals, (const State *)before, w->offered.action, (const State *)after);
-    check_state(w, touched & w->goals, (const State *)after);
+    if (before) check_step(w, touched, (const State *)before, w->offered.action, (const State *)after);
+    check_state(w, touched, (const State *)after);
     w->spoiled = spoiled;
 }
 

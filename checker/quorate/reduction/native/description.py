@@ -10,6 +10,7 @@ from typing import TypeVar
 from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import Analysis
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.state_packing import Field
@@ -143,7 +144,9 @@ class Description:
         """How the search treats a subject."""
         goal = self.problem.goals[subject] if subject >= 0 else None
         with_run, at_once = goal is None or goal.kind != "probe", goal is None or goal.is_violation
-        return FindingFlags(FindingFlags.WITH_RUN * with_run | FindingFlags.AT_ONCE * at_once)
+        flags = FindingFlags(FindingFlags.WITH_RUN * with_run | FindingFlags.AT_ONCE * at_once)
+        goes_on = goal is not None and subject not in self.problem.stop_on and goal.is_partial(Analysis(self.spec))
+        return flags | FindingFlags.PARTIAL if goes_on else flags
 
 
 def _mask(field: Field) -> int:

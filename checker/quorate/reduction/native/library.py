@@ -21,10 +21,11 @@ NO_SUMMARY = (1 << 32) - 1
 
 
 class FindingFlags(IntFlag):
-    """Whether a finding needs a run, and whether the search pauses to confirm it."""
+    """Whether a finding needs a run, whether the search pauses to confirm it, and whether it evaluates it further."""
 
     WITH_RUN = 1
     AT_ONCE = 2
+    PARTIAL = 4
 
 
 def _words(names: str) -> list[tuple[str, type[c_uint64]]]:

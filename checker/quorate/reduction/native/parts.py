@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
 from quorate.explore.engine import GOALS
-from quorate.explore.problem import Goal
+from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
@@ -32,10 +32,14 @@ class GoalPart:
     arity: int | None
 
 
-def parts_of(analysis: Analysis, local: frozenset[str], goals: Sequence[Goal], *, whole: bool) -> Iterator[GoalPart]:
-    """A part for each clause of a property, and one for each other goal. With `whole`, one over all nodes for each."""
-    for number, goal in enumerate(goals):
-        for clause in goal.clauses if goal.is_violation and not whole else (build.all_of(goal.clauses),):
+def parts_of(analysis: Analysis, local: frozenset[str], problem: Problem, *, whole: bool) -> Iterator[GoalPart]:
+    """A part for each clause of a property, and one for each other goal. With `whole`, one over all nodes for each.
+
+    A false clause hides whether a later one is defined. So they stay together if the search goes on after a violation.
+    """
+    for number, goal in enumerate(problem.goals):
+        is_divided = goal.is_violation and not whole and (number in problem.stop_on or not goal.is_partial(analysis))
+        for clause in goal.clauses if is_divided else (build.all_of(goal.clauses),):
             keys = _Keys(analysis, local)
             keys.of_decisive(clause, not goal.is_violation, frozenset())
             yield GoalPart(number, clause, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))

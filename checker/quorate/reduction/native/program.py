@@ -117,7 +117,7 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool, care
     steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
     tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split))
     goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
-    parts, summaries = tuple(parts_of(plain.analysis, split.local, problem.goals, whole=careful)), {}
+    parts, summaries = tuple(parts_of(plain.analysis, split.local, problem, whole=careful)), {}
     for i, part in enumerate(parts):
         if part.arity is None and part.reads & split.local:
             goal, number = problem.goals[part.goal], len(goals)

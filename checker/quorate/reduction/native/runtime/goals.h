@@ -41,6 +41,11 @@ HOT bool is_found(const Search *search, uint64_t finding)
     return GET(search->findings[finding].pending) || GET(search->findings[finding].confirmed);
 }
 
+HOT bool is_evaluated(const Search *search, uint64_t finding)
+{
+    return !is_found(search, finding) || (search->task->findings[finding] & PARTIAL && !is_found(search, FAULT));
+}
+
 /* Whether the findings so far end the search, if they are confirmed. */
 static bool has_enough(const Search *search)
 {
@@ -161,7 +166,7 @@ HOT Packed packed_element(Worker *w, const Check *check)
     return (Packed){before, after};
 }
 
-/* Evaluate the goal on one element of the product. Returns whether it is found. */
+/* Evaluate the goal on one element of the product. Returns whether it needs no further evaluation. */
 static bool check_element(Worker *w, const Check *check)
 {
     const Task *task = w->task;
@@ -170,8 +175,9 @@ static bool check_element(Worker *w, const Check *check)
     if (!events) return false;
     if (check->part->is_step && !check->step) leave(w, STOPPED_CAREFUL);
     if (events & BIT(EVENT_HIT)) {
-        report(w, FIRST_GOAL + check->part->goal, check->state, check->element, check->step);
-        return true;
+        uint64_t finding = FIRST_GOAL + check->part->goal;
+        if (!is_found(w->search, finding)) report(w, finding, check->state, check->element, check->step);
+        return !is_evaluated(w->search, finding);
     }
     /* An undefined operation for one node hides what the goal says about the others. */
     if (!task->careful && task->stop_on[FAULT] != STOP_ALONE) leave(w, STOPPED_CAREFUL);
@@ -266,7 +272,7 @@ static bool check_groups(Worker *w, Check *check, uint64_t group, uint64_t other
 
 #define FOR_EACH_OPEN_PART(w, part) \
     for (const Part *part = (w)->task->parts; part < (w)->task->parts + (w)->task->part_count; part++) \
-        if (!is_found((w)->search, FIRST_GOAL + part->goal))
+        if (is_evaluated((w)->search, FIRST_GOAL + part->goal))
 
 /* The nodes whose choices differ from those in the last state of this thread, which is often a similar one. */
 static uint64_t changed_nodes(Worker *w, const Check *check, const Part *part)

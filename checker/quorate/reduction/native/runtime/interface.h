@@ -52,8 +52,9 @@ typedef struct {
 #define NO_SUMMARY UINT32_MAX
 
 enum { EAGER = 1, DEAD = 2, SUBSUMPTION = 4, LAZY = 8 };
-/* Whether a finding needs a run, and whether the search pauses to confirm it, so that a limit cannot lose it. */
-enum { WITH_RUN = 1, AT_ONCE = 2 };
+/* Whether a finding needs a run, and whether the search pauses to confirm it, so that a limit cannot lose it.
+ * A PARTIAL goal may be undefined, so it is evaluated also after it is found. */
+enum { WITH_RUN = 1, AT_ONCE = 2, PARTIAL = 4 };
 
 /* A kind of messages. Its set is a list (values.h) or, if `head` is 0, a row of `room` bits. */
 typedef struct {
@@ -92,7 +93,7 @@ typedef struct {
     const uint8_t *renamings; /* a group; the first one changes nothing */
     const uint8_t *sources;   /* for each renaming and each node, the node that gets its name */
     const uint8_t *stop_on;   /* for each finding, as numbered in model.h, a `Stop` */
-    const uint8_t *findings;  /* for each finding, WITH_RUN and AT_ONCE */
+    const uint8_t *findings;  /* for each finding, WITH_RUN, AT_ONCE and PARTIAL */
     uint64_t reductions;
     uint64_t careful; /* keep idle steps, and evaluate step properties on every step */
     uint64_t small_product; /* so many elements are enumerated without summaries */

@@ -28,7 +28,7 @@ def beyond_functions(encoding: Encoding, problem: Problem, touch: Touch, *, need
         for number, goal in enumerate(problem.goals):
             if goal.is_violation:
                 yield (function := goal_function(encoding, number, replace(goal, name=f"{goal.name} cut", kind="step")))
-                wanted = c.operation("wanted", THE_WORKER, FIRST_GOAL + number)
+                wanted = c.TRUE if number in touch.partial else c.operation("wanted", THE_WORKER, FIRST_GOAL + number)
                 checks.append(c.When(wanted, (c.Do(c.operation(function.name, *_STEP)),)))
         yield (check := c.Function("check_cut_step", "void", _STEP, tuple(checks)))
         for number, action in enumerate(problem.interpreter.spec.actions):

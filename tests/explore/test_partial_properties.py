@@ -1,0 +1,92 @@
+"""Each engine evaluates a property that may be undefined also after it is decided."""
+
+import pytest
+import quorate
+from quorate.checking import check_instance
+from quorate.explore.problem import Options
+from quorate.explore.simulate import Walks, simulate
+from quorate.hunt.hunt import hunt
+from quorate.hunt.rounds import Hunt
+from quorate.native.disk.storage import Storage
+
+COUNTER = """spec Counter
+state x: 0..5 = 0
+action up
+    require x < 5
+    x := x + 1
+invariant Small
+    x <= 5
+{}
+instance i
+    allow deadlock
+    {}
+"""
+REACHED, FALSE, EXPECTED = "reachable P\n    5 / (5 - x) > 0", "invariant P\n    5 / (5 - x) < 0", "expect violated P"
+CASES = {
+    "reached": COUNTER.format(REACHED, ""),
+    "expected": COUNTER.format(FALSE, EXPECTED),
+    "step": COUNTER.format("step P\n    5 / (5 - x) < old(x)", EXPECTED),
+    "cut step": COUNTER.format(FALSE, f"{EXPECTED}\n    constraint x < 5"),
+    "many goals": COUNTER.format("".join(f"invariant I{i}\n    x < {6 + i}\n" for i in range(60)) + REACHED, ""),
+    "behind a false clause": """spec Pair
+sort Node
+state first: Node = any
+role Node
+    durable level: 0..3 = 0
+    action lead
+        require self == first and (level == 0 or (level == 1 and exists n in Node: n.level == 3))
+        level := level + 1
+    action follow
+        require self != first and first.level == 1
+        level := 3
+invariant Small
+    forall n in Node: n.level <= 3
+invariant P
+    forall n in Node: n.level != 1
+    forall n in Node: 3 / (3 - n.level) > 0
+instance i
+    Node = 2
+    allow deadlock
+    expect violated P
+""",
+}
+COMPILED = [pytest.param(name, marks=pytest.mark.slow) for name in ("native", "reduced")]
+
+
+def loaded(text):
+    spec = quorate.loads(text).typed
+    return spec, spec.instances[0]
+
+
+def failures(verdict):
+    return [p.kind for p in verdict.failures]
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "bmc", *COMPILED])
+@pytest.mark.parametrize("case", CASES)
+def test_a_search_finds_the_error_after_the_finding(case, engine):
+    assert failures(check_instance(*loaded(CASES[case]), Options(symmetry=False), engine=engine)) == ["undefined"]
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_walks_find_it(case):
+    assert failures(simulate(*loaded(CASES[case]), Walks(3, 10, 0))) == ["undefined"]
+
+
+@pytest.mark.slow
+def test_one_round_of_a_hunt_finds_it():
+    assert failures(hunt(*loaded(CASES["reached"]), Hunt(rounds=1))) == ["undefined"]
+
+
+@pytest.mark.slow
+def test_a_search_on_disk_finds_it(tmp_path):
+    found = check_instance(*loaded(CASES["reached"]), Options(), engine="native", storage=Storage(tmp_path))
+    assert failures(found) == ["undefined"]
+
+
+@pytest.mark.parametrize(
+    "clauses", ["eventually x < 0\n    eventually 5 / (5 - x) < 0", "forall k in 0..1: eventually 5 / (6 - k - x) < 0"]
+)
+def test_a_fair_run_does_not_hide_an_undefined_clause(clauses):
+    text = COUNTER.format(f"liveness P\n    {clauses}", EXPECTED)
+    assert failures(check_instance(*loaded(text), Options())) == ["undefined"]
