@@ -113,10 +113,12 @@ def one_hunt(bug: Bug, seed: int, seconds: float) -> int | None:
     return steps_of(bug, hunt(*bug.loaded(), Hunt(seed), Options(threads=1), watch))
 
 
-def one_check(bug: Bug, seconds: float) -> int | None:
-    """The steps of the run that a check finds within so many elapsed seconds. It draws its own seed."""
+def one_check(bug: Bug, seed: int, seconds: float) -> int | None:
+    """The steps of the run that a check finds within so many elapsed seconds. Names determine its seed."""
     options = Options(threads=1, budget=Budget(seconds, 2 << 30))
-    return steps_of(bug, take_turns(*bug.loaded(), options, None, engine("auto"), Policy()))
+    spec, decl = bug.loaded()
+    renamed = replace(decl, name=f"{decl.name}_{seed}")
+    return steps_of(bug, take_turns(spec, renamed, options, None, engine("auto"), Policy()))
 
 
 def steps_of(bug: Bug, verdict: Verdict) -> int | None:
@@ -154,7 +156,7 @@ def main(directory: Path | None, seeds: int, only: str, check: bool, limit: floa
     if task is not None:
         fields, seed, seconds, check = json.loads(task)
         bug = Bug(**fields)
-        click.echo(json.dumps(one_check(bug, seconds) if check else one_hunt(bug, seed, seconds)))
+        click.echo(json.dumps(one_check(bug, seed, seconds) if check else one_hunt(bug, seed, seconds)))
         return
     with tempfile.TemporaryDirectory() as warm:
         run([*python(ROOT, warm), "-c", WARM_UP], ROOT)

@@ -30,20 +30,18 @@ CASES = {
     "many goals": COUNTER.format("".join(f"invariant I{i}\n    x < {6 + i}\n" for i in range(60)) + REACHED, ""),
     "behind a false clause": """spec Pair
 sort Node
-state first: Node = any
-role Node
-    durable level: 0..3 = 0
-    action lead
-        require self == first and (level == 0 or (level == 1 and exists n in Node: n.level == 3))
-        level := level + 1
-    action follow
-        require self != first and first.level == 1
-        level := 3
+state level: Map[Node, 0..3] = [n in Node -> 0]
+action lead(n in Node)
+    require (forall m in Node: level[m] == 0) or (level[n] == 1 and exists m in Node: level[m] == 3)
+    level[n] := level[n] + 1
+action follow(n in Node)
+    require level[n] == 0 and exists m in Node: level[m] == 1
+    level[n] := 3
 invariant Small
-    forall n in Node: n.level <= 3
+    forall n in Node: level[n] <= 3
 invariant P
-    forall n in Node: n.level != 1
-    forall n in Node: 3 / (3 - n.level) > 0
+    forall n in Node: level[n] != 1
+    forall n in Node: 3 / (3 - level[n]) > 0
 instance i
     Node = 2
     allow deadlock

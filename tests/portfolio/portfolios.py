@@ -3,6 +3,7 @@
 from dataclasses import replace
 from unittest.mock import patch
 
+from quorate.explore.engine import Unavailable
 from quorate.explore.progress import Progress
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
@@ -29,9 +30,12 @@ class AtOnce:
 
     def run(self, seconds):
         try:
-            return self.question.answer(None)
-        except SpecError:
+            return self.question.answer(None, self._count)
+        except (SpecError, Unavailable):
             return NoVerdict()
+
+    def _count(self, work):
+        self.pulse = Pulse(work=max(work, self.pulse.work))
 
     def close(self):
         pass

@@ -17,7 +17,7 @@ from quorate.explore.progress import Progress
 from quorate.explore.reference import INTERPRETER, up_to
 from quorate.portfolio import team
 from quorate.portfolio.attempt import NoVerdict, Pulse
-from quorate.portfolio.members import HUNT, REDUCED
+from quorate.portfolio.members import HUNT, REDUCED, SERIAL
 from quorate.portfolio.merge import Contradiction, Results
 from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.report.formats.cache import is_answer
@@ -353,10 +353,10 @@ def test_only_exhaustive_engines_take_turns_if_a_violation_is_expected():
     (plain,), (expecting,) = (
         quorate.loads(COUNTER.format(LOW, x)).typed.instances for x in ("", "expect violated Low")
     )
-    assert Policy().for_instance(plain, Options()).members == (REDUCED, HUNT)
+    assert Policy().for_instance(plain, Options()).members == (REDUCED, HUNT, SERIAL)
     for decl, known in ((expecting, ()), (plain, ["Low"])):
-        (member,) = Policy().for_instance(decl, Options(known=frozenset(known))).members
-        assert member.is_exhaustive and ["lemma" in stage for stage in member.stages] == [True]
+        members = Policy().for_instance(decl, Options(known=frozenset(known))).members
+        assert [each.is_exhaustive and "lemma" in stage for each in members for stage in each.stages] == [True, True]
 
 
 def test_the_expected_run_of_a_member_does_not_hide_an_earlier_error():

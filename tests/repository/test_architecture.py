@@ -33,7 +33,7 @@ MAY_IMPORT = {
     "hunt": SEMANTICS | {"explore", "native", "steering"},
     "reduction": SEMANTICS | {"explore", "native", "hunt"},
     "engines": SEMANTICS | {"explore", "native", "reduction", "prove"},
-    "portfolio": SEMANTICS | {"explore", "engines", "hunt"},
+    "portfolio": SEMANTICS | {"explore", "engines", "hunt", "native", "reduction"},
     "checking": SEMANTICS | {"explore", "engines", "portfolio", "native", "hunt", "steering"},
     "prove": SEMANTICS | {"explore"},
     "infer": SEMANTICS | {"explore", "engines", "native", "reduction", "hunt", "prove", "formatting"},

@@ -202,6 +202,9 @@ class Options:
     keep_states: Callable[[Visited], None] | None = None
     """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
     coverage: bool = False
+    count_work: Callable[[int], None] | None = None
+    """Gets the work of each compiled search so far, and at its end. A unit takes very roughly a nanosecond. Unless a
+    limit ends the search, the greatest number is the same in each run; for a reduced search, only with one thread."""
 
     @property
     def inspects_states(self) -> bool:

@@ -25,11 +25,11 @@ from quorate.explore.simulate import WalkProgress
 from quorate.hunt.fair_walker import FairWalker, FairWalking
 from quorate.hunt.rounds import (
     GROWTH_ROUNDS,
-    LEAST_MEMORY,
     MOST_STARTS,
     ROUND_MEMORY,
     STEPS_PER_DROPPED,
     WAIT_FACTOR,
+    WALK_FACTOR,
     Hunt,
 )
 from quorate.hunt.strategies import draw_strategy, usual_strategy
@@ -38,7 +38,7 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.endless import endless_orders
 from quorate.language.liveness import checked_liveness
-from quorate.native.engine import EVERY
+from quorate.native.engine import EVERY, step_work
 from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MOST_ROOM, compiling
 from quorate.native.library import SearchEnd
@@ -73,6 +73,7 @@ class _Graph:
     def __init__(self, confirmation: Confirmation) -> None:
         self.confirmation, self.interpreter = confirmation, confirmation.steps.interpreter
         self._walker: FairWalker | None = None
+        self.step_work = 0
         self._room, self._rounds, self._may_grow_from = first_room(self.interpreter.spec), 0, TURN
 
     @cached_property
@@ -91,6 +92,7 @@ class _Graph:
     def walker(self, starts: Sequence[State]) -> FairWalker:
         if self._walker is None or self._walker.program.room < self._room:
             self._walker = FairWalker.compiled(Problem(self.interpreter, tuple(self.goals.goals)), self._room, starts)
+            self.step_work = step_work(self._walker.program)
         return self._walker
 
     def count(self, result: WalkResult) -> None:
@@ -170,7 +172,7 @@ class LivenessHunt:
             self._hunted = self._prepared()
         self.options.budget.check_time()
         free = self.options.budget.memory_left // 2  # rounds for safety may still be running
-        threads = max(1, min(TURN, self.options.threads or machine.cores(), free // LEAST_MEMORY))
+        threads = max(1, min(TURN, self.options.threads or machine.cores(), free // ROUND_MEMORY))
         memory = min(ROUND_MEMORY, free // threads)
         rounds = [each for number in range(self._rounds_left) if (each := self._round(self.rounds + number, memory))]
         with ThreadPoolExecutor(threads) as pool:
@@ -264,6 +266,8 @@ class LivenessHunt:
             raise MemoryError
         self.rounds += 1
         self.states, self.steps = max(self.states, result.states), self.steps + result.steps
+        if self.options.count_work is not None:
+            self.options.count_work(WALK_FACTOR * self.steps * hunted.graph.step_work)
         self.depth = max(self.depth, result.depth)
         for action, taken in zip(hunted.graph.interpreter.spec.actions, result.taken, strict=True):
             self.taken[action.qualified] += taken

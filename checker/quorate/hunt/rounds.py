@@ -27,7 +27,7 @@ from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.build import compiler_notes
-from quorate.native.engine import EVERY
+from quorate.native.engine import EVERY, step_work
 from quorate.native.kernels import MOST_ROOM
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_room
@@ -51,10 +51,12 @@ WAIT_FACTOR, WAIT_ROUNDS = 3, 10
 """If lists last grew after n rounds, they do not grow for this reason before round `WAIT_FACTOR * n + WAIT_ROUNDS`."""
 
 ROUND_MEMORY = 128 << 20
-"""The bytes that a round may use, unless the options have a limit. A round ends when its archive is full."""
+"""The bytes that a round may use, unless the options have a limit. A round ends when its archive is full.
 
-LEAST_MEMORY = 24 << 20
-"""If a round would get fewer bytes, fewer threads are used."""
+If a round would get fewer, fewer threads are used, so that their number does not change where it ends."""
+
+WALK_FACTOR = 3
+"""The work of a step of a walk, in steps of the plain search."""
 
 LEAST_SHORTENING = 1.0
 """The seconds for making runs shorter, if the budget has fewer left."""
@@ -154,7 +156,7 @@ class _Hunter:
         self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker)))
         self.unchanged_since = self.number, self.steps, self.dropped
         free = self.options.budget.memory_left
-        self.threads = max(1, min(self.threads, free // LEAST_MEMORY))
+        self.threads = max(1, min(self.threads, free // ROUND_MEMORY))
         self.memory = min(free // self.threads, self.options.budget.memory or ROUND_MEMORY)
 
     def _advance(self) -> End | None:
@@ -209,6 +211,8 @@ class _Hunter:
         result = done.future.result()
         self.number += 1
         self.steps += result.steps
+        if self.options.count_work is not None:
+            self.options.count_work(WALK_FACTOR * self.steps * step_work(done.walker.program))
         self.dropped += result.dropped
         self.depth = max(self.depth, result.depth)
         self.taken = tuple(map(add, self.taken, result.taken))

@@ -151,6 +151,21 @@ class SearchWatch:
         has_waited = search.counts().seconds - self.paused > _patience(len(better.source))
         return has_waited and (self.may_optimise is None or self.may_optimise(self._now(search)))
 
+    def run(self, search: Search, program: Program, options: Options) -> SearchEnd:
+        """Run a search to its end, and count its work."""
+
+        def count() -> None:
+            if options.count_work is not None:
+                options.count_work(search.counts().transitions * step_work(program))
+
+        def look() -> None:
+            count()
+            self.look(search)
+
+        outcome = search.run(look, EVERY)
+        count()
+        return outcome
+
     def look(self, search: Search) -> None:
         self.report(search)
         if self.better is not None and self._is_due(search, self.better):
@@ -167,6 +182,11 @@ class SearchWatch:
         if self.compilation is not None:
             self.compilation.close()
         self.compilation = None
+
+
+def step_work(program: Program) -> int:
+    """The work of one step of a plain search, for `Options.count_work`. It grows with the lines of the program."""
+    return program.text.count("\n")
 
 
 def _patience(characters: int) -> float:
@@ -191,7 +211,7 @@ def _search(
 
     keep, is_kept = None if options.hash_compact else options.keep_states, False
     try:
-        outcome = search.run(lambda: watch.look(search), EVERY)
+        outcome = watch.run(search, program, options)
         if outcome in (SearchEnd.TIME, SearchEnd.MEMORY):
             try:
                 watch.report(search)  # for the forecast, also if there was no report yet

@@ -23,7 +23,7 @@ from quorate.language.endless import node_orders, stepped_orders
 from quorate.native.build import FAIR_RUNS, Work, build
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import bits
-from quorate.native.engine import EVERY, QUICK, THOROUGH, SearchWatch, settings, state_of
+from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings, state_of
 from quorate.native.fair_comparison import compare_graph
 from quorate.native.fair_goals import FairGoals, GoalChoice
 from quorate.native.kernels import TooManyItems, compiling, rooms
@@ -154,7 +154,7 @@ def _explored(
         raise Stopped("memory") from None
     with ExitStack() as unless_returned, counting(lambda: search.counts().states):
         unless_returned.callback(search.close)
-        outcome = search.run(lambda: watch.look(search), EVERY)
+        outcome = watch.run(search, program, options)
         if search.stopped:
             raise stop_for(search.stopped)
         if outcome is SearchEnd.CAPACITY:

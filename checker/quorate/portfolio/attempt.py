@@ -29,6 +29,8 @@ class Pulse:
     progress: Progress | None = None
     processor_seconds: float = 0.0
     """The time that it and its finished compilers have had."""
+    work: int = 0
+    """The greatest count of its work. The last pulse has all of it."""
 
 
 @frozen

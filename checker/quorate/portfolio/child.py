@@ -13,7 +13,9 @@ import tempfile
 import threading
 from pathlib import Path
 
+from quorate.explore.engine import Unavailable
 from quorate.explore.progress import Progress
+from quorate.native.build import BuildError
 from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.source import SpecError
 from quorate.support import processes
@@ -31,13 +33,16 @@ class _Work:
     def __init__(self, file: Path) -> None:
         self.file = file
         self.progress: Progress | None = None
+        self.work = 0
         self.end: Verdict | NoVerdict | None = None
 
     def answer(self) -> Verdict | NoVerdict:
         try:
             signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs
-            verdict: Verdict = pickle.loads(self.file.read_bytes()).answer(self._note)
-        except (SpecError, *STOPS):  # the plain search reports the errors of the spec
+            verdict: Verdict = pickle.loads(self.file.read_bytes()).answer(self._note, self._count)
+        except (SpecError, Unavailable) as error:  # the plain search reports the errors of the spec
+            return NoVerdict(_build_failure(error))
+        except STOPS:
             return NoVerdict()
         except Exception as error:
             return NoVerdict(f"{type(error).__name__}: {error}".partition("\n")[0])
@@ -48,16 +53,30 @@ class _Work:
     def _note(self, now: Progress) -> None:
         self.progress = now
 
+    def _count(self, work: int) -> None:
+        self.work = max(self.work, work)
+
+    def _pulse(self) -> Pulse:
+        return Pulse(memory_used(), self.progress, sum(os.times()[:4]), self.work)
+
     def talk(self) -> None:
         """Send pulses and then the end. Afterwards, or if the parent is gone, end the whole group."""
         try:
             while self.end is None and not select.select([sys.stdin], [], [], _EVERY)[0]:
-                _send(Pulse(memory_used(), self.progress, sum(os.times()[:4])))
+                _send(self._pulse())
             if self.end is not None:
+                _send(self._pulse())
                 _send(self.end)
         finally:
             shutil.rmtree(self.file.parent, ignore_errors=True)
             os.killpg(os.getpid(), signal.SIGKILL)
+
+
+def _build_failure(error: BaseException | None) -> str:
+    """The failure of the C compiler that has led to an error, if any. Otherwise the engine does not apply."""
+    while error is not None and not isinstance(error, BuildError):
+        error = error.__context__
+    return "" if error is None else str(error)
 
 
 def _send(message: Pulse | Verdict | NoVerdict) -> None:

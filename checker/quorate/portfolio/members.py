@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from zlib import crc32
 
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
 from quorate.language import ir
+from quorate.portfolio.race import Handicap
 from quorate.support.frozen import frozen
 from quorate.verdict import Status, Verdict
 
@@ -20,6 +22,9 @@ class Member:
 
     Each of the `stages` has the kinds of properties for one question. A stage begins when those before it are decided.
     Each question also has the open properties of the kinds that are `incidental`.
+
+    A member with a `handicap` is in the race, so its questions do not depend on other engines. One that `is_reserve`
+    runs only after some engine has found a violation.
     """
 
     name: str
@@ -27,6 +32,8 @@ class Member:
     stages: tuple[frozenset[str], ...]
     statuses: frozenset[Status]
     incidental: frozenset[str] = frozenset()
+    handicap: Handicap | None = None
+    is_reserve: bool = False
 
     @property
     def is_exhaustive(self) -> bool:
@@ -44,24 +51,29 @@ class Question:
     names: tuple[str, ...]
     options: Options
 
-    def answer(self, progress: OnProgress) -> Verdict:
-        """Raises SpecError if the member cannot work on this instance."""
+    def answer(self, progress: OnProgress, count_work: Callable[[int], None] | None = None) -> Verdict:
+        """Raises SpecError or Unavailable if the member cannot work on this instance."""
         decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=len(self.names) > 1)
-        options = replace(self.options, stop_at_first=True)
+        options = replace(self.options, stop_at_first=True, count_work=count_work)
         return self.member.solve(self.spec, decl, options, progress)
 
 
 def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    return check(spec, decl, options, progress, engine=engine("reduced"))
+    from quorate.reduction.engine import explore
+
+    return check(spec, decl, options, progress, engine=replace(engine("reduced"), explore=explore))
+
+
+def _reduce_serially(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+    return _reduce(spec, decl, replace(options, threads=1), progress)
 
 
 def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    """It has a new seed each time, so that a check that is repeated takes other walks."""
-    from quorate.explore.simulate import fresh_seed
+    """Its seed comes from the names of the spec and the instance."""
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
 
-    return hunt(spec, decl, Hunt(fresh_seed()), options, progress)
+    return hunt(spec, decl, Hunt(crc32(f"{spec.name} {decl.name}".encode())), options, progress)
 
 
 _SAFETY = frozenset({"invariant", "step"})
@@ -79,4 +91,14 @@ REDUCED = Member(
 """Witnesses and lemmas come late, because they often read the sent messages, which prevents the reduction of those. So
 does the deadlock check, unless an earlier search decides it."""
 
-HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)
+HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS, handicap=Handicap(5e9, 0.5))
+
+SERIAL = Member(
+    "reduced",
+    _reduce_serially,
+    (_SAFETY, _CLAIMS, _CLAIMS | {"lemma"}),
+    REDUCED.statuses,
+    handicap=Handicap(7e9, 2),
+    is_reserve=True,
+)
+"""It stands in for `REDUCED` in the race, whose first violation depends on its threads and on the other engines."""

@@ -40,10 +40,12 @@ class Results:
     options: Options
     wanted: tuple[PropertyResult, ...]
     parts: list[Verdict] = field(default_factory=list)
+    harmless: frozenset[str] = frozenset()
+    """The properties that a search can leave out without missing an error."""
 
     def add(self, member: Member, verdict: Verdict) -> None:
-        """Keep what the member can establish, and the runs that may violate a property."""
-        believed = tuple(p for p in verdict.properties if p.status in member.statuses or p in verdict.doubts)
+        """Keep what the member can establish, and the properties that it has left undecided."""
+        believed = tuple(p for p in verdict.properties if p.status in member.statuses or p.status is Status.UNKNOWN)
         assurance = verdict.assurance if member.is_exhaustive else Assurance.SAMPLED
         self.parts.append(replace(verdict, properties=believed, assurance=assurance))
 
@@ -52,10 +54,30 @@ class Results:
         """The result of each property that is decided, with the verdict that it is from."""
         return _decided(self.parts)
 
+    def require_agreement(self) -> None:
+        """Raise Contradiction if two verdicts differ on a property."""
+        _decided(self.parts)
+
     @property
     def has_failed(self) -> bool:
         """Whether there is a violation that ends the check."""
         return self.options.stop_at_first and self._is_unexpected
+
+    def failures(self, part: Verdict) -> tuple[PropertyResult, ...]:
+        """The results of a verdict that end the check."""
+        return tuple(p for p in part.violations if replace(self, parts=[replace(part, properties=(p,))]).has_failed)
+
+    @property
+    def unevaluated(self) -> frozenset[str]:
+        """The properties that may still hide an error, because no complete search has evaluated them."""
+        evaluated = {p.name for part in self.parts if _is_complete(part) for p in part.properties}
+        formulas = frozenset(p.name for p in self.wanted if p.kind not in ("deadlock", "liveness"))
+        return formulas - self.harmless - evaluated
+
+    @property
+    def excludes_errors(self) -> bool:
+        """Whether complete searches have evaluated all steps, and all properties that may hide an error."""
+        return any(map(_is_complete, self.parts)) and not self.unevaluated
 
     @property
     def _is_unexpected(self) -> bool:
@@ -69,7 +91,7 @@ class Results:
     @property
     def is_conclusive(self) -> bool:
         """Whether no error that is still to be found could change the outcome."""
-        return self._is_unexpected or any(map(_is_complete, self.parts))
+        return self._is_unexpected or self.excludes_errors
 
     def merged(self, plain: Verdict, cut: Cut, reason: str, seconds: float) -> Verdict:
         """The verdict of all engines. `cut` and `reason` say why the work ended, in case that something is open.

@@ -1,6 +1,6 @@
 """When the members of the portfolio run, and for how long.
 
-1. The plain search begins alone. If it is over in a `moment`, its verdict is the whole answer.
+1. The plain search begins alone. If it passes in a `moment`, its verdict is the whole answer.
 2. Then the members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
    progress. So they cost little if it wins, and get most of the time if it is far from its end.
 3. The members divide their time by their `weight`, which is greater for one that seems near its end.
@@ -8,7 +8,8 @@
    the plain search has ended.
 5. If the plain search runs out of memory, the members continue. A hunt does not end by itself, so if it is the last
    one, it stops when it has had half of all time.
-6. All engines stop when every property is decided, or at the first unexpected violation.
+6. All engines stop when every property is decided and errors are excluded.
+7. After an unexpected violation, the engine with the least counted work has the turn, until the `race` is decided.
 """
 
 from __future__ import annotations
@@ -20,14 +21,14 @@ from quorate.explore.forecast import states_ahead
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.language import ir
-from quorate.portfolio.members import HUNT, REDUCED, Member
+from quorate.portfolio.members import HUNT, REDUCED, SERIAL, Member
 from quorate.support.frozen import frozen
 from quorate.verdict.check import ERROR_NAMES
 
 
 @frozen
 class Policy:
-    members: tuple[Member, ...] = (REDUCED, HUNT)
+    members: tuple[Member, ...] = (REDUCED, HUNT, SERIAL)
     moment: float = 2.0
     """The seconds of the plain search before the first turn. They count only as far as it has had a processor."""
     fraction: float = 0.2

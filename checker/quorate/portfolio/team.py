@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field, replace
+from math import inf
 
 from quorate.language import ir
 from quorate.portfolio.attempt import Attempt, NoVerdict, Pulse
 from quorate.portfolio.members import Member, Question
 from quorate.portfolio.merge import Results
 from quorate.portfolio.policy import Policy
+from quorate.portfolio.race import Race
 from quorate.support.budget import Budget, Stopwatch
 from quorate.verdict import Status, Verdict
 
@@ -19,13 +21,14 @@ class Seat:
     """A member with the `seconds` that it has had, and its current attempt on some `names`.
 
     `charged` has the seconds of each turn, divided by the weight of the member. The one with the least is next.
-    `processor_seconds` are those of the attempts that have ended.
+    `processor_seconds` are those of the attempts that have ended, and `work` is that of the ones with a verdict.
     """
 
     member: Member
     seconds: float = 0.0
     processor_seconds: float = 0.0
     charged: float = 0.0
+    work: int = 0
     attempt: Attempt | None = None
     names: tuple[str, ...] = ()
     decided: frozenset[str] = frozenset()
@@ -39,6 +42,11 @@ class Seat:
     @property
     def memory(self) -> int:
         return self.pulse.memory
+
+    @property
+    def position(self) -> float:
+        """Its position in the race. A member that takes no part comes last."""
+        return inf if self.member.handicap is None else self.member.handicap.position(self.work + self.pulse.work)
 
     @property
     def worked(self) -> float:
@@ -60,6 +68,7 @@ class Team:
     results: Results
     policy: Policy
     notes: list[str] = field(default_factory=list)
+    race: Race = field(default_factory=Race)
 
     def __post_init__(self) -> None:
         self.seats = [Seat(member) for member in self.policy.members]
@@ -69,25 +78,47 @@ class Team:
         return sum(seat.seconds for seat in self.seats)
 
     def ready(self, open_: Collection[str]) -> list[Seat]:
-        """The members that can work on these properties, with the next one first. Other attempts are ended."""
+        """The members that can work on these properties, with the next one first. Other attempts are ended.
+
+        After a violation, they are those that can still win the race.
+        """
         free = self.results.options.budget.memory_left
         for seat in sorted(self.seats, key=lambda each: (each.attempt is None, each.memory)):
-            if seat.attempt is not None and not any(name in open_ for name in seat.names):
+            if not self._is_needed(seat, open_):
+                seat.close()
+                seat.has_given_up |= bool(self.race.names)
+                continue
+            if self._open_for(seat, open_).isdisjoint(seat.names):
                 seat.close()
             if (self.policy.least_memory if seat.attempt is None else seat.memory) > free:
                 seat.close()
                 seat.lacks_memory = True
             free -= seat.memory
-        able = (seat for seat in self.seats if not seat.has_given_up and not seat.lacks_memory)
-        return sorted((seat for seat in able if self._question(seat.member, open_)), key=lambda seat: seat.charged)
+        able = (seat for seat in self.seats if self._is_needed(seat, open_) and not seat.lacks_memory)
+        return sorted(able, key=lambda seat: seat.position if self.race.names else seat.charged)
+
+    def _is_needed(self, seat: Seat, open_: Collection[str]) -> bool:
+        if self.race.names:
+            may_run = seat.member.handicap is not None and seat.position <= self.race.position
+        else:
+            may_run = not seat.member.is_reserve and bool(open_ or not self.results.excludes_errors)
+        return may_run and not seat.has_given_up and bool(self._question(seat, open_))
+
+    def _open_for(self, seat: Seat, open_: Collection[str]) -> frozenset[str]:
+        """The properties that a member still has to work on."""
+        if seat.member.handicap is None:
+            return (self.results.unevaluated - seat.decided).union(open_)
+        needless = self.results.harmless if seat.member.is_reserve else frozenset()
+        return frozenset(p.name for p in self.results.wanted) - seat.decided - needless
 
     def give_turn(self, seat: Seat, open_: Collection[str], seconds: float) -> None:
         """Let a member that is `ready` run for at most these seconds."""
         clock = Stopwatch()
         try:
             if seat.attempt is None:
-                seat.names, options = self._question(seat.member, open_), self.results.options
+                seat.names, options = self._question(seat, open_), self.results.options
                 known = frozenset(name for name, (p, _) in self.results.decided.items() if p.status is Status.VIOLATED)
+                known = known if seat.member.handicap is None else known & seat.decided
                 options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known)
                 seat.attempt = Attempt(Question(seat.member, self.spec, self.results.decl, seat.names, options))
             end = seat.attempt.run(seconds)
@@ -132,18 +163,23 @@ class Team:
             seat.lacks_memory = end.cut == "memory"
             seat.has_given_up = not seat.lacks_memory and decided.intersection(seat.names) <= seat.decided
             seat.decided |= decided
+            failures = self.results.failures(self.results.parts[-1])
+            self.race.enter(seat.position, failures)
+            seat.has_given_up |= any(p.status is Status.VIOLATED for p in failures)
+            seat.work += seat.pulse.work
         seat.close()
 
-    def _question(self, member: Member, open_: Collection[str]) -> tuple[str, ...]:
+    def _question(self, seat: Seat, open_: Collection[str]) -> tuple[str, ...]:
         """The properties of the first stage that has an open one.
 
-        For an exhaustive member, the decided claims stay in it. So its last search covers all of them together, with
-        the ghost state that they read.
+        For an exhaustive member, the decided ones stay in it unless they are harmless. So its last search evaluates
+        all of them together, with the ghost state that they read.
         """
+        member, open_, harmless = seat.member, self._open_for(seat, open_), self.results.harmless
         for kinds in member.stages:
             stage = [p for p in self.results.wanted if p.kind in kinds]
             if any(p.name in open_ for p in stage):
-                names = [p.name for p in stage if p.name in open_ or (member.is_exhaustive and p.kind != "reachable")]
+                names = [p.name for p in stage if p.name in open_ or (member.is_exhaustive and p.name not in harmless)]
                 others = (p for p in self.results.wanted if p.kind in member.incidental - kinds)
                 return (*names, *(p.name for p in others if p.name in open_))
         return ()

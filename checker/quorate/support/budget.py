@@ -102,6 +102,10 @@ class Budget:
         left = self.seconds_left
         return Budget(min(seconds, inf if left is None else left), self.memory)
 
+    def extra(self, spent: float) -> Budget:
+        """The `turn` for making a result repeatable that took these seconds. It is generous, so it seldom ends."""
+        return self.turn(60 + 4 * spent)
+
     def first(self, fraction: float) -> Budget:
         """The budget that ends after this fraction of the whole time."""
         return self if self.seconds is None else replace(self, seconds=fraction * self.seconds)

@@ -23,9 +23,11 @@ from quorate.reduction.native.library import FindingFlags, ReducedSearch, compil
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import Reductions, Searched, Split
 from quorate.support import machine
-from quorate.support.budget import STOPS, Budget, Stopwatch
+from quorate.support.budget import STOPS, Stopwatch
 
 ALLOWED = Allowlist("the reduced search", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
+
+_WORK = 4_000  # for each pass through a loop of the kernel
 
 
 def search(
@@ -61,7 +63,7 @@ def search(
         except STOPS as stop:
             return Searched(End.by(stop), 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset())
         with closing(running):
-            ending = _run(running, options.budget, clock, progress)
+            ending = _run(running, options, clock, progress)
             if ending not in (SearchEnd.CAPACITY, SearchEnd.CAREFUL):
                 searched = _results(description, running, ending.end)
                 found = {each.subject for each in searched.found}
@@ -74,15 +76,22 @@ def search(
     raise TooManyItems
 
 
-def _run(running: ReducedSearch, budget: Budget, clock: Stopwatch, progress: OnProgress) -> SearchEnd:
+def _run(running: ReducedSearch, options: Options, clock: Stopwatch, progress: OnProgress) -> SearchEnd:
+    def count() -> None:
+        if options.count_work is not None:
+            options.count_work(_WORK * running.counts().work)
+
     def watch() -> None:
+        count()
         counts = running.counts()
-        if budget.is_late:
+        if options.budget.is_late:
             running.stop("time")
         if progress is not None:
             progress(Progress(counts.stored, counts.transitions, 0, counts.waiting, clock.seconds))
 
-    return running.run(watch)
+    ending = running.run(watch)
+    count()
+    return ending
 
 
 def _results(description: Description, running: ReducedSearch, end: End) -> Searched:

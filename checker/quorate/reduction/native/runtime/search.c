@@ -240,7 +240,8 @@ Search *reduced_new(const Task *task)
 void reduced_counts(const Search *search, Counts *out)
 {
     *out = (Counts){search->stored, search->expanded, search->waiting, 0, search->rounds,
-                    count_of(search, LOCALS), count_of(search, MESSAGES), search->bytes};
+                    count_of(search, LOCALS), count_of(search, MESSAGES), search->bytes, 0};
+    for (uint32_t i = 0; i < search->task->threads; i++) out->work += GET(search->workers[i].work);
     for (uint32_t i = 0; i < search->task->threads; i++) out->transitions += GET(search->workers[i].transitions);
 }
 

@@ -276,7 +276,7 @@ struct Worker {
         struct Block *blocks;
         char *next, *end;
     } arenas[LIFETIMES];
-    _Atomic uint64_t transitions;
+    _Atomic uint64_t transitions, work;
     uint64_t *seen; /* the marks of the real steps of this round */
 
     /* model_calls.h */

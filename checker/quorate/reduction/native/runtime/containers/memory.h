@@ -36,8 +36,10 @@ static _Noreturn void leave(Worker *w, Ending why)
 }
 
 /* For loops that can take long. */
+/* Each long loop calls this, so the calls also measure the work. */
 HOT void leave_if_ended(Worker *w)
 {
+    SET(w->work, GET(w->work) + 1);
     if (GET(w->search->end) != RUNNING) leave(w, RUNNING);
 }
 
