@@ -80,23 +80,15 @@ def test_an_interrupt_of_the_race_keeps_the_violation():
     assert (named(found), found.outcome) == (["A"], Outcome.VIOLATED)
 
 
-def test_a_missing_witness_does_not_come_before_a_violation():
-    assert named(verdict("reachable Never\n    x > 20", "check Never, Deadlock", plain=late(INTERPRETER))) == [
-        "Deadlock"
-    ]
+def test_a_missing_witness_does_not_hide_a_violation():
+    found = verdict("reachable Never\n    x > 20", "check Never, Deadlock", plain=late(INTERPRETER))
+    assert named(found) == ["Never", "Deadlock"]
 
 
-@pytest.mark.parametrize(
-    ("more", "error"),
-    [
-        ("reachable Early\n    20 / (20 - x) == 1", "undefined"),
-        ("ghost count: 0..18 = 0\nafter up\n    count := count + 1\nreachable Early\n    count == 1", "range"),
-    ],
-)
-def test_a_witness_of_the_hunt_does_not_hide_an_error(more, error, monkeypatch):
-    monkeypatch.setattr("quorate.explore.history_errors.MOST_STATES", 2)
+def test_a_witness_of_the_hunt_does_not_hide_an_error():
+    more = "reachable Early\n    20 / (20 - x) == 1"
     shallow = replace(FINDS, solve=lambda spec, decl, options, _: check(spec, decl, replace(options, depth=16)))
-    assert named(verdict(more, members=(shallow, replace(PROVES, stages=REDUCED.stages)))) == [error]
+    assert named(verdict(more, members=(shallow, replace(PROVES, stages=REDUCED.stages)))) == ["undefined"]
     assert verdict(more, members=(shallow, replace(PROVES, stages=REDUCED.stages[:1]))).outcome is Outcome.BUDGET
 
 

@@ -10,6 +10,7 @@ from quorate.explore.expectations import expectations
 from quorate.explore.problem import Options
 from quorate.interpret.replay import place
 from quorate.language import ir
+from quorate.language.analysis import Analysis
 from quorate.portfolio.members import Member
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
 
@@ -30,6 +31,12 @@ def wanted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[Prop
     deadlock = [PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)] * (options.deadlock and not decl.allow_deadlock)
     everything = (*safety, *deadlock, *map(undecided, spec.liveness))
     return tuple(p for p in everything if decl.only is None or p.name in decl.only)
+
+
+def harmless(spec: ir.Spec) -> frozenset[str]:
+    """The `reachable` properties that are always defined. Other kinds may read ghost state, whose updates can fail."""
+    analysis = Analysis(spec)
+    return frozenset(p.name for p in spec.properties if p.kind == "reachable" and all(map(analysis.total, p.clauses)))
 
 
 @dataclass

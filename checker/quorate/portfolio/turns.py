@@ -15,8 +15,7 @@ from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import Decision, OnProgress, Progress
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
-from quorate.portfolio.harmless import harmless
-from quorate.portfolio.merge import Results, wanted
+from quorate.portfolio.merge import Results, harmless, wanted
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.team import Team
 from quorate.support.budget import STOPS, Budget, Stopped, Stopwatch, cause_of
@@ -27,8 +26,9 @@ def take_turns(
     spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, plain: Engine, policy: Policy
 ) -> Verdict:
     """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
-    with closing(Team(spec, Results(decl, options, wanted(spec, decl, options)), policy)) as team:
-        return _Turns(team, team.results, options, progress, plain).verdict()
+    results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
+    with closing(Team(spec, results, policy)) as team:
+        return _Turns(team, results, options, progress, plain).verdict()
 
 
 @dataclass
@@ -78,11 +78,6 @@ class _Turns:
             return False
         return any(seat.position <= self.team.race.position for seat in self.team.seats)
 
-    def _begin(self) -> None:
-        if not self.has_begun:
-            self.has_begun = True
-            self.results.harmless = harmless(self.team.spec, self.results.decl, [p.name for p in self.results.wanted])
-
     # --- the plain search ---------------------------------------------------------------------------
 
     def _plain_verdict(self) -> Verdict:
@@ -128,8 +123,9 @@ class _Turns:
     def _pause(self, now: Progress) -> None:
         """Give the members the time that is due to them. Raises Stopped if the plain search is no longer needed."""
         searching = self.searching = self.searching or Stopwatch()
-        if min(searching.seconds, searching.processor_seconds) >= self.team.policy.moment and has_compiler():
-            self._begin()
+        if not self.has_begun:
+            alone = min(searching.seconds, searching.processor_seconds)
+            self.has_begun = alone >= self.team.policy.moment and has_compiler()
         self._report(now)
         if not self.has_begun:
             return
@@ -152,8 +148,8 @@ class _Turns:
 
     def _without_plain(self, cut: Cut) -> Cut:
         """Let the members go on after the plain search. The result is why the work has ended."""
+        self.has_begun = True
         try:
-            self._begin()
             if cut != "interrupted":
                 self._go_on()
                 cut = "time" if self.options.budget.is_late else cut
