@@ -17,6 +17,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import fault_in_step
 from quorate.language import ir
+from quorate.language.analysis import Analysis
 from quorate.language.branches import Marked
 from quorate.language.views import AppliedView
 from quorate.source import Diagnostic, Span, SpecError
@@ -42,6 +43,10 @@ class Goal:
     def is_violation(self) -> bool:
         """Whether the goal is a violation of a property."""
         return self.kind in ("invariant", "lemma", "step")
+
+    def is_partial(self, analysis: Analysis) -> bool:
+        """Whether it is a property that may be undefined. Each search evaluates it also after it is found."""
+        return (self.is_violation or self.kind == "reachable") and not all(map(analysis.total, self.clauses))
 
 
 @frozen
@@ -203,6 +208,9 @@ class Options:
     """Whether to store the ghost state that no checked property reads, if an error can depend on it."""
     ends_early: bool = True
     """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
+    count_work: Callable[[int], None] | None = None
+    """Gets the work of each compiled search so far, and at its end. A unit takes very roughly a nanosecond. Unless a
+    limit ends the search, the greatest number is the same in each run; for a reduced search, only with one thread."""
 
     @property
     def inspects_states(self) -> bool:
