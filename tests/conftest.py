@@ -1,10 +1,9 @@
-"""Options of the test suite. `--update-golden` rewrites the golden files. `--until` limits the time of a run."""
+"""Options of the test suite. `--update-golden` rewrites the golden files."""
 
 from __future__ import annotations
 
 import gc
 import os
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -32,9 +31,6 @@ gc.set_threshold(200_000, 20, 20)
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--update-golden", action="store_true", help="write the golden files anew; read the diff")
-    parser.addoption(
-        "--until", type=float, metavar="SECONDS", help="skip tests that have not started at this Unix time"
-    )
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -50,9 +46,8 @@ def pytest_sessionfinish() -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    until = item.config.getoption("--until")
-    if until is not None and time.time() > until:
-        pytest.skip("no time is left for this test")
+    if item.get_closest_marker("compiler") and build.find_compiler() is None:
+        pytest.skip("no C compiler")
 
 
 @pytest.fixture(autouse=True)

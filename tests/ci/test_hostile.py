@@ -21,7 +21,7 @@ from quorate.ci.settings import ProjectSettings
 from quorate.ci.spec_files import looks_like_spec
 from quorate.cli import run
 from quorate.native import build
-from quorate.native.build import Work, find_compiler, kept
+from quorate.native.build import Work, kept
 from quorate.report.formats.github import summary, workflow_commands
 from quorate.report.formats.junit import junit
 from quorate.report.results import Report, Result
@@ -153,7 +153,7 @@ __attribute__((constructor)) static void loaded(void) { close(open("planted-code
 """
 
 
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 def test_only_complete_libraries_from_the_users_cache_are_loaded(
     project: Project, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -715,7 +715,7 @@ def test_a_reader_that_closes_the_pipe_is_not_an_error(toggle: str) -> None:
     assert re.fullmatch(r"\nTo step through .*\ncode 1\n", ran.stderr)
 
 
-@pytest.mark.skipif(not os.path.exists("/dev/full"), reason="no device that is full")
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 def test_a_full_disk_is_not_an_internal_error(toggle: str) -> None:
     with open("/dev/full", "w") as full:
         command = [sys.executable, "-m", "quorate", "check", toggle, "-i", "good"]
@@ -724,7 +724,7 @@ def test_a_full_disk_is_not_an_internal_error(toggle: str) -> None:
     assert ran.stderr.startswith("error[Q0715]: the output cannot be written")
 
 
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 def test_hash_compaction_is_reported_with_its_risk(quorate: Run, toggle: str) -> None:
     code, out, _ = quorate("check", toggle, "-i", "good", "--engine", "native", "--hash-compact")
     assert code == 0

@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
-from quorate.native.build import find_compiler
 from quorate.prove.solver.process.worker_pool import end_idle_solvers
 
 ROOT = Path(__file__).parents[2]
@@ -126,7 +125,7 @@ def test_modules_are_not_imported_with_the_package_run_as_a_module(hostile: Path
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 def test_headers_in_the_working_directory_are_not_included(hostile: Path) -> None:
     """An empty entry in C_INCLUDE_PATH is the working directory of the compiler."""
     (hostile / "stdint.h").write_text("#error planted\n")

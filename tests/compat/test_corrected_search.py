@@ -8,10 +8,9 @@ from quorate.cli import run
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.elaborate.system.old_connections import OldConnections
-from quorate.native.build import find_compiler
 from quorate.native.disk import resuming
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(find_compiler() is None, reason="no C compiler")]
+pytestmark = [pytest.mark.slow, pytest.mark.compiler]
 
 SPEC = """
 spec Walkers

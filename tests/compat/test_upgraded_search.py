@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
-from quorate.native.build import find_compiler
 from quorate.native.compiler import state_packing
 from quorate.native.compiler.lower import encoding
 from quorate.native.disk import resuming
@@ -15,7 +14,7 @@ from quorate.native.disk.checkpoint import decode, digest, encode
 
 from tests.compat.record import INPUTS, RELEASES, SEARCHES
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 STORED = sorted(path.parent for path in RELEASES.rglob("quorate.checkpoint"))
 UNIDENTIFIED, IDENTIFIED = RELEASES / "ce5a28a" / "bags", RELEASES / "b7a3196f" / "earlier" / "bags"

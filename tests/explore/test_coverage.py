@@ -2,12 +2,9 @@
 
 import pytest
 from quorate.api import as_text, loads
-from quorate.engines import has_compiler
 from quorate.native import spread
 from quorate.report.html.page import page
 from quorate.source import SpecError
-
-compiled = pytest.mark.skipif(not has_compiler(), reason="no C compiler")
 
 SPEC = """spec Branches
 sort Key
@@ -56,7 +53,7 @@ action up
 """
 
 
-@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=compiled)])
+@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)])
 def test_a_branch_counts_if_a_step_of_some_world_completes_it(engine):
     verdict = loads(SPEC).check(engine=engine, coverage=True)
     assert [(b.place.line, b.kind, b.taken) for b in verdict.coverage.branches] == [
@@ -87,7 +84,7 @@ def test_only_a_complete_search_says_never(source, depth):
     assert "never taken in" not in shown
 
 
-@compiled
+@pytest.mark.compiler
 def test_large_counts_are_estimated(monkeypatch):
     monkeypatch.setattr(spread, "MOST_SECONDS", 1000)
     found = loads(WIDE).check(engine="native", coverage=True).coverage.spread
@@ -98,7 +95,7 @@ def test_large_counts_are_estimated(monkeypatch):
     assert "variables in the first 65,536 states" in as_text(loads(WIDE).check(engine="native", coverage=True))
 
 
-@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=compiled)])
+@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)])
 def test_an_interrupted_search_has_coverage(engine):
     def interrupt(now):
         if now.states > 100:

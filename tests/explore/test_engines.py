@@ -9,12 +9,9 @@ import quorate
 from quorate.engines import engine, first_of
 from quorate.explore.capabilities import Preserves
 from quorate.explore.reference import INTERPRETER
-from quorate.native.build import find_compiler
 from quorate.verdict import Outcome, Status
 
 from tests.explore.exploring import result, verdict_of
-
-needs_compiler = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 
 COUNTER = """
 state x: 0..2 = 0
@@ -77,14 +74,14 @@ instance i
 THREE = LAMPS + "    Node = 3\n    broken = {}\n"
 
 
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize(("symmetry", "states"), [(True, 4), (None, 8), (False, 8)])
 def test_a_small_instance_is_reduced_if_that_is_asked_for(symmetry, states):
     verdict = quorate.loads("spec Lamps\n" + THREE).check(symmetry=symmetry)
     assert (verdict.census.states, verdict.notes) == (states, ())
 
 
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize(
     ("name", "text", "reason"),
     [
@@ -103,7 +100,7 @@ def test_the_verdict_says_why_symmetry_reduction_is_not_used(name, text, reason)
     assert default.notes == ()
 
 
-@needs_compiler
+@pytest.mark.compiler
 def test_the_api_accepts_hash_compaction():
     verdict = quorate.loads("spec Lamps\n" + THREE).check(engine="native", hash_compact=True, symmetry=False)
     assert verdict.census.states == 8

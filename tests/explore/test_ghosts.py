@@ -8,7 +8,6 @@ import pytest
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.language.ir import Spec
-from quorate.native.build import find_compiler
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove
@@ -77,7 +76,7 @@ def test_ghost_update_past_the_end_of_an_order_is_a_fault(update: str, engine: C
     assert len(fault.trace.steps) == 1
 
 
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 @pytest.mark.parametrize("update", PAST_THE_END)
 def test_compiled_code_finds_the_same_faults_in_ghost_updates(update: str) -> None:
     spec = counting(update)
@@ -142,7 +141,7 @@ def test_ghost_updates_do_not_run_for_steps_beyond_a_limit() -> None:
     assert verdict.assurance is Assurance.EXHAUSTIVE and verdict.violations == ()
 
 
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 def test_compiled_code_checks_limits_before_ghost_updates() -> None:
     spec = spec_of(LIMITED)
     interpreted, compiled = both(spec, first(spec))

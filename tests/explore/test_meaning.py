@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate.debugger.session import Session
-from quorate.engines import engine, has_compiler
+from quorate.engines import engine
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import check
 from quorate.explore.problem import Options
@@ -45,7 +45,7 @@ ENGINES = {
     "hunt": lambda spec, decl: hunt(spec, decl, Hunt(rounds=3, steps=2000), ALL),
     "compiled walks": lambda spec, decl: simulate(spec, decl, Walks(60, 12), ALL, sampler=sampling.sample),
 }
-COMPILED = [pytest.mark.slow, pytest.mark.skipif(not has_compiler(), reason="no C compiler")]
+COMPILED = [pytest.mark.slow, pytest.mark.compiler]
 
 
 def engines(*but):

@@ -6,7 +6,7 @@ import random
 
 import pytest
 from quorate.debugger.session import Session
-from quorate.engines import engine, has_compiler
+from quorate.engines import engine
 from quorate.explore.problem import Options, problem
 from quorate.source import SpecError
 from quorate.steering.saved_runs import SavedRun
@@ -101,7 +101,7 @@ def test_a_report_does_not_look_into_taken(claim: str, reason: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not has_compiler(), reason="no C compiler")
+@pytest.mark.compiler
 def test_compiled_code_cuts_the_step() -> None:
     text = f"{COUNTER}instance i\n    constraint old(n) == 0\n"
     assert verdict_of(text, engine("native")).census.states == 2

@@ -14,7 +14,6 @@ from quorate.explore.engine import Engine
 from quorate.explore.problem import Options, Problem
 from quorate.explore.reference import explore
 from quorate.interpret.replay import NotARun
-from quorate.native.build import find_compiler
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
@@ -287,7 +286,7 @@ def test_undefined_step_is_shown_with_its_choices() -> None:
     assert result(verdict_of(text), "Undefined").message.endswith(" (in `a` with i = 1)")
 
 
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 def test_symmetry_reduction_is_reported_with_the_count() -> None:
     text = "sort A\nsort B\nstate a: Set[A] = {}\nstate b: B? = none\naction put(x in A)\n    require x not in a\n"
     text += "    a := a union {x}\naction set(y in B)\n    b := y\ninstance i\n    A = 2\n    B = 3\n"
@@ -384,7 +383,7 @@ def test_valid_run_of_an_engine_is_accepted() -> None:
 # --- expected violations do not end the search ------------------------------------------------------
 
 TWO = COUNTER + "invariant A\n    x != 2\ninvariant B\n    x != 4\n"
-ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.skipif(find_compiler() is None, reason="no cc"))]
+ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.compiler)]
 
 
 @pytest.mark.parametrize("name", ENGINES)

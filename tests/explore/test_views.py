@@ -8,7 +8,6 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate.checking import check_instance
-from quorate.engines import has_compiler
 from quorate.explore.history_errors import interpreter_of
 from quorate.explore.problem import Options, problem
 from quorate.export.tla import export
@@ -24,8 +23,7 @@ from quorate.report.text.verdicts import answer
 from quorate.source import Source, SpecError
 from quorate.verdict import Outcome, Status
 
-needs_compiler = pytest.mark.skipif(not has_compiler(), reason="no C compiler")
-engines = pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=needs_compiler)])
+engines = pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)])
 
 LAMPS = """spec Lamps
 constant spare: Bool
@@ -76,7 +74,7 @@ def test_a_view_that_hides_nothing_gives_a_plain_holds(engine, view):
     assert not verdict.assumes_view and len(verdict.properties[0].trace.steps) == 3
 
 
-@needs_compiler
+@pytest.mark.compiler
 def test_symmetry_renames_the_view_and_not_the_hidden_variables():
     verdict = checked(lamps("{l in Lamp | l.lit}"), engine="native")
     assert (verdict.census.states, verdict.census.symmetry) == (8, ("Lamp",))
@@ -171,7 +169,7 @@ def test_the_export_has_the_view_but_not_for_liveness():
     assert "VIEW StateView" in first and "Lights" not in first and "VIEW" not in second and "Lights" in second
 
 
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize("symmetry", [False, True])
 def test_the_kernel_compiles_without_warnings(symmetry, tmp_path):
     spec, decl = typed(lamps())

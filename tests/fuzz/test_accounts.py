@@ -9,7 +9,6 @@ from random import Random
 
 import pytest
 from catalogue import seeds
-from quorate.engines import has_compiler
 from quorate.source import SpecError
 
 from tests.fuzz.accounts import Engine, Excused, Pair, Skipped, named
@@ -23,8 +22,6 @@ from tests.fuzz.mutated_specs import mutated_text, originals
 from tests.fuzz.refusals import ENGINES, LANGUAGE, UNUSED, is_allowed, reasons
 from tests.fuzz.solvers import solving_here
 
-needs_compiler = pytest.mark.skipif(not has_compiler(), reason="no C compiler")
-
 
 @pytest.fixture(autouse=True)
 def solvers() -> Iterator[None]:
@@ -37,7 +34,7 @@ def text(*features: F) -> str:
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
 def test_each_engine_decides_each_pair(seed: int) -> None:
     campaign = Campaign(seed)
@@ -60,7 +57,7 @@ REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if no
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize(("engine", "pair"), REFUSED, ids=[f"{engine}: {named(pair)}" for engine, pair in REFUSED])
 def test_the_engines_refuse_the_listed_pairs(engine: Engine, pair: Pair) -> None:
     campaign, reason = Campaign(0), ENGINES[engine][pair]

@@ -2,7 +2,6 @@
 
 import pytest
 from catalogue import seeds
-from quorate.engines import has_compiler
 from quorate.hunt import fair_walker
 
 from tests.fuzz.accounts import Engine
@@ -11,7 +10,7 @@ from tests.fuzz.checks.hunted_liveness import MISSED, hunted_text
 
 CHECK = "hunted_runs_are_fair"
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(not has_compiler(), reason="no C compiler")]
+pytestmark = [pytest.mark.slow, pytest.mark.compiler]
 
 
 @pytest.mark.parametrize("seed", seeds(range(3, 11), 1))

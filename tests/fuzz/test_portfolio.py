@@ -2,13 +2,12 @@
 
 import pytest
 from catalogue import seeds
-from quorate.engines import has_compiler
 
 from tests.fuzz.campaign import Campaign
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not has_compiler(), reason="no C compiler")
+@pytest.mark.compiler
 @pytest.mark.parametrize("seed", seeds(range(8), 1))
 def test_turns_change_no_result(seed: int) -> None:
     campaign = Campaign(seed)

@@ -1,14 +1,13 @@
 """A view changes no result of a random spec, unless the verdict names it as an assumption."""
 
 import pytest
-from quorate.engines import has_compiler
 from quorate.language import views
 
 from tests.fuzz.campaign import Campaign
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not has_compiler(), reason="no C compiler")
+@pytest.mark.compiler
 def test_views_change_no_result() -> None:
     campaign = Campaign(0, ["cleared_views_hide_nothing", "compiled_views_agree"])
     assert [campaign.compare(number, "views") for number in range(2)] == [None] * 2

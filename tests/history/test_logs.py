@@ -391,7 +391,7 @@ def test_running_out_of_memory_is_inconclusive(history: Command, monkeypatch: py
     assert code == 4 and "inconclusive: out of memory" in output and "Q0722" in output
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="other systems do not limit allocations")
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")  # other systems do not limit allocations
 def test_an_allocation_beyond_the_memory_of_the_machine_is_inconclusive(
     history: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:

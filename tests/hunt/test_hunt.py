@@ -20,7 +20,7 @@ from quorate.verdict import Assurance, Outcome, Status
 
 from tests.explore.exploring import first, result, spec_of
 
-pytestmark = pytest.mark.skipif(build.find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 # One of eight keys leads on, and the others back to the start.
 LOCK = """

@@ -9,9 +9,8 @@ import sys
 import pytest
 import quorate
 from quorate.cli import run
-from quorate.native.build import find_compiler
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 # No search covers the values of `noise`.
 SAFE = """\

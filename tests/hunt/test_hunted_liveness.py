@@ -20,7 +20,7 @@ from quorate.verdict import Outcome, Status
 
 from tests.explore.exploring import first, result, spec_of, verdict_of
 
-pytestmark = pytest.mark.skipif(build.find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 PLAN = Hunt(seed=1, rounds=8, steps=20_000)
 

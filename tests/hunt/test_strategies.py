@@ -10,12 +10,11 @@ from quorate.hunt.hunt import question_of
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.shortening import shortened
 from quorate.hunt.strategies import FeatureView, Strategy, ViewScope
-from quorate.native import build
 from quorate.native.walks.walker import WalkTask
 
 from tests.explore.exploring import first, spec_of
 
-pytestmark = pytest.mark.skipif(build.find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 # Each node has a lock that opens after ten right keys in a row.
 LOCKS = """

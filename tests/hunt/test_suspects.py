@@ -9,7 +9,6 @@ from functools import cache
 import pytest
 import quorate
 from quorate.hunt import suspects
-from quorate.native.build import find_compiler
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget as ProofBudget
 from quorate.prove.solver.discharge import ProofOptions
@@ -18,7 +17,7 @@ from quorate.verdict import Outcome
 
 from tests.hunt.test_hunted_instances import UNEXPECTED, command  # noqa: F401 (a fixture)
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 # Each counter gives out different tickets, but two counters give out the same ones.
 TICKETS = """\

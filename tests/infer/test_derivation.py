@@ -7,13 +7,12 @@ from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.text.formulas import clause_texts
 from quorate.infer.text.patch import patched
 from quorate.language.load import load, load_source
-from quorate.native.build import find_compiler
 from quorate.prove.prove import growing
 from quorate.source import Source
 
 from bench.inference import SPECS
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="the sample needs a C compiler")
+pytestmark = pytest.mark.compiler
 
 LEASES = """
 spec Leases

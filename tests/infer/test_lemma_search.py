@@ -12,7 +12,6 @@ from quorate.infer import verifier
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions
 from quorate.language.load import load_source
-from quorate.native.build import find_compiler
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source
@@ -22,7 +21,7 @@ from bench.inference import PROTOCOLS, Deletion, drawn, raft_part
 from tests.catalogue import one_in, sample
 from tests.mutants import MUTANTS, load_mutant
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="the search needs a C compiler")
+pytestmark = pytest.mark.compiler
 
 OPTIONS = RepairOptions(ProofOptions(jobs=1, cache=False))
 

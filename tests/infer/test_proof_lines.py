@@ -7,12 +7,11 @@ from quorate.infer import verifier
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.language.load import load
-from quorate.native.build import find_compiler
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(find_compiler() is None, reason="the search needs a C compiler")]
+pytestmark = [pytest.mark.slow, pytest.mark.compiler]
 
 ABSTRACT = """
 spec Abs

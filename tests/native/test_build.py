@@ -94,7 +94,7 @@ def test_an_interrupted_compiler_leaves_no_process(driver: Path) -> None:
     assert ends(started(driver))
 
 
-@pytest.mark.skipif(build.find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 @pytest.mark.slow
 def test_switching_to_optimised_code_does_not_change_the_result(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -133,8 +133,6 @@ def test_switching_to_optimised_code_does_not_change_the_result(
 def wrapper(tmp_path, monkeypatch):
     """Sets CC to a script with this name, which runs some commands before the real compiler."""
     real = build.find_compiler()
-    if real is None:
-        pytest.skip("no C compiler")
 
     def use(name, commands):
         (tmp_path / name).write_text(f'#!/bin/sh\n{commands}\nexec {shlex.join(real.command)} "$@"\n')
@@ -150,6 +148,7 @@ def wrapper(tmp_path, monkeypatch):
 ANSWER = Work("int answer(void) { return 42; }\n", (), "-O1", kernel=None)
 
 
+@pytest.mark.compiler
 def test_background_compilation_falls_back_to_untuned_code(wrapper):
     wrapper("cc", 'case "$*" in *-march=native*) echo "error: unknown processor" >&2; exit 1;; esac')
     with closing(Compilation(ANSWER)) as compilation:
@@ -159,18 +158,21 @@ def test_background_compilation_falls_back_to_untuned_code(wrapper):
     assert build.kept(ANSWER).answer() == 42 and build.compiler_notes() == ()
 
 
+@pytest.mark.compiler
 def test_rejected_program_shows_the_first_error(wrapper):
     wrapper("cc", "")
     with pytest.raises(build.BuildError, match=r"rejected the generated program: .*not C"):
         build.build(replace(ANSWER, source="#error not C\n"))
 
 
+@pytest.mark.compiler
 def test_zig_does_not_build_its_sanitizer(wrapper):
     wrapper("zig-cc", 'case "$*" in *-fno-sanitize=undefined*) ;; *) exit 1;; esac')
     assert build.find_compiler().is_wished and build.build(ANSWER).answer() == 42
 
 
 @pytest.mark.parametrize("named", ["no-such-compiler", "false", "'gcc"])
+@pytest.mark.compiler
 def test_compiler_that_does_not_work_is_noted(wrapper, monkeypatch, named):
     wrapper("cc", "")
     monkeypatch.setenv("CC", named)

@@ -24,7 +24,6 @@ from quorate.cli import run
 from quorate.cli.output.progress import sentence
 from quorate.explore.answer import End
 from quorate.explore.progress import DiskProgress, Progress
-from quorate.native.build import find_compiler
 from quorate.native.disk import levels, merging
 from quorate.native.disk.errors import ShardLost
 from quorate.native.disk.local import shard
@@ -41,7 +40,7 @@ from tests.native.agreeing import question_of
 
 HERE = Path(__file__).parent
 
-pytestmark = [pytest.mark.optimised, pytest.mark.skipif(find_compiler() is None, reason="no C compiler")]
+pytestmark = [pytest.mark.optimised, pytest.mark.compiler]
 
 
 @pytest.fixture(autouse=True)

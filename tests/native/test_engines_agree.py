@@ -19,7 +19,6 @@ from quorate.explore.problem import Options
 from quorate.explore.reference import explore as interpreted
 from quorate.language.ir import ExpectStates, Spec
 from quorate.language.syntax.parser import read_source
-from quorate.native.build import find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
 from quorate.source import Source
@@ -46,7 +45,7 @@ LARGE = {
 ENDLESS = {"sets"}
 """Small specs with millions of states."""
 
-pytestmark = [pytest.mark.optimised, pytest.mark.skipif(find_compiler() is None, reason="no C compiler")]
+pytestmark = [pytest.mark.optimised, pytest.mark.compiler]
 
 
 @pytest.fixture(autouse=True)

@@ -243,9 +243,8 @@ def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(50), 12))
-def test_symmetry_reduction_changes_no_answer(seed: int, compiled: CompiledRuns | None) -> None:
-    if compiled is None:
-        pytest.skip("there is no C compiler")
+@pytest.mark.compiler
+def test_symmetry_reduction_changes_no_answer(seed: int, compiled: CompiledRuns) -> None:
     random, reduced, runs = Random(seed), CompiledRuns("SORTS=1"), []
     for _ in range(200):
         states, groups = random_images(random)

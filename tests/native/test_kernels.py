@@ -41,7 +41,7 @@ instance i
 """
 
 
-@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.compiler
 @pytest.mark.parametrize("symmetric", [False, True])
 def test_a_depth_first_kernel_agrees_with_the_interpreter(symmetric, tmp_path):
     spec, options = spec_of(LAMPS), Options(stop_at_first=False)

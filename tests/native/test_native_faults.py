@@ -12,13 +12,12 @@ from catalogue import one_in, sample
 from quorate.engines import engine
 from quorate.explore.problem import Options
 from quorate.explore.reference import explore as interpreted
-from quorate.native.build import find_compiler
 from quorate.native.engine import explore
 
 from tests.explore.exploring import first, spec_of, verdict_of
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 HEAD = """
 order Level from zero

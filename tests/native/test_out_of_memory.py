@@ -12,13 +12,12 @@ import pytest
 from catalogue import THOROUGH
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
-from quorate.native.build import find_compiler
 from quorate.native.engine import explore
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
 
-pytestmark = pytest.mark.skipif(find_compiler() is None or sys.platform != "linux", reason="needs Linux and a compiler")
+pytestmark = [pytest.mark.compiler, pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")]
 
 QUEUE = """
 state queue: Seq[0..{most}, 0..9] = []

@@ -34,7 +34,7 @@ COMPRESSED = "-DFIRST_BIT=242"
 """The counters are 24 bytes later, so states are compressed. They have so many segments that their table grows."""
 
 compiler = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
-pytestmark = pytest.mark.skipif(compiler is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,6 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
 from quorate.native import engine as native
 from quorate.native import fair_runs
-from quorate.native.build import find_compiler
 from quorate.native.compiler import affected_properties, code_tree
 from quorate.native.compiler.lower.functions import actions
 from quorate.native.library import Search
@@ -31,7 +30,7 @@ from tests.fuzz.planted_reductions import REDUCTION_FAULTS, Fault, planted_reduc
 from tests.native import on_disk
 from tests.native.agreeing import question_of
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 OPTIONS = Options(threads=2)
 CLIMB = """

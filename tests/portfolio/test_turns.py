@@ -9,7 +9,7 @@ import jsonschema
 import pytest
 import quorate
 from catalogue import SPECS, loaded
-from quorate import checking, engines
+from quorate import checking
 from quorate.cli import run
 from quorate.explore.check import check
 from quorate.explore.problem import Options
@@ -29,7 +29,7 @@ from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
 from tests.portfolio.portfolios import EAGER, AtOnce, in_turns, late
 
-pytestmark = pytest.mark.skipif(not engines.has_compiler(), reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 COUNTER = """spec Counter
 state x: 0..20 = 0

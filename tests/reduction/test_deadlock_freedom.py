@@ -7,7 +7,6 @@ from quorate.explore.problem import Options
 from quorate.explore.reference import up_to
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
-from quorate.native.build import find_compiler
 from quorate.portfolio.members import REDUCED
 from quorate.reduction import deadlock
 from quorate.reduction.enabling import enabling_conditions
@@ -15,8 +14,6 @@ from quorate.verdict import Outcome, Status
 
 from tests.fuzz.campaign import KINDS, Campaign
 from tests.portfolio.portfolios import in_turns, late
-
-needs_compiler = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 
 HEAD = """spec S
 order Node
@@ -83,7 +80,7 @@ def status(text):
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -100,7 +97,7 @@ def test_what_the_reduced_search_says(text, expected):
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 def test_the_search_refutes_what_random_runs_suggest(monkeypatch):
     monkeypatch.setattr(deadlock, "_sample", lambda *_: set())
     assert status(ALONE) == (Status.HOLDS, Outcome.PASSED)
@@ -108,7 +105,7 @@ def test_the_search_refutes_what_random_runs_suggest(monkeypatch):
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 def test_a_check_passes_without_the_plain_search():
     spec = quorate.loads(ECHO).typed
     verdict = in_turns(spec, spec.instances[0], Options(threads=1), late(up_to(1)), REDUCED)
@@ -120,7 +117,7 @@ def test_a_check_passes_without_the_plain_search():
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 @pytest.mark.parametrize("kind", ["safety", "disks", "protocols"] if THOROUGH else ["safety"])
 def test_random_specs_agree(kind):
     campaign, count = Campaign(0), 60 if THOROUGH else 6
@@ -130,7 +127,7 @@ def test_random_specs_agree(kind):
 
 
 @pytest.mark.slow
-@needs_compiler
+@pytest.mark.compiler
 def test_a_guess_that_cannot_be_compiled_costs_no_verdict():
     too_wide = "terminal\n    forall n in Node: (size(n.heard) + 1) * 999999999999999999 * 9 > 0\ninstance"
     assert status(ECHO.replace("instance", too_wide)) == (None, Outcome.PASSED)

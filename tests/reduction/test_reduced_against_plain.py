@@ -18,7 +18,6 @@ from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
-from quorate.native.build import find_compiler
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
@@ -36,7 +35,7 @@ from tests.fuzz.protocol_specs import protocol_text
 pytestmark = [
     pytest.mark.slow,
     pytest.mark.optimised,
-    pytest.mark.skipif(find_compiler() is None, reason="no C compiler"),
+    pytest.mark.compiler,
 ]
 
 NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.kind == "protocols"})

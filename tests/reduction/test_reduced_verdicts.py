@@ -9,14 +9,13 @@ import pytest
 import quorate
 from quorate.cli import run
 from quorate.explore.answer import End
-from quorate.native.build import find_compiler
 from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document
 from quorate.verdict import Assurance, Outcome, Status
 
 from tests.explore.exploring import result
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+pytestmark = pytest.mark.compiler
 
 SET = "lossy, duplicating, reordering"
 VOTING = f"""spec Voting

@@ -11,7 +11,6 @@ from catalogue import PROTOCOLS
 from quorate.explore.problem import Options, problem
 from quorate.explore.sample import EnginesDiffer
 from quorate.language.ir import build
-from quorate.native.build import find_compiler
 from quorate.reduction.native.engine import search
 from quorate.reduction.split import obstacles, split
 from quorate.verdict import Status
@@ -37,7 +36,6 @@ action close(r in Round)
 """
 INSTANCE = "\ninstance i\n    Node = 2\n    Round = 3\n    allow deadlock\n"
 NODE, CENTRE, NEVER = (True, False), (False, True), (False, False)
-compiled = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 
 
 def spec_with(body: str, rest: str = "") -> str:
@@ -112,7 +110,7 @@ def test_a_step_can_be_delayed_only_if_no_other_can_disable_or_see_it(body: str,
     assert bool(split(problem_with(body, "reachable Exact\n    not sent Vote(zero)")).delayable) is delayable
 
 
-@compiled
+@pytest.mark.compiler
 @pytest.mark.slow
 def test_a_run_can_send_a_dead_message_again() -> None:
     rest = """action repeat(a in Node)
@@ -126,7 +124,7 @@ invariant Quiet
     assert result(quorate.loads(text).check("i", engine="reduced"), "Quiet").status is Status.VIOLATED
 
 
-@compiled
+@pytest.mark.compiler
 @pytest.mark.slow
 def test_the_test_of_a_complete_search_notices_a_message_that_dies_too_early() -> None:
     asked = problem_with("require not sent Done(r) and sent Vote(r)")
@@ -136,7 +134,7 @@ def test_the_test_of_a_complete_search_notices_a_message_that_dies_too_early() -
         search(asked, replace(parts, lifetimes=(wrong,)), Options(threads=1))
 
 
-@compiled
+@pytest.mark.compiler
 @pytest.mark.slow
 @pytest.mark.optimised
 def test_paxos_with_five_acceptors_has_few_reduced_states() -> None:

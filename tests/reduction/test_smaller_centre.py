@@ -6,7 +6,6 @@ import pytest
 import quorate
 from catalogue import THOROUGH
 from quorate.explore.problem import Problem
-from quorate.native.build import find_compiler
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
@@ -21,7 +20,7 @@ from tests.fuzz.protocol_specs import bounded_text
 
 
 def compiled(test):
-    return pytest.mark.slow(pytest.mark.skipif(find_compiler() is None, reason="no C compiler")(test))
+    return pytest.mark.slow(pytest.mark.compiler(test))
 
 
 def text(*lines: str, fault: str = "", more: str = "") -> str:

@@ -6,17 +6,17 @@ import shutil
 from pathlib import Path
 
 import pytest
-from quorate.native.build import find_compiler
 
 from bench import cases, hunt, proofs
 from bench.__main__ import liveness_configurations
 
 
 @pytest.mark.slow
+@pytest.mark.compiler
 @pytest.mark.parametrize("tool", ["SPIN", "Quorate"])
 def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: Path) -> None:
-    if not find_compiler() or (tool == "SPIN" and not (shutil.which("spin") and shutil.which("gcc"))):
-        pytest.skip(f"{tool} or a C compiler is not installed")
+    if tool == "SPIN" and not (shutil.which("spin") and shutil.which("gcc")):
+        pytest.skip("SPIN or gcc is not installed")
     (case,) = (case for case in cases.SMALL if case.liveness)
     for name, start in liveness_configurations(case):
         if name.startswith(tool):

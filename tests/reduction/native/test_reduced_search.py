@@ -27,7 +27,7 @@ from quorate.support.budget import Budget
 
 from tests.processes import interruptible
 
-pytestmark = pytest.mark.skipif(build.find_compiler() is None, reason="needs a C compiler")
+pytestmark = pytest.mark.compiler
 
 ELECTION = """
 sort Node

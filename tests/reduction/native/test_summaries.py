@@ -7,7 +7,6 @@ import signal
 import pytest
 from quorate.explore.answer import FAULT, End
 from quorate.explore.problem import Options
-from quorate.native import build
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
@@ -16,7 +15,7 @@ from quorate.support.budget import Budget
 from tests.processes import interruptible
 from tests.reduction.native.test_reduced_search import problem_of, shows
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(build.find_compiler() is None, reason="needs a C compiler")]
+pytestmark = [pytest.mark.slow, pytest.mark.compiler]
 
 METERS = """
 sort Meter
