@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import gc
 import os
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
 from quorate.native import build
+
+pytest_plugins = ["tests.plugins.durations", "tests.plugins.tiers", "tests.plugins.strict"]
 
 GOLDEN = Path(__file__).parent / "golden"
 
@@ -24,6 +27,7 @@ settings.load_profile("repeatable")
 
 # Hundreds of short processes load the same modules. Container images often forbid caching their bytecode.
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+sys.dont_write_bytecode = False
 
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
 gc.set_threshold(200_000, 20, 20)

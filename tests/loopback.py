@@ -17,15 +17,20 @@ _GET_FLAGS, _SET_FLAGS, _UP = 0x8913, 0x8914, 1  # netdevice(7)
 _REQUEST = struct.Struct("16sH22x")
 
 
+def namespace_command() -> list[str] | None:
+    """The words before a command that give it a new network namespace, or None if this machine allows none."""
+    if shutil.which("unshare") is not None:
+        for words in (["unshare", "--net"], ["unshare", "--net", "--user", "--map-root-user"]):
+            if subprocess.run([*words, "true"], capture_output=True).returncode == 0:
+                return words
+    return None
+
+
 def unshare() -> list[str]:
-    """The words before a command that give it a new network namespace. Skips the test if there are none."""
-    if shutil.which("unshare") is None:
-        pytest.skip("this test needs a network namespace, and `unshare` of Linux is not installed")
-    for words in (["unshare", "--net"], ["unshare", "--net", "--user", "--map-root-user"]):
-        tried = subprocess.run([*words, sys.executable, __file__], capture_output=True, text=True)
-        if tried.returncode == 0:
-            return words
-    pytest.skip(f"this test needs a network namespace: {tried.stderr.strip().splitlines()[-1:]}")
+    """Like `namespace_command`, but skips the test if there is none, and fails unless the namespace is new."""
+    words = namespace_command() or pytest.skip("needs a network namespace")
+    subprocess.run([*words, sys.executable, __file__], check=True)
+    return words
 
 
 def start_loopback() -> None:

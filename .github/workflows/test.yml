@@ -33,14 +33,19 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: ${{ matrix.python }}
-      - run: pip install -q -e '.[dev]'
-      - run: ruff check && ruff format --check && mypy
-      - run: pytest -q -n auto
+      - run: pip install -q -c .ci/constraints.txt -e '.[dev]'
+      - run: pytest -q -n auto -m 'not slow'
+        env:
+          QUORATE_STRICT_TESTS: "1"
 
   long:
-    name: All specs, proofs and long tests
+    name: Linters, specs, proofs and long tests, part ${{ matrix.shard }}
     runs-on: ubuntu-latest
     timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/4, 2/4, 3/4, 4/4]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -48,10 +53,10 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
-      - name: Require the tools without which the tests of web pages are skipped
-        run: npm --version && chromedriver --version
-      - run: .ci/run
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq clang spin vim
+      - run: .ci/run "$SHARD"
         env:
+          SHARD: ${{ matrix.shard }}
           # All seeds and cases: each night, by hand, and for a release.
           QUORATE_THOROUGH: >-
             ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
@@ -68,7 +73,7 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
-      - run: pip install -q -e '.[dev]'
+      - run: pip install -q -c .ci/constraints.txt -e '.[dev]'
       - run: zensical build --strict && python -m playground
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

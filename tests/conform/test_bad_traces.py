@@ -211,6 +211,7 @@ def put(value: Any, path: tuple[Any, ...], new: Any) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("batch", range(4))
+@pytest.mark.rotating
 def test_invalid_input_gives_a_verdict_or_diagnostics(batch: int, tmp_path: Path) -> None:
     verdicts = 0
     for seed in range(100 * batch, 100 * batch + 100):

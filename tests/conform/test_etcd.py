@@ -30,7 +30,7 @@ Fault = Callable[[Events], tuple[int, str]]
 def example() -> Path:
     path = Path(os.environ.get("QUORATE_DATA", os.devnull)) / "traces" / "etcd-raft-example.ndjson"
     if not path.exists():
-        pytest.skip("QUORATE_DATA does not have the example of etcd-io/raft")
+        pytest.skip("QUORATE_DATA does not have the files")
     return path
 
 

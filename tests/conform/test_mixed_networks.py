@@ -113,6 +113,7 @@ def test_a_proof_leaves_out_a_step_that_needs_the_absence_of_a_message() -> None
 
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(4, 10))
+@pytest.mark.rotating
 def test_random_specs_agree_with_their_longer_form_and_their_runs(tmp_path: Path, number: int) -> None:
     text = networks_text(0, number)
     assert Campaign(0).examine(text, "longer_forms_agree") is None

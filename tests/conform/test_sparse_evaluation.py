@@ -37,6 +37,7 @@ def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
+@pytest.mark.rotating
 def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]
@@ -55,6 +56,7 @@ def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
+@pytest.mark.rotating
 def test_values_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]

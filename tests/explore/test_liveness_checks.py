@@ -298,6 +298,7 @@ def answers(found: LivenessResults) -> list[object]:
 
 @pytest.mark.parametrize("seed", range(20))
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
     spec = load_source(Source("random.spec", random_spec(Random(seed)))).spec
     reference = check_liveness(spec, first(spec), lambda steps: reference_runs(steps, Options()))
@@ -307,6 +308,7 @@ def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", one_in(6, range(6)))
+@pytest.mark.rotating
 def test_symmetry_reduction_agrees_with_the_reference(seed: int) -> None:
     spec = load_source(Source("random.spec", symmetric_spec(Random(seed)))).spec
     reference = check_liveness(spec, first(spec), lambda steps: reference_runs(steps, Options()))

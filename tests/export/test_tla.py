@@ -108,6 +108,7 @@ def test_a_module_with_a_disk_has_the_same_states(network: str) -> None:
 
 
 @pytest.mark.parametrize("numbers", one_in(8, [range(i, i + 10) for i in range(0, 80, 10)]))
+@pytest.mark.rotating
 def test_modules_of_random_specs_have_the_same_states(numbers: range) -> None:
     compared = 0
     for number in numbers:

@@ -25,15 +25,16 @@ def solvers() -> Iterator[None]:
         yield
 
 
-def compare(seed: int, specs: int, kind: str = "safety") -> Campaign:
+def compare(seed: int, specs: int, kind: str = "safety", first: int = 0) -> Campaign:
     campaign = Campaign(seed)
-    for number in range(specs):
+    for number in range(first, first + specs):
         found = campaign.compare(number, kind)
         assert found is None, f"{kind} spec {number} of seed {seed}: {found[0].said}"
     return campaign
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_engines_agree() -> None:
     campaign = compare(seed=0, specs=5)
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
@@ -41,8 +42,10 @@ def test_engines_agree() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(1, 9), 2))
-def test_engines_agree_on_many_specs(seed: int) -> None:
-    compare(seed, specs=30)
+@pytest.mark.parametrize("first", [0, 10, 20])
+@pytest.mark.rotating
+def test_engines_agree_on_many_specs(seed: int, first: int) -> None:
+    compare(seed, specs=10, first=first)
 
 
 @pytest.mark.slow
@@ -54,12 +57,14 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_engines_agree_on_fair_lossy_links() -> None:
     campaign = compare(seed=1, specs=12, kind="links")
     assert campaign.outcomes["violated"] and not campaign.refused and not campaign.unsupported.total()
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_names_change_no_proof() -> None:
     campaign = compare(seed=1, specs=40, kind="quantifiers")
     assert campaign.checked["names_for_solvers"] - campaign.unsupported["names_for_solvers"] > 30
@@ -84,6 +89,7 @@ def test_proofs_with_partial_operations_and_mappings_hold(kind: str, numbers: tu
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_exported_formulas_agree() -> None:
     campaign = compare(seed=1, specs=30, kind="formulas")
     assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20
@@ -133,6 +139,7 @@ def test_a_failing_spec_is_made_small() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2])
+@pytest.mark.rotating
 def test_engines_agree_on_liveness(seed: int) -> None:
     campaign = compare(seed, specs=20, kind="liveness")
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
@@ -140,6 +147,7 @@ def test_engines_agree_on_liveness(seed: int) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_engines_agree_on_disks() -> None:
     campaign = Campaign(1, ["steps_agree", "proofs_hold", "compiled_code_agrees"])
     for number in (47, 48):  # two small specs with syncs, messages that wait, and `on restart`

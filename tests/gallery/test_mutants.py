@@ -31,6 +31,7 @@ from quorate.verdict import Status
 
 @pytest.mark.optimised  # some of these searches are long
 @pytest.mark.parametrize("path", by_spec(MUTANTS, quick={"paxos_ignores_votes", "ticket_lock", "two_phase_commit"}))
+@pytest.mark.rotating(per=lambda path: load_mutant(path).base)
 def test_mutant_is_killed(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances
@@ -49,6 +50,7 @@ HUNTED = MUTANTS if THOROUGH else sorted(DEEPEST.values())
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", HUNTED, ids=lambda path: path.stem)
+@pytest.mark.rotating
 def test_mutant_is_found_by_a_hunt(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances

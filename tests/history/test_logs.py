@@ -49,7 +49,7 @@ def timed(process: int, f: str, value: str, begin: int, end: int) -> str:
 def test_recorded_histories_have_their_known_verdicts(folder: str) -> None:
     verdicts = Path(os.environ.get("QUORATE_DATA", "")) / "histories" / folder / "verdicts.tsv"
     if not verdicts.exists():
-        pytest.skip("QUORATE_DATA does not have these histories")
+        pytest.skip("QUORATE_DATA does not have the files")
     known = dict(line.split("\t") for line in verdicts.read_text().splitlines())
     words = {"consistent": "linearizable", "inconsistent": "not linearizable"}
     results = {name: check_history(str(verdicts.parent / name), "register", "linearizable") for name in known}
@@ -73,7 +73,7 @@ def test_recorded_histories_have_their_known_verdicts(folder: str) -> None:
 def test_recorded_runs_have_their_known_verdicts(name: str, options: str, code: int) -> None:
     path = Path(os.environ.get("QUORATE_DATA", "")) / "histories" / name
     if not path.exists():
-        pytest.skip("QUORATE_DATA does not have this history")
+        pytest.skip("QUORATE_DATA does not have the files")
     assert run(["history", str(path), "--model", *options.split()]) == code
 
 

@@ -261,11 +261,11 @@ SMALL = ("election_", "lock_epochs_", "ticket_lock_", "two_phase_commit_")
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", sample(4, one_in(24, (path for path in MUTANTS if path.name.startswith(SMALL)))))
+@pytest.mark.rotating
 def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     expected = re.findall(r"expect violated (\w+)", spec.source.text)
-    if not any(p.name in expected and p.kind in ("invariant", "step") for p in spec.properties):
-        pytest.skip("the mutant breaks no property that is proved")
+    assert any(p.name in expected and p.kind in ("invariant", "step") for p in spec.properties)
     found = repair(spec, OPTIONS)
     assert (found.proved, found.patch, found.counterexamples) == (False, None, 0)
     assert any(p.kind != "lemma" and p.trace is not None for p in found.verdict.violations)

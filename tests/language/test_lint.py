@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
-import catalogue
 import pytest
 from quorate.source import Severity
 from typed import loaded, problem
@@ -52,12 +49,6 @@ def remarks(text: str) -> list[str]:
 
 def test_a_good_spec_has_no_warnings() -> None:
     assert remarks(FINE) == []
-
-
-@pytest.mark.parametrize("path", catalogue.SPECS, ids=lambda path: path.stem)
-@pytest.mark.slow
-def test_the_specs_of_this_repository_have_no_warnings(path: Path) -> None:
-    assert catalogue.loaded(path).warnings == ()
 
 
 @pytest.mark.parametrize(

@@ -19,9 +19,12 @@ from models.simulator import Chance, Simulation, simulate
 
 EXTENDED = Features(snapshots=True, membership=True)
 
+SEEDS = [range(20), *(pytest.param(range(n, n + 20), marks=pytest.mark.slow) for n in range(20, 300, 20))]
 
-@pytest.mark.parametrize("seeds", [range(20), pytest.param(range(20, 300), marks=pytest.mark.slow)])
+
+@pytest.mark.parametrize("seeds", SEEDS)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
+@pytest.mark.rotating(per=lambda protocol, seeds: protocol)
 def test_runs_have_no_failures(protocol: str, seeds: range) -> None:
     for seed in seeds:
         run = simulate(planned(protocol, seed), PROTOCOLS[protocol])
@@ -34,7 +37,8 @@ def test_a_zab_follower_of_an_earlier_epoch_notices_its_end(seed: int) -> None:
     assert simulate(planned("zab", seed), PROTOCOLS["zab"]).failure is None
 
 
-@pytest.mark.parametrize("seeds", [range(20), pytest.param(range(20, 300), marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.rotating
 def test_runs_with_snapshots_and_membership_changes_have_no_failures(seeds: range) -> None:
     for seed in seeds:
         run = simulate(planned("raft", seed, features=EXTENDED), PROTOCOLS["raft"])

@@ -58,6 +58,7 @@ def random_invariants(random: Random) -> str:
 
 
 @pytest.mark.parametrize("seed", one_in(6, range(6)))
+@pytest.mark.rotating
 def test_each_violation_is_found_at_the_same_depth(seed: int) -> None:
     spec = spec_of(SYSTEM + random_invariants(Random(seed)))
     assert "FOOTPRINTS" in generate(question_of(spec, first(spec), Options()), FIRST_ROOM, False).text

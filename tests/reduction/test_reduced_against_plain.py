@@ -49,6 +49,7 @@ def test_random_protocols_agree(number: int) -> None:
 
 
 @pytest.mark.parametrize("number", range(40 if THOROUGH else 2))
+@pytest.mark.rotating
 def test_random_aggregates_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "aggregates") is None
@@ -105,6 +106,13 @@ def few(paths: list[Path], names: set[str]) -> list[object]:
 
 SAFETY = [path for path in PROTOCOLS if "\nliveness " not in path.read_text(encoding="ascii")]
 
+REFUSED = {
+    "byzantine_generals": "`synchronous` network",
+    "ewd998_messages": "`WhiteProbeReturns` reads the messages in transit",
+    "floodset": "`synchronous` network",
+    "floodset_proof": "`synchronous` network",
+}
+
 
 @pytest.mark.parametrize("path", few(SAFETY, {"election", "paxos", "paxos_proposers", "two_phase_commit"}))
 def test_the_gallery_agrees(path: Path) -> None:
@@ -112,10 +120,12 @@ def test_the_gallery_agrees(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]
     only = tuple(p.name for p in spec.properties if p.kind != "lemma" and p.name in (decl.only or [p.name]))
-    try:
-        asked = widened(question(spec, replace(decl, only=only, expected=())))
-    except Unavailable as reason:
-        pytest.skip(str(reason))
+    declared = question(spec, replace(decl, only=only, expected=()))
+    if path.stem in REFUSED:
+        with pytest.raises(Unavailable, match=REFUSED[path.stem]):
+            widened(declared)
+        return
+    asked = widened(declared)
     assert disagreement(asked, searches(asked, (Reductions.NONE, *EACH, Reductions.ALL), most=10_000)) is None
 
 
@@ -130,14 +140,17 @@ def test_a_mutant_is_caught(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances
     wanted = {expected.name for expected in decl.expected if isinstance(expected, ir.ExpectViolated)}
-    if not wanted <= {p.name for p in spec.properties} or (spec.network and spec.network.synchronous):
-        pytest.skip("the reduced search checks neither deadlocks, nor liveness, nor rounds")
+    if spec.network and spec.network.synchronous:
+        with pytest.raises(SpecError, match="`synchronous` network"):
+            check(spec, decl, engine=engine("reduced"))
+        return
     if path.stem.startswith("ewd998_messages") and "Safra" in (decl.only or ["Safra"]):
         with pytest.raises(SpecError, match="`Safra` reads the messages in transit"):
             check(spec, decl, engine=engine("reduced"))
         return
     verdict = check(spec, decl, Options(threads=1, states=1_000_000), engine=engine("reduced"))
     if verdict.assurance is Assurance.INCONCLUSIVE and path.stem in BEYOND:
-        pytest.skip(verdict.reason)
+        assert {result.status for result in verdict.properties if result.name in wanted} == {Status.UNKNOWN}
+        return
     # Another violation can come first, and ends the search.
     assert any(result.status is Status.VIOLATED for result in verdict.properties), verdict.reason

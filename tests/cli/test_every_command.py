@@ -1,0 +1,118 @@
+"""One small run of each command and of each kernel in C. This module is always in the quick tier."""
+
+from __future__ import annotations
+
+import io
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+from quorate.cli.app import VERBS
+
+from tests.native.on_disk import commit, in_memory, on_disk, plain, shrink
+
+DOOR = """\
+spec Door
+
+state unlocked: Bool = false
+state open: Bool = false
+state inside: Bool = false
+
+action unlock
+    unlocked := true
+
+action push
+    require unlocked
+    open := true
+
+action enter
+    require open
+    inside := true
+
+invariant Safe
+    inside => unlocked
+
+instance one
+    allow deadlock
+"""
+
+FILES = {
+    "door.spec": DOOR,
+    "proved.spec": f"{DOOR}\nlemma OpenIsUnlocked\n    open => unlocked\n",
+    "broken.spec": DOOR.replace("    require unlocked\n", ""),
+    "idle.spec": f"{DOOR}\nfair unlock\n\nliveness Enters\n    eventually inside\n",
+    "untidy.spec": DOOR.replace(" := ", ":="),
+    "trace.ndjson": '{"action": "unlock"}\n{"action": "enter"}\n',
+    "history.txt": "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 2\n",
+}
+
+RUNS = {
+    "check door.spec --engine interpreter": (0, "4 states"),
+    "prove proved.spec --jobs 1": (0, "proved"),
+    "ci broken.spec --no-cache": (1, "Safe"),
+    "init": (0, "quorate.toml"),
+    "examples": (0, "paxos"),
+    "explain proofs": (0, "lemma"),
+    "help check": (0, "--engine"),
+    "explore door.spec": (0, "unlock"),
+    "conform door.spec trace.ndjson": (1, "enter is blocked"),
+    "history history.txt --model register": (1, "not linearizable"),
+    "generate door.spec": (0, "enter"),
+    "lint door.spec": (0, "door.spec"),
+    "fmt --check untidy.spec": (1, "untidy.spec"),
+    "export --tla door.spec": (0, "Door"),
+    "parse door.spec": (0, "Safe"),
+}
+
+COMPILED_RUNS = {
+    "check door.spec --engine native": (0, "4 states"),
+    "check door.spec --disk states": (0, "4 states"),
+    "check broken.spec --engine reduced": (1, "Safe"),
+    "check idle.spec --engine native": (1, "Enters"),
+    "hunt broken.spec": (1, "Safe"),
+    "hunt idle.spec": (1, "Enters"),
+    "simulate broken.spec": (1, "Safe"),
+    "infer door.spec --jobs 1 --write": (0, "lemma"),
+}
+
+
+@pytest.fixture(autouse=True)
+def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("sys.stdin", io.StringIO("unlock\n"))
+    for name, text in FILES.items():
+        Path(name).write_text(text)
+
+
+def test_no_command_is_missing() -> None:
+    assert {command.split()[0] for command in RUNS | COMPILED_RUNS} | {"show", "lsp"} == set(VERBS)
+
+
+@pytest.mark.parametrize("command", [*RUNS, *(pytest.param(c, marks=pytest.mark.compiler) for c in COMPILED_RUNS)])
+def test_a_command_gives_its_answer(command: str, capsys: pytest.CaptureFixture[str]) -> None:
+    expected, words = (RUNS | COMPILED_RUNS)[command]
+    code, output = run(command.split()), "".join(capsys.readouterr())
+    assert code == expected and words in output, output
+
+
+@pytest.mark.compiler
+def test_a_search_that_moves_to_disk_has_the_same_answer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    shrink(monkeypatch)
+    assert plain(on_disk(commit(), tmp_path / "states")) == in_memory(commit())
+
+
+def test_a_saved_violation_is_shown(capsys: pytest.CaptureFixture[str]) -> None:
+    assert run(["check", "broken.spec", "--json=saved.json"]) == 1
+    capsys.readouterr()
+    assert run(["show", "saved.json"]) == 0
+    assert "enter" in capsys.readouterr().out
+
+
+def test_the_language_server_answers() -> None:
+    request = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {"capabilities": {}}})
+    message = f"Content-Length: {len(request)}\r\n\r\n{request}".encode()
+    ran = subprocess.run([sys.executable, "-m", "quorate", "lsp"], input=message, capture_output=True, timeout=600)
+    assert b"hoverProvider" in ran.stdout, ran.stderr

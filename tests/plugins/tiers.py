@@ -1,0 +1,134 @@
+"""Decides which tests run: the quick tier, or the long tier, which is all the rest.
+
+The long tier can be split into shards for several machines, and its `rotating` cases can be spread over several runs.
+"""
+
+from __future__ import annotations
+
+import re
+import zlib
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+import pytest
+
+from tests.plugins.durations import Duration, module_of, recorded
+
+BUDGET = 80
+"""The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
+
+ALWAYS_QUICK = "tests/cli/test_every_command.py"
+
+NEVER_QUICK = ("tests/gallery/test_pysyncobj.py", "tests/playground/", "tests/repository/")
+"""These need more than a C compiler and the extra `test`."""
+
+COLLECTION = 0.2
+"""The CPU seconds that two workers need to collect a module."""
+
+WITH_GALLERY = "tests/gallery/test_specs.py"
+"""This module reads the cached verdicts of `quorate ci`. Together they are the first shard."""
+
+ROTATIONS = 6
+
+_QUICK = pytest.StashKey[set[str]]()
+
+
+def quick_modules(durations: Mapping[str, Duration]) -> set[str]:
+    """Return the modules with the most tests for their time: first one of each directory, then as many as fit."""
+    cost = {name: each.seconds + COLLECTION for name, each in durations.items() if not name.startswith(NEVER_QUICK)}
+    chosen, left = {ALWAYS_QUICK}, BUDGET - cost.pop(ALWAYS_QUICK, 0)
+    ranked = sorted(cost, key=lambda name: cost[name] / durations[name].tests)
+    best = {Path(name).parent.parts[:2]: name for name in reversed(ranked)}
+    for name in sorted(ranked, key=lambda name: name not in best.values()):
+        if cost[name] <= left:
+            chosen.add(name)
+            left -= cost[name]
+    return chosen
+
+
+def shard(text: str) -> tuple[int, int]:
+    number, count = map(int, text.split("/"))
+    if not 1 <= number <= count:
+        raise ValueError(text)
+    return number, count
+
+
+def rotation(commit: str) -> int:
+    return int(commit, 16) % ROTATIONS
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--tier", choices=["quick", "long"], help="default: quick, unless a path, -k or -m selects tests")
+    parser.addoption("--shard", type=shard, default="1/1", metavar="K/N", help="run the part for machine K of N")
+    parser.addoption("--rotation", type=rotation, metavar="HASH", help="run only this commit's `rotating` cases")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    option = config.option
+    has_paths = config.args_source is not pytest.Config.ArgsSource.TESTPATHS
+    if not (option.tier or has_paths or option.keyword or option.markexpr or config.getoption("lf", False)):
+        option.tier = "quick"
+    config.stash[_QUICK] = quick_modules(recorded(config.rootpath))
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    if config.option.tier == "quick" and collection_path.match("test_*.py"):
+        return collection_path.relative_to(config.rootpath).as_posix() not in config.stash[_QUICK] or None
+    return None
+
+
+@pytest.hookimpl(tryfirst=True)  # `-k` must not change which cases a rotation has
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    option = config.option
+    number, count = option.shard
+    with_tlc = "tlc" in re.findall(r"\w+", option.markexpr)
+    postponed = set() if option.rotation is None else set(_in_other_rotations(items, option.rotation))
+
+    def runs(item: pytest.Item) -> bool:
+        if item.get_closest_marker("tlc") and not (with_tlc or item.session.isinitpath(item.path)):
+            return False
+        return option.tier in (None, _tier_of(item)) and _shard_of(item, count) == number and item not in postponed
+
+    config.hook.pytest_deselected(items=[item for item in items if not runs(item)])
+    items[:] = filter(runs, items)
+
+
+def _tier_of(item: pytest.Item) -> str:
+    is_quick = module_of(item.nodeid) in item.config.stash[_QUICK] and not item.get_closest_marker("slow")
+    return "quick" if is_quick else "long"
+
+
+def _function_of(item: pytest.Item) -> str:
+    return item.nodeid.partition("[")[0]
+
+
+def _shard_of(item: pytest.Item, count: int) -> int:
+    if count == 1 or module_of(item.nodeid) == WITH_GALLERY:
+        return 1
+    return 2 + zlib.crc32(_function_of(item).encode()) % (count - 1)
+
+
+def _in_other_rotations(items: list[pytest.Item], current: int) -> Iterator[pytest.Item]:
+    """Each rotation keeps a slow case of each function, and of each value of the marker's `per(**parameters)`.
+
+    The functions of a module that have no parameters take turns with each other.
+    """
+    groups = defaultdict(list)
+    for item in items:
+        if (marker := item.get_closest_marker("rotating")) and item.get_closest_marker("slow"):
+            per = marker.kwargs.get("per")
+            owner = _function_of(item) if hasattr(item, "callspec") else item.path
+            groups[owner, per and per(**item.callspec.params)].append(item)
+    for cases in groups.values():
+        yield from (case for i, case in enumerate(cases) if (i - current) % min(ROTATIONS, len(cases)))
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    if config.option.tier == "quick":
+        terminalreporter.line("This is the quick tier. CONTRIBUTING.md says how to run the other tests.")
+    if (current := config.option.rotation) is not None:
+        terminalreporter.line(
+            f"Random campaigns and long mutants are spread over {ROTATIONS} rotations, and only one has run. "
+            f"`pytest --tier long --rotation {current}` repeats it. Without `--rotation`, all of them run."
+        )

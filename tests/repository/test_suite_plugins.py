@@ -1,0 +1,100 @@
+"""No test falls between tiers, shards or rotations, and CI accepts no unexpected skip."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.plugins.durations import FILE, HEAD, recorded
+from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, ROTATIONS, quick_modules
+
+ROOT = Path(__file__).parents[2]
+
+MODULE = """\
+import pytest
+def test_fast(): pass
+@pytest.mark.tlc
+def test_with_java(): pass
+@pytest.mark.slow
+@pytest.mark.rotating(per=lambda n: n == 9)
+@pytest.mark.parametrize("n", range(10))
+def test_long(n): pass
+"""
+
+
+@pytest.fixture
+def project(tmp_path: Path) -> Path:
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "pytest.ini").write_text("[pytest]\ntestpaths = tests\nmarkers =\n slow\n tlc\n rotating\n")
+    (tmp_path / FILE).write_text(f"{HEAD}tests/test_cheap.py 1 0.1\ntests/test_dear.py 1 1000\n")
+    for name in ("cheap", "dear", "new"):
+        (tmp_path / f"tests/test_{name}.py").write_text(MODULE)
+    return tmp_path
+
+
+def run(project: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+    plugins = [f"-ptests.plugins.{name}" for name in ("durations", "tiers", "strict")]
+    variables = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    variables |= {"QUORATE_STRICT_TESTS": "1", "QUORATE_DATA": str(project)}
+    command = [sys.executable, "-m", "pytest", "-q", "-rp", *plugins, *arguments]
+    return subprocess.run(command, cwd=project, env=os.environ | variables, capture_output=True, text=True)
+
+
+def passed(project: Path, *arguments: str) -> list[str]:
+    return [line.split()[1] for line in run(project, *arguments).stdout.splitlines() if line.startswith("PASSED")]
+
+
+def test_the_quick_tier_is_within_its_budget() -> None:
+    durations = recorded(ROOT)
+    chosen = quick_modules(durations)
+    assert ALWAYS_QUICK in chosen and len(chosen) > 30
+    assert sum(durations[name].seconds for name in chosen) <= BUDGET
+
+
+@pytest.mark.slow
+def test_each_test_is_in_the_quick_tier_or_in_one_shard(project: Path) -> None:
+    tests = passed(project) + [name for k in "123" for name in passed(project, "--tier=long", f"--shard={k}/3")]
+    assert len(tests) == len(set(tests)) == 33
+
+
+@pytest.mark.slow
+def test_the_rotations_have_all_cases_and_each_has_every_group(project: Path) -> None:
+    runs = [set(passed(project, "tests", "-k", "new", f"--rotation={n}")) for n in range(ROTATIONS)]
+    assert len(set.union(*runs)) == 11
+    assert set.intersection(*runs) == {"tests/test_new.py::test_fast", "tests/test_new.py::test_long[9]"}
+
+
+def test_the_quick_tier_collects_no_other_module(project: Path) -> None:
+    (project / "tests/test_dear.py").write_text("raise ImportError")
+    assert passed(project) == ["tests/test_cheap.py::test_fast"]
+
+
+def test_named_tests_run_and_can_be_recorded(project: Path) -> None:
+    names = ["tests/test_new.py::test_fast", "tests/test_new.py::test_long[3]"]
+    assert passed(project, "--record-durations", *names) == names
+    assert [each.tests for each in recorded(project).values()] == [1, 1, 1]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "def test(): pytest.skip('the engine refuses')",
+        "def test(): pytest.skip('QUORATE_DATA does not have the files')",
+        "@pytest.mark.parametrize('n', [])\ndef test(n): pass",
+        "pytest.importorskip('a_missing_module')",
+    ],
+)
+def test_an_unexpected_skip_fails(project: Path, text: str) -> None:
+    (project / "tests/test_cheap.py").write_text(f"import pytest\n{text}\n")
+    ran = run(project)
+    assert ran.returncode != 0 and "CI allows only" in ran.stdout
+
+
+def test_a_quick_tier_over_its_limit_fails(project: Path) -> None:
+    (project / "conftest.py").write_text("def pytest_runtest_logreport(report): report.cpu_seconds = 1000")
+    ran = run(project)
+    assert ran.returncode == 1 and "the quick tier took" in ran.stdout
