@@ -15,7 +15,7 @@ import pytest
 
 from tests.plugins.durations import Duration, module_of, recorded
 
-BUDGET = 80
+BUDGET = 70
 """The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
 ALWAYS_QUICK = "tests/cli/test_every_command.py"
