@@ -79,10 +79,14 @@ def test_the_site_has_no_broken_links_and_its_navigation_has_every_page(tmp_path
 
 
 def test_all_files_have_the_same_version() -> None:
-    version = re.findall(r"^## (\d\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)[0]
+    version, date = re.findall(r"^## (\d\S+)(.*)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)[0]
     assert f"\nversion: {version}\n" in (ROOT / "CITATION.cff").read_text(encoding="utf-8")
-    assert json.loads((ROOT / "editors/vscode/package.json").read_text(encoding="utf-8"))["version"] == version
-    assert Version(WITHOUT_GIT) > Version(version) and Version(quorate.__version__) >= Version(version)
+    for name in ("package.json", "package-lock.json"):
+        assert json.loads((ROOT / "editors/vscode" / name).read_text(encoding="utf-8"))["version"] == version
+    if "not released" in date:
+        assert Version(WITHOUT_GIT).base_version == Version(quorate.__version__).base_version == version
+    else:
+        assert Version(WITHOUT_GIT) > Version(version) and Version(quorate.__version__) >= Version(version)
 
 
 def test_the_mutant_in_the_contributing_guide_exists() -> None:
