@@ -33,7 +33,7 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
         case t.Option(item):
             inside = ir.Unwrap(value, type=t.erased(item), span=span)
             return (build.any_of([build.not_(is_some(value)), fits(inside, item)]),)
-        case t.Record():
+        case t.Record() | t.Message():
             parts = ((ir.FieldOf(value, f, type=t.erased(of), span=span), of) for f, of in t.fields(spec, type_))
             return tuple(formula for part, of in parts for formula in within(part, of, spec, uids))
         case t.Map(key, item):
@@ -50,6 +50,8 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
         case t.Set(item):
             x = bound(t.erased(item), value)
             return (build.quantified("forall", (x,), fits(build.use(x), item)),)
+        case t.Bag(item):
+            return within(ir.BagItems(value, type=t.Set(item), span=span), t.Set(item), spec, uids)
         case t.Seq(index, item):
             x = bound(index)
             position, erased = build.use(x), t.erased(index)
@@ -60,8 +62,8 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
             entry = ir.At(value, position, type=t.erased(item), span=span)
             items = build.quantified("forall", (x,), build.any_of([*outside, fits(entry, item)]))
             return *within(length, index, spec, uids), items
-        case t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum() | t.Message() | t.Bag() | t.Queue():
-            raise TypeError(f"{t.show(type_)} is not a type with ranges of an abstract spec")
+        case t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum() | t.Queue():
+            raise TypeError(f"no formula states the ranges of {t.show(type_)}")
         case _:
             assert_never(type_)
 

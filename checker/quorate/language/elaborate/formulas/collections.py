@@ -9,6 +9,7 @@ from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.defaults import has_default
 from quorate.language.elaborate.context import Intended, NeedsType, Scope
 from quorate.language.elaborate.formulas import maps, members, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
@@ -107,8 +108,8 @@ def map_image(
     context = plain(wanted)
     body = item_of(ex, value, inner, context.value if isinstance(context, t.Map) else None)
     match binder, context:
-        case ir.Binder(type=t.Range(low, high), domain=None), t.Map(t.Range() as keys, t.Option()) if (
-            keys != binder.type
+        case ir.Binder(type=t.Range(low, high), domain=None), t.Map(t.Range() as keys, values) if (
+            keys != binder.type and has_default(values, ex.symbols.orders.values())
         ):
             binder = replace(binder, domain=ir.Interval(low, high, type=t.Set(t.Int()), span=binding.domain.span))
     if binder.domain is not None:
