@@ -244,9 +244,12 @@ def test_a_failed_proof_is_not_a_success(project: Project) -> None:
 def test_warnings_can_fail_the_build(project: Project) -> None:
     project.write("a.spec", PROVED)
     project.write("quorate.toml", "deny-warnings = true\n")
+    assert project.quorate("ci", "--sarif", "o.sarif").code == 0, "an unused lemma is only a note"
+    assert "no proof depends on the lemma SameHolder" in (project.root / "o.sarif").read_text()
+    project.write("a.spec", PROVED + "define spare = token\n")
     ran = project.quorate("ci", "--junit", "o.xml")
     assert ran.code == 1
-    assert "no proof depends on the lemma SameHolder" in ran.out
+    assert "`spare` is not used" in ran.out
     assert JUnitXml.fromroot(ET.parse(project.root / "o.xml").getroot()).failures == 1
 
 

@@ -246,6 +246,7 @@ def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
     """Actions that no instance takes, implications that no instance tests, and lemmas that no proof needs.
 
     Only fully explored instances count. An action or implication is reported only if no such instance covers it.
+    An unused lemma is only a note: the solver may find another proof elsewhere, and an extension may need the lemma.
     """
     by_file: dict[str, list[Verdict]] = {}
     for result in results:
@@ -291,7 +292,7 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
         for name in verdict.graph.unused if verdict.graph is not None else ():
             if places.get(name) not in needed:
                 title = f"no proof depends on the lemma {name}"
-                yield Finding("unused-lemma", "warning", file, title, title, name, places.get(name))
+                yield Finding("unused-lemma", "note", file, title, title, name, places.get(name))
 
 
 def _in_all(sets: list[set[_T]]) -> set[_T]:

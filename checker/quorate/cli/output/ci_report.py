@@ -28,7 +28,9 @@ def _print(console: Console, report: Report) -> None:
     look = console.look
     if not console.quiet:
         blocks = [*failures(report, look), overview(report, look)]
-        blocks += ["\n".join(look.fitted(f"warning: {f.title} ({f.source}:{f.line})") for f in remarks(report.results))]
+        blocks += [
+            "\n".join(look.fitted(f"{f.level}: {f.title} ({f.source}:{f.line})") for f in remarks(report.results))
+        ]
         if text := "\n\n".join(block for block in blocks if block):
             console.out(text + "\n")
     console.out(look.fitted(tally(report, look)))

@@ -397,7 +397,7 @@ def dot(graph: ProofGraph, name: str) -> str:
 
 def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
     for name in verdict.graph.unused if verdict.graph else ():
-        yield look.fitted("  " + look.paint(printable(f"unused lemma: no proof depends on {name}"), "warn"))
+        yield look.fitted("  " + look.paint(printable(f"this proof did not need the lemma {name}"), "soft"))
     for note in (*verdict.notes, *_recalled(verdict)):
         yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
 
