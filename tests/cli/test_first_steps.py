@@ -78,12 +78,21 @@ def test_an_example_comes_with_all_its_bases(quorate, tmp_path):
     assert files(tmp_path) == {name: (ROOT / name).read_bytes() for name in names}
 
 
-def test_an_edited_base_stops_the_copy(quorate, tmp_path):
+def test_an_edited_example_stops_the_copy(quorate, tmp_path):
     assert "quorate prove paxos.spec" in quorate("examples", "specs/Paxos.spec", "-o", ".")[1]
     assert quorate("examples", "paxos", "-o", ".")[1].startswith("unchanged  paxos.spec")
     (tmp_path / "paxos.spec").write_text("mine")
-    code, printed = quorate("examples", "paxos_liveness", "-o", ".")
+    code, printed = quorate("examples", "paxos_liveness", "paxos", "-o", ".")
     assert code == 2 and "error[Q0724]: `paxos.spec`" in printed and files(tmp_path) == {"paxos.spec": b"mine"}
+
+
+def test_beside_another_version_of_its_base_an_example_gets_a_directory(quorate, tmp_path):
+    (tmp_path / "paxos.spec").write_text("mine")
+    code, printed = quorate("examples", "paxos_liveness", "-o", ".")
+    assert code == 0 and "`paxos.spec` differs" in printed and "check paxos_liveness/paxos_liveness.spec" in printed
+    found = files(tmp_path)
+    assert found["paxos.spec"] == b"mine"
+    assert found["paxos_liveness/paxos.spec"] == (ROOT / "specs/paxos.spec").read_bytes()
 
 
 @pytest.mark.parametrize(("name", "hint"), [("rafts", "did you mean `raft`?"), ("../README", "lists them")])

@@ -31,14 +31,19 @@ def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[st
 def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
     """List the example specs, or copy each NAME together with the specs that it extends.
 
-    In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten.
+    In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten. If you have
+    another version of a base, the copies go to a subdirectory with the name of the example.
     """
     console = Console()
     named = [_example(name) for name in names]
     if everything:
         console.out(_copy(examples(), out, console.look))
     elif named:
-        console.out(_copy([each for example in named for each in (example, *example.bases())], out, console.look))
+        bases = [base for example in named for base in example.bases()]
+        if (others := _in_the_way(bases, out)) and not _in_the_way(named, out):
+            out /= Path(named[0].name).name
+            console.out(console.look.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n"))
+        console.out(_copy([*named, *bases], out, console.look))
         console.out(f"\nNext:\n{_commands(out / named[0].file)}")
     else:
         console.out(_overview(examples(), console.look))
@@ -68,15 +73,20 @@ def _overview(examples: list[Example], look: Look) -> str:
 def _copy(examples: list[Example], directory: Path, look: Look) -> str:
     """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
     texts = {directory / example.file: example.text for example in examples}
-    for path, text in texts.items():
-        if os.path.lexists(path) and not _contains(path, text):
-            hint = "rename your file, or copy to another directory with `--out DIR`"
-            raise usage("Q0724", f"`{path}` exists and differs from the example, so nothing was copied", hint)
+    if others := _in_the_way(examples, directory):
+        hint = "rename your file, or copy to another directory with `--out DIR`"
+        raise usage("Q0724", f"`{others[0]}` exists and differs from the example, so nothing was copied", hint)
     rows: list[list[Cell]] = [
         [("created", "good") if create(path, text) else ("unchanged", "plain"), (str(path), "name")]
         for path, text in texts.items()
     ]
     return table(rows, look, indent=0)
+
+
+def _in_the_way(examples: list[Example], directory: Path) -> list[Path]:
+    """The files that have the name of an example, but another content."""
+    texts = ((directory / example.file, example.text) for example in examples)
+    return [path for path, text in texts if os.path.lexists(path) and not _contains(path, text)]
 
 
 def _contains(path: Path, text: str) -> bool:
