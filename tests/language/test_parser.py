@@ -463,6 +463,8 @@ def test_the_example_has_every_kind_of_tree() -> None:
         "WithProof",
         "LeftOutProof",
         "ExtensionStatement",
+        "DeprecatedItem",
+        "FormerNameItem",
     }
 
 

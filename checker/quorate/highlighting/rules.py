@@ -36,8 +36,10 @@ def rules() -> tuple[TokenRule, ...]:
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
     unnamed = words(
-        "assume initially forall fair strongly replace extend require buffered send explicit folded private single"
+        """assume initially forall fair strongly replace extend require buffered send explicit folded private single
+        deprecated"""
     )
+    modifiers = "(?:deprecated +)?(?:(?:replace|extend) +)?(?:(?:explicit|single) +)?"
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach choose")
@@ -46,7 +48,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
         TokenRule(
-            rf"^( *)((?:(?:replace|extend) +)?(?:(?:explicit|single) +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)({modifiers}(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
         ),
         TokenRule(rf"^( *)({_any(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),

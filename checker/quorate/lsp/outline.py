@@ -43,7 +43,7 @@ class OutlineEntry:
     def comment(self) -> str:
         """The comment directly above the declaration, and that at the end of its first line."""
         source, number = self.whole.source, self.whole.line
-        if source.line(number)[: self.whole.column - 1].strip() not in ("", "replace"):
+        if source.line(number)[: self.whole.column - 1].strip() not in ("", "replace", "deprecated"):
             return ""
         above = takewhile(lambda line: line.lstrip().startswith("#"), map(source.line, range(number - 1, 0, -1)))
         lines = [*reversed([*above]), source.line(number)]
@@ -69,7 +69,7 @@ def _entries(items: Iterable[s.Declaration | s.RoleDeclaration], role: str) -> t
 def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry | None:
     keyword = type(item).__name__.removesuffix("Item").lower()
     match item:
-        case s.ReplaceItem():
+        case s.ReplaceItem() | s.DeprecatedItem():
             return _entry(item.item, role)
         case s.SpecHead(span, name):
             return _named("spec", item, name, item, "spec", Path(span.source.name).stem)

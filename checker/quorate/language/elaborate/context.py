@@ -16,6 +16,7 @@ from quorate.language import types as t
 from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
+from quorate.language.syntax.visible_names import as_single
 from quorate.language.traverse import freshened, substitute, subterms
 from quorate.source import Diagnostic, Fix, Span, most_similar, replacing
 from quorate.support.frozen import frozen
@@ -283,6 +284,12 @@ class Symbols:
 
     def fresh(self, name: str, type_: t.Type, span: Span, domain: ir.Expr | None = None) -> ir.Binder:
         return ir.Binder(name, next(self.uids), type_, domain, span)
+
+    def is_node(self, name: s.Name) -> bool:
+        """Whether this names the node of a single role. A sort stays a set in a base that does not make it single."""
+        if not (isinstance(named := self.names.get(name.text), TypeName) and named.single):
+            return False
+        return self.sees(name.span, as_single(name.text)) or not self.sees(name.span, name.text)
 
     def another(self, expr: ir.Expr) -> ir.Expr:
         """A copy of the expression with new uids for its bound names, to use both in one expression."""

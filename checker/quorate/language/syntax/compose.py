@@ -20,6 +20,7 @@ from typing import TypeAlias, cast
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import declare_invariants
 from quorate.language.syntax.captured_words import captures
+from quorate.language.syntax.deprecated import resolved
 from quorate.language.syntax.extended_steps import extended, misfits
 from quorate.language.syntax.inherited_proofs import as_inherited
 from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
@@ -132,7 +133,7 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
         raise SpecError(problems)
-    written = [file for file, _ in parsed]
+    written = resolved([file for file, _ in parsed])
     lines = _lines(written)
     files, whole = _composed(written, lines, problems)
 
@@ -475,7 +476,7 @@ def key(item: AnyDeclaration) -> Key:
             return "folded line", names[0].text
         case s.PrivateProofItem():
             return ("private proof",)
-        case s.ReplaceItem(_, new):
+        case s.ReplaceItem(_, new) | s.DeprecatedItem(_, new):
             return key(new)
         case s.VariableItem() | s.ConstantItem():
             return "state", item.name.text

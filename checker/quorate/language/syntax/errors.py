@@ -32,7 +32,7 @@ _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private single type"""
+        initially refinement explicit folded private single type deprecated"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip assert"),
@@ -332,12 +332,13 @@ def _reserved(failure: Failure) -> Diagnostic | None:
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
 _BINDERS = words("sum fold reach choose")  # names, unless a binding follows
-_FIRST_WORDS = words("explicit folded private assert unfolding induction")  # names, unless they start the line
+_FIRST_WORDS = words("deprecated explicit folded private assert unfolding induction")  # names, except at line start
 # The syntax of each construct, by its first word.
 _SHAPES = {
     "spec": "`spec Name`, or `spec Name extends base`, or `spec Name extends base, another`",
     "without": "`without LemmaA, proof of P` or `without proof except LemmaA`; in an instance, `check without lemmas`",
     "replace": "`replace` and a new declaration of something that the extended spec declares",
+    "deprecated": "`deprecated` before a lemma, a definition or a proof, or `deprecated FormerName = Property`",
     "extend": "`extend action propose(b, v)` or `extend on Prepare(m)`, without types, and with statements below",
     "except": "`require not busy except finish, on Reset`",
     "sort": "`sort Value`",

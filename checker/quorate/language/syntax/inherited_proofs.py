@@ -12,7 +12,7 @@ from os.path import normpath
 from typing import Any, TypeAlias, TypeGuard
 
 from quorate.language.syntax import tree as s
-from quorate.source import Diagnostic, Source, did_you_mean
+from quorate.source import Diagnostic, Severity, Source, did_you_mean
 
 Line: TypeAlias = Callable[[s.Word, Source], frozenset[str]]
 """The paths of a base that a file names, and of all that this base extends."""
@@ -62,11 +62,21 @@ class _Inheriting:
             ),
             self._named(proofs, proved, "proof of", lambda _: True),
         )
+        if head.with_proof is None and not head.without_proof:
+            lost = (name for name in _assertions(files) if normpath(name.span.source.name) in bare)
+            self.problems += (self._lost(name) for name in lost if name.text not in removal.names)
         cut = [replace(removal, kept=kept) if _path(file) in bare else removal for file in files]
         files = [each.file(file) for each, file in zip(cut, files, strict=True)]
         gone = before - {name for file in files for name, _ in _declarations(file)}
         rest = _Removal(frozenset(), frozenset(), missing=frozenset(gone), ghosts=ghosts)
         return [rest.file(file) for file in files]
+
+    def _lost(self, name: s.Word) -> Diagnostic:
+        message = f"the assertion `{name.text}` is not inherited, because a base has a private proof"
+        hint = f"to keep it, add `without proof except {name.text}`; to omit it, add `without {name.text}`"
+        return Diagnostic(
+            "Q0218", message, self.head.span, hint, (("it is here", name.span),), severity=Severity.WARNING
+        )
 
     def _without_their_proof(self, files: list[s.File]) -> frozenset[str]:
         """The paths of the files whose proof is not inherited, because it is private or that of another base."""
@@ -233,6 +243,17 @@ def _declarations(file: s.File) -> Iterator[tuple[str, s.Tree]]:
         for tree in s.walk(item) if isinstance(item, s.AfterItem) else trees:
             if isinstance(tree, s.PropertyItem | s.AssertStatement | s.VariableItem | s.DefineItem) and tree.name:
                 yield _qualified(role, tree.name), tree
+
+
+def _assertions(files: Sequence[s.File]) -> list[s.Word]:
+    """The names of the assertions in the `after` blocks that no file replaces."""
+    blocks: list[s.AfterItem] = []
+    for item in (item for file in files for item in file.items):
+        if isinstance(new := _new(item), s.AfterItem):
+            blocks = [*(each for each in blocks if new is item or each.target != new.target), new]
+    return [
+        tree.name for block in blocks for tree in s.walk(block) if isinstance(tree, s.AssertStatement) and tree.name
+    ]
 
 
 def _new(item: s.Tree) -> s.Tree:

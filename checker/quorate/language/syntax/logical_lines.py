@@ -259,8 +259,10 @@ def _logical_lines(rows: Iterable[_Row], diagnostics: list[Diagnostic]) -> Itera
 
 
 def _head(line: list[Lexeme]) -> str:
-    """The first word of a line, other than the `explicit` of a lemma and the `single` of a role."""
+    """The first word of a line, other than `deprecated`, the `explicit` of a lemma and the `single` of a role."""
     texts = [lexeme.text for lexeme in line[:2]]
+    if texts[0] == "deprecated" and texts[-1] in ("define", "explicit", "lemma", "proof", "replace"):
+        return _head(line[1:])
     return texts[1] if texts in (["explicit", "lemma"], ["single", "role"]) else texts[0]
 
 

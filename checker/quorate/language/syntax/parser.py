@@ -193,7 +193,7 @@ def _units(lines: Iterable[LogicalLine], start: str) -> list[Unit]:
 def _keyword(line: LogicalLine) -> str:
     """The keyword of the declaration in a line."""
     texts = [lexeme.text for lexeme in line.lexemes[:3]]
-    return next((text for text in texts if text not in ("replace", "explicit", "single")), texts[0])
+    return next((text for text in texts if text not in ("deprecated", "replace", "explicit", "single")), texts[0])
 
 
 def _is_if(unit: Unit) -> bool:

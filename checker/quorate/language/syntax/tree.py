@@ -989,6 +989,21 @@ class ReplaceItem(Tree):
     item: Declaration | RoleDeclaration
 
 
+@frozen
+class DeprecatedItem(Tree):
+    """`deprecated` before a lemma, a definition or a proof, which counts only where its name is used."""
+
+    item: PropertyItem | DefineItem | ProofItem | ReplaceItem
+
+
+@frozen
+class FormerNameItem(Tree):
+    """`deprecated Former = Present`, for a property that has a new name."""
+
+    name: Word
+    present: Word
+
+
 RoleDeclaration: TypeAlias = (
     VariableItem | HandlerItem | ActionItem | DefineItem | FaultItem | BufferedItem | WaitItem | GuardItem | ExtendItem
 )
@@ -996,7 +1011,7 @@ Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
     | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem | FoldedItem
-    | PrivateProofItem | TypeItem
+    | PrivateProofItem | TypeItem | DeprecatedItem | FormerNameItem
 )  # fmt: skip
 
 

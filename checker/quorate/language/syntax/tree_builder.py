@@ -122,6 +122,8 @@ class Builder(Transformer[Any, Any]):
 
     spec_head = s.SpecHead
     replace = s.ReplaceItem
+    deprecated = s.DeprecatedItem
+    former_name = s.FormerNameItem
     sort = s.SortItem
     order = s.OrderItem
     quorum = s.QuorumItem

@@ -17,6 +17,11 @@ ACTION_ANY = "action any"
 """The name under which a place sees an action `any`, which decides what `after any` means."""
 
 
+def as_single(role: str) -> str:
+    """The name under which a place sees that a role has only one node."""
+    return f"single role {role}"
+
+
 @dataclass
 class VisibleNames:
     """The names in the parsed `files` of a spec. `merged` combines one of them with its own bases."""
@@ -29,7 +34,7 @@ class VisibleNames:
         """Whether the name is declared for this place. A line above `private proof` does not see what is below it."""
         if name not in self.anywhere:
             return False
-        file = next(file for file in self.files if file.source.name == place.source.name)
+        file = next((file for file in self.files if file.source.name == place.source.name), self.files[-1])
         start = private_from(file)
         is_private = any(item.span.line < place.line for item in file.items[start:])
         end = len(file.items) if is_private else start
@@ -50,7 +55,7 @@ def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
             case s.ReplaceItem(_, new):
                 yield from declared([new])
             case s.RoleItem(_, role, members, single):
-                yield from [(role.text, role)] if single else []
+                yield from [(role.text, role), (as_single(role.text), role)] if single else []
                 yield from ((f"{role.text}.{name}", word) for name, word in declared(members))
             case s.FaultItem(_, kind) if kind.text == "stop":
                 yield "stopped", kind

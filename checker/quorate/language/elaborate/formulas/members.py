@@ -150,7 +150,7 @@ def suggested(symbols: Symbols, tree: s.ExprTree, wanted: t.Type | None) -> t.Ty
     match tree:
         case s.SetDisplay() | s.SetImage() | s.BinaryOperation(_, "union" | "intersect" | "minus"):
             kind = SETS
-        case s.Name(_, text) if isinstance(named := symbols.names.get(text), TypeName) and not named.single:
+        case s.Name(_, text) if isinstance(symbols.names.get(text), TypeName) and not symbols.is_node(tree):
             kind = SETS
         case s.SeqDisplay() | s.SeqImage() | s.MapImage() | s.MapDisplay() | s.BinaryOperation(_, "+"):
             kind = INDEXED

@@ -99,7 +99,9 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             return call(ex, span, symbol, (), scope, node=None)
         case Broken():
             raise Failed
-        case TypeName(type_, single=True) if not isinstance(plain(wanted), t.Set):
+        case TypeName(type_, single=True) if not isinstance(plain(wanted), t.Set) and (
+            wanted is not None or ex.symbols.is_node(tree)
+        ):
             is_own = scope.role is not None and scope.role.type == type_ and "self" in scope.names
             return replace(scope.node, span=span) if is_own else ir.Const(0, type=type_, span=span)
         case TypeName(type_):
@@ -233,7 +235,7 @@ def before_dot(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) 
     if not (isinstance(tree, s.Name) and tree.text == "zero"):
         value = ex.value(tree, scope)
         if isinstance(tree, s.Name) and isinstance(value.type, t.Set) and named_type_of(ex, tree, scope):
-            _only_a_type(ex, tree)
+            return ex.infer(tree, scope, value.type.item)  # an error, unless an extension makes the role single
         return value
     roles = [role for role in ex.symbols.roles.values() if isinstance(role.type, t.Order)]
     having = [role for role in roles if member.text in role.members] or roles
