@@ -213,3 +213,6 @@ instance two_replicas
     Turn = 2
     allow deadlock
     expect states 34748
+
+deprecated ReaderReadsTheWritten = WriteIsRead
+deprecated WritersMeet = WritesOverlap

@@ -133,3 +133,6 @@ instance available_one
     consistent = false
     check ReadsAreFresh
     expect violated ReadsAreFresh after 4 steps
+
+deprecated ReadsAreFreshInContact = ReadsAreFreshWithoutPartition
+deprecated NothingComesIn = NothingArrivesDuringPartition

@@ -144,3 +144,5 @@ instance three
     Update = 2
     allow deadlock
     expect states 501300
+
+deprecated LineClosesOverAGap = ChainSkipsFailedServer

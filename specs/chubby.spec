@@ -287,3 +287,7 @@ instance clocks_apart
     allow deadlock
     check SessionsAreAlive
     expect violated SessionsAreAlive after 5 steps
+
+deprecated GraceIsHonoured = GracePeriodIsKept
+deprecated OverIsOver = EndedSessionIsNotResumed
+deprecated OldHolderWakesUp = PausedHolderResumes

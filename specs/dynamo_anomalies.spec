@@ -114,3 +114,5 @@ instance clocks_apart
     allow deadlock
     check EveryWriteCanBeRead
     expect violated EveryWriteCanBeRead after 8 steps
+
+deprecated NoWriteIsInVain = EveryWriteCanBeRead

@@ -44,3 +44,5 @@ instance grows
     expect states 277620
     expect unreachable BelowZero
     expect unreachable DecrementBeforeItsIncrement
+
+deprecated NeverTooMuch = CountsAreNotTooHigh

@@ -129,3 +129,5 @@ instance three_servers_unlimited
         CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
         OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, NextTermAfterALeader,
         SuffixIsTruncated
+
+deprecated WillingForAReason = PreVotesAreJustified

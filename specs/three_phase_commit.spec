@@ -180,3 +180,5 @@ instance split
     partitions <= 1
     check Consistency
     expect violated Consistency after 12 steps
+
+deprecated NobodyIsStuck = NobodyIsBlocked

@@ -68,3 +68,5 @@ instance three
     Number = 5
     allow deadlock
     expect states 179
+
+deprecated SignGoesOn = SignNeverDecreases

@@ -63,3 +63,5 @@ instance four_machines
     K = 4
     bound = 13
     expect states 1384
+
+deprecated OneBeforeIsNotEnough = BoundIsTight

@@ -295,3 +295,10 @@ instance witnesses
     crashes <= 1
     check SuffixIsDropped
     expect states 901933
+
+deprecated LeavesForAReason = ElectionEndsByQuorum
+deprecated VotesWereSaid = CountedVotesWereSent
+deprecated SaysWhatIsSo = NotificationsAreCorrect
+deprecated NobodyVotesForLess = VotesAreNotBehind
+deprecated RoundsGoOn = RoundsIncrease
+deprecated WhoLooksIsInNoPhase = LookingOnlyInElection
