@@ -10,6 +10,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from tests.compat.gallery_names import listing
+
 HERE = Path(__file__).parent
 INPUTS, RELEASES = HERE / "inputs", HERE / "releases"
 
@@ -49,6 +51,8 @@ def record(name, python, package="quorate"):
         surface = run(HERE / "surface.py", package)
         assert surface.returncode == 0, surface.stderr
         (target / "surface.txt").write_text(surface.stdout)
+        specs = run("-c", f"from {package}.bundle import ROOT; print(ROOT / 'specs', end='')").stdout
+        (target / "gallery.txt").write_text(listing(Path(specs)))
         for file, (command, code) in REPORTS.items():
             ran = run("-m", package, *command.split())
             assert ran.returncode == code, ran
