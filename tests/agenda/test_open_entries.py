@@ -13,6 +13,8 @@ from quorate.support.budget import Stopped
 from quorate.verdict import Outcome
 from quorate.verdict.check import unchecked
 
+from tests.mutants import SPECS
+
 pytestmark = pytest.mark.compiler
 
 LARGE = """spec Large
@@ -69,6 +71,24 @@ def test_a_result_that_is_left_out_is_not_a_success():
 
 def test_a_hunt_finds_an_error_beyond_the_follow_up_search(few_states):
     assert [p.code for p in quorate.loads(LARGE.format(limit=40)).check().failures] == ["Q0451"]
+
+
+def test_the_reduced_search_excludes_errors_beyond_the_follow_up_search(few_states):
+    text = (
+        (SPECS / "paxos.spec").read_text().partition("\ninstance ")[0]
+        + """
+invariant Silent
+    not sent Prepare(_)
+instance i
+    Acceptor = 3
+    Value = 2
+    Ballot = 3
+    check Silent
+    expect violated Silent after 1 step
+"""
+    )
+    verdict = quorate.loads(text).check()
+    assert verdict.outcome is Outcome.PASSED and not unchecked(verdict) and "reduced state" in verdict.notes[-1]
 
 
 def test_the_remedy_of_the_warning_works(few_states):

@@ -1,23 +1,26 @@
 """Follow-up searches, for the entries of a checklist that the search of an instance has left open.
 
 A plain search without a view comes first, and continues after each violation. If it cannot cover the instance, a hunt
-looks deeper. Both are bounded by counted work and use one thread, so each machine gets the same result.
+looks deeper, and then the reduced search tries. All are bounded by counted work and use one thread, so each run gets
+the same result.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection
+from contextlib import suppress
 from dataclasses import replace
 
 from quorate import engines
 from quorate.explore.check import check
-from quorate.explore.engine import Engine
+from quorate.explore.engine import Engine, Unavailable
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
 from quorate.explore.reference import up_to
 from quorate.explore.views import with_refuted_view
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
+from quorate.portfolio.members import REDUCED
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
@@ -31,6 +34,7 @@ MOST_STATES = 1_000_000
 MOST_REPEATED_STATES = 10_000_000
 MOST_INTERPRETED_STATES = 20_000
 MOST_ROUNDS = 4
+MOST_REDUCED_STATES = 20_000
 
 MOST_DEPTH_WITHOUT_VIEW = 1_000
 """A view often hides a counter without a bound. A deeper search would only find the end of its declared range."""
@@ -53,7 +57,7 @@ def follow_up(
     plain = up_to(MOST_INTERPRETED_STATES)
     if engine != "interpreter":
         plain = replace(engines.engine("auto"), explore=engines.Automatic(fallback=plain).explore)
-    may_hunt = engine != "interpreter" and options.depth is None and not verdict.assumes_view
+    may_go_deep = engine != "interpreter" and options.depth is None and not verdict.assumes_view
     try:
         for only_errors in (False, True):  # the ghost state for errors must not change a count of states
             entries = _open(verdict, options.known)
@@ -62,8 +66,10 @@ def follow_up(
                 verdict = _merged(verdict, further, options.known)
                 if further.cut or further.depth_bound is not None:
                     break
-        if may_hunt and _open(verdict, options.known):
-            verdict = _merged(verdict, _hunt(spec, decl, options, progress), options.known)
+        for ask in (_hunt, _reduce) if may_go_deep else ():
+            if _open(verdict, options.known) and not (ask is _reduce and verdict.error_free):
+                with suppress(Unavailable):
+                    verdict = _merged(verdict, ask(without_liveness(spec), decl, options, progress), options.known)
     except SpecError as error:
         return replace(verdict, notes=(*verdict.notes, f"a follow-up has failed: {error.diagnostics[0].message}"))
     except STOPS as stop:
@@ -107,7 +113,11 @@ def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnPr
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
 
-    return hunt(without_liveness(spec), decl, Hunt(rounds=MOST_ROUNDS), replace(options, ends_early=False), progress)
+    return hunt(spec, decl, Hunt(rounds=MOST_ROUNDS), replace(options, ends_early=False), progress)
+
+
+def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+    return REDUCED.solve(spec, decl, replace(options, states=MOST_REDUCED_STATES), progress)
 
 
 def _merged(first: Verdict, further: Verdict, known: Collection[str]) -> Verdict:
@@ -171,5 +181,6 @@ def _notes(further: Verdict, taken: Collection[PropertyResult]) -> tuple[str, ..
         return ()
     if further.seed is not None:
         return (f"a follow-up hunt found no error in {count(further.census.transitions, 'step')}",)
-    states = "all " * (further.error_free is Assurance.EXHAUSTIVE) + count(further.census.states, "state")
+    states = count(further.census.states, "reduced state" if further.census.reduced else "state")
+    states = "all " * (further.error_free is Assurance.EXHAUSTIVE) + states
     return (f"a follow-up search found no error in {states}",)

@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.explore.agenda import instance_agenda
 from quorate.explore.capabilities import Preserves
 from quorate.explore.expectations import expectations
 from quorate.explore.problem import Options
-from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.portfolio.members import Member
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
+from quorate.verdict.agenda import NO_DEADLOCK, Standing, Topic
+from quorate.verdict.check import checklist
 
 _UNIVERSAL = (Status.HOLDS, Status.UNREACHED)
 
@@ -22,15 +24,13 @@ class Contradiction(Exception):
 
 
 def wanted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[PropertyResult, ...]:
-    """The properties that an instance checks, all undecided, in the order of a verdict."""
-
-    def undecided(claim: ir.Property | ir.Liveness) -> PropertyResult:
-        return PropertyResult(claim.name, claim.kind, Status.UNKNOWN, place(claim.span))
-
-    safety = (undecided(p) for p in spec.properties if p.kind in ("invariant", "lemma", "step", "reachable"))
-    deadlock = [PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)] * (options.deadlock and not decl.allow_deadlock)
-    everything = (*safety, *deadlock, *map(undecided, spec.liveness))
-    return tuple(p for p in everything if decl.only is None or p.name in decl.only)
+    """The properties on the agenda of an instance, all undecided."""
+    kinds = {claim.name: claim.kind for claim in spec.claims}
+    return tuple(
+        PropertyResult(item.name, "deadlock" if item == NO_DEADLOCK else kinds[item.name], Status.UNKNOWN, item.place)
+        for item in instance_agenda(spec, decl, deadlock=options.deadlock)
+        if item.topic in (Topic.PROPERTY, Topic.DEADLOCK)
+    )
 
 
 def harmless(spec: ir.Spec) -> frozenset[str]:
@@ -72,7 +72,7 @@ class Results:
 
     def failures(self, part: Verdict) -> tuple[PropertyResult, ...]:
         """The results of a verdict that end the check."""
-        return tuple(p for p in part.violations if replace(self, parts=[replace(part, properties=(p,))]).has_failed)
+        return self._unexpected(part) if self.options.stop_at_first else ()
 
     @property
     def unevaluated(self) -> frozenset[str]:
@@ -88,12 +88,13 @@ class Results:
 
     @property
     def _is_unexpected(self) -> bool:
-        excused = {(name, status) for name in self.options.known for status in (Status.VIOLATED, Status.UNREACHED)}
-        for each in self.decl.expected:
-            if isinstance(each, ir.ExpectViolated | ir.ExpectUnreachable):
-                excused.add((each.name, Status.VIOLATED if isinstance(each, ir.ExpectViolated) else Status.UNREACHED))
-        violations = (p for part in self.parts for p in part.violations)
-        return any(p.is_error or (p.name, p.status) not in excused for p in violations)
+        return any(map(self._unexpected, self.parts))
+
+    def _unexpected(self, part: Verdict) -> tuple[PropertyResult, ...]:
+        """A member gets no `expect` lines, so its results are compared with them here."""
+        compared = replace(part, expectations=expectations(self.decl, part.properties, 0, True, Preserves.NOTHING))
+        entries = checklist(compared, self.options.known)
+        return tuple(each.result for each in entries if each.result and each.standing is Standing.FAILED)
 
     @property
     def is_conclusive(self) -> bool:
@@ -126,6 +127,7 @@ class Results:
             properties=results,
             expectations=expectations(self.decl, results, 0, True, Preserves.NOTHING),
             seconds=seconds,
+            error_free=lead.error_free if whole.excludes_errors else None,
             notes=tuple(dict.fromkeys(note for part in (plain, *used, lead) for note in part.notes)),
             contributions=tuple(
                 Contribution(part.engine, names, part.census, part.seed)
@@ -152,7 +154,8 @@ class Results:
 
 def _is_complete(part: Verdict) -> bool:
     """Whether the search has covered every reachable state."""
-    return part.assurance is Assurance.EXHAUSTIVE or any(p.status in _UNIVERSAL for p in part.properties)
+    is_exhaustive = Assurance.EXHAUSTIVE in (part.assurance, part.error_free)
+    return is_exhaustive or any(p.status in _UNIVERSAL for p in part.properties)
 
 
 def _decided(parts: Sequence[Verdict]) -> dict[str, tuple[PropertyResult, Verdict]]:

@@ -90,7 +90,8 @@ def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
     """Whether the instance or an option asks for something that only the plain search gives.
 
     After an expected deadlock, only the plain search still evaluates `terminal`. A known error ends each search, so
-    only the plain one shows whether a new violation comes before it.
+    only the plain one shows whether a new violation comes before it. If errors may stay unchecked, time must not
+    decide whether another engine meets one.
     """
     counts = any(
         isinstance(each, ir.ExpectStates) or (isinstance(each, ir.ExpectViolated) and each.steps is not None)
@@ -98,4 +99,5 @@ def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
     )
     bounded = options.depth is not None or options.states is not None
     excused = "Deadlock" in decl.expected_violations or bool(options.known & {"Deadlock", *ERROR_NAMES.values()})
+    excused |= decl.allow_unchecked_errors and bool(decl.expected_violations or options.known)
     return counts or bounded or excused or options.symmetry is False or options.hash_compact or decl.view is not None
