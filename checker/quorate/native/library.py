@@ -184,6 +184,9 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
                 watch()
         except STOPS as reason:
             stop(cause_of(reason))
+        except BaseException as error:  # such as a test's timeout; the caller must not free what the function uses
+            errors.append(error)
+            stop("interrupted")
     if errors:
         raise errors[0]
     return result[0]
