@@ -108,3 +108,18 @@ def test_a_search_without_old_connections_starts_again(tmp_path, monkeypatch):
     found, new = verdict("--disk", "states", "--resume", "--depth", "6"), verdict("--depth", "6")
     assert found["census"] == new["census"] != fewer["census"]
     assert found["notes"][0].startswith("an earlier version")
+
+
+def test_a_property_that_was_reached_is_evaluated_again(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("os.fsync", lambda _: None)
+    monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 0)
+    Path("walkers.spec").write_text(
+        "spec Walkers\nstate at: Map[1..5, 0..9] = []\naction go(i in 1..5)\n    at[i] := min(at[i] + 1, 9)\n"
+        "reachable Start\n    3 / (if (sum i in 1..5: at[i]) == 3 then 0 else 1) == 3\ninstance i\n"
+    )
+    with monkeypatch.context() as earlier:
+        earlier.setattr(resuming, "MEANING", 3)
+        earlier.setattr("quorate.explore.problem.Goal.is_partial", lambda *_: False)
+        assert verdict("--disk", "states", "--memory", "1M", "--depth", "15")["assurance"] == "bounded"
+    assert verdict("--disk", "states", "--resume", "--depth", "18")["properties"][-1]["kind"] == "undefined"

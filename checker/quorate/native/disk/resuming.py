@@ -11,6 +11,7 @@ from functools import partial
 from itertools import islice
 
 from quorate.explore.problem import Options, Problem
+from quorate.language.analysis import Analysis
 from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS
 from quorate.language.endless import node_orders, stepped_orders
 from quorate.native.compiler.lower.encoding import WORLD
@@ -123,9 +124,11 @@ def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> 
     faults = problem.deadlock and not all(action.prevents_deadlock for action in instance.spec.actions)
     retyped = was.source == now.source and was.program != now.program
     last_node = node_orders(instance.spec) & stepped_orders(instance.spec)
+    passed = (goal for subject, goal in enumerate(problem.goals) if subject not in problem.stop_on)
     corrections = {
         2: faults or bool(instance.decl.constraints) or retyped,
         3: problem.deadlock and (bool(last_node) or retyped),
+        4: any(goal.is_partial(Analysis(instance.spec)) for goal in passed),
     }
     return any(applies for meaning, applies in corrections.items() if was.meaning < meaning <= now.meaning)
 
