@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from quorate.explore.agenda import proof_agenda
 from quorate.explore.engine import Engine
 from quorate.interpret.replay import place
 from quorate.language import ir
@@ -84,7 +85,7 @@ def prove(
     and InvalidProof or FalseProof if the kernel or the interpreter rejects the proof.
     `hints` replaces the cache of proofs on disk.
     """
-    return _proof(spec, options, progress, hints)[0]
+    return replace(_proof(spec, options, progress, hints)[0], agenda=() if options.only else proof_agenda(spec))
 
 
 def _proof(

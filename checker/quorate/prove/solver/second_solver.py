@@ -12,6 +12,7 @@ from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
 from quorate.support.frozen import frozen
+from quorate.support.host import install_command
 
 _DOUBTS = {"sat": "cvc5 contradicts its proof", "missing": "its proof is not confirmed, since cvc5 is not installed"}
 
@@ -49,7 +50,7 @@ def rechecked(results: Sequence[Discharged], seconds: float, jobs: int) -> tuple
     if against := [name for name, answer in doubts.items() if answer == "sat"]:
         note = f"cvc5 contradicts: {', '.join(against)}"
     elif "missing" in doubts.values():
-        note = "`--recheck` needs cvc5: install it with `pip install cvc5`"
+        note = f"`--recheck` needs cvc5: install it with `{install_command('cvc5')}`"
     return tuple(map(confirmed, results)), (note,)
 
 
