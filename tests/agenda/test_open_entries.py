@@ -66,7 +66,7 @@ def test_a_result_that_is_left_out_is_not_a_success():
     verdict = quorate.loads(COUNTER.format(limit=10) + "    check Moved\n    expect states 10\n").check()
     assert verdict.outcome is Outcome.PASSED and not unchecked(verdict)
     assert replace(verdict, properties=()).outcome is replace(verdict, expectations=()).outcome is Outcome.UNKNOWN
-    assert [each.item.name for each in unchecked(replace(verdict, error_free=None))] == ["no errors"]
+    assert replace(verdict, error_free=None).unchecked == ("no errors",)
 
 
 def test_a_hunt_finds_an_error_beyond_the_follow_up_search(few_states):

@@ -153,6 +153,11 @@ class Verdict:
         """The outcome. A verdict about a bound, a sample or some obligations passes, because the user requested it."""
         return outcome(self)
 
+    @property
+    def unchecked(self) -> tuple[str, ...]:
+        """The names of the items that are open although the verdict passes."""
+        return tuple(each.item.name for each in unchecked(self))
+
 
 # --- the checklist ----------------------------------------------------------------------------------
 
