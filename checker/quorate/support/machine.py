@@ -44,7 +44,7 @@ def resident_memory(process: int | Literal["self"]) -> int:
             return int(psutil.Process(None if process == "self" else process).memory_info().rss)
         return 0
     try:
-        with open(f"/proc/{process}/statm", encoding="ascii") as file:
+        with open(f"/proc/{process}/statm", "rb") as file:  # a signal handler calls this, so it must not import a codec
             return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
     except (OSError, ValueError, IndexError):
         return 0
