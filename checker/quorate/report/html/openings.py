@@ -76,8 +76,10 @@ def _of_project(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -
         title, tone = "Nothing was checked", "plain"
     else:
         title, tone = "Passed, with known violations" if "expected" in tones else "Passed", "good"
-    warnings = [f"{each.title} ({each.source}:{each.line})" for each in remarks(report.results)]
-    listings = _listings({"Warnings": [*(each.render() for each in report.warnings), *warnings]})
+    texts = {"Warnings": [each.render() for each in report.warnings], "Notes": []}
+    for each in remarks(report.results):
+        texts["Notes" if each.level == "note" else "Warnings"].append(f"{each.title} ({each.source}:{each.line})")
+    listings = _listings(texts)
     return Opening(title, tone, (summary.tally(report, PLAIN),), tuple(rows), listings)
 
 
