@@ -53,8 +53,9 @@ class Results:
     def add(self, member: Member, verdict: Verdict) -> None:
         """Keep what the member can establish, and the properties that it has left undecided."""
         believed = tuple(p for p in verdict.properties if p.status in member.statuses or p.status is Status.UNKNOWN)
-        assurance = verdict.assurance if member.is_exhaustive else Assurance.SAMPLED
-        self.parts.append(replace(verdict, properties=believed, assurance=assurance))
+        if not member.is_exhaustive:
+            verdict = replace(verdict, assurance=Assurance.SAMPLED, error_free=None)
+        self.parts.append(replace(verdict, properties=believed))
 
     @property
     def decided(self) -> dict[str, tuple[PropertyResult, Verdict]]:
