@@ -47,7 +47,6 @@ CLAIMS = ("invariant", "lemma", "step")
 UNDEFINED = "an operation is undefined"
 INCOMPLETE = "the interpreter did not see all states"
 NO_RANKING = "no liveness property has a ranking"
-FAULT_IN_VIOLATED = "a search does not evaluate a violated property again, so it can miss an undefined operation in it"
 
 
 @dataclass(frozen=True)

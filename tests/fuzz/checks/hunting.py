@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from unittest.mock import patch
 
-from quorate.explore.answer import FAULT, End
+from quorate.explore.answer import End
 from quorate.explore.reference import explore as interpreted
 from quorate.explore.simulate import Walks
 from quorate.hunt import shortening
@@ -15,7 +15,7 @@ from quorate.interpret.replay import NotARun
 from quorate.native.walks.sampling import sample
 
 from tests.fuzz.accounts import Engine
-from tests.fuzz.case import ALL_FINDINGS, FAULT_IN_VIOLATED, INCOMPLETE, MANY_STATES, Case, Finding
+from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, Case, Finding
 
 WALKS = Hunt(rounds=5, steps=1_000, portfolio=PORTFOLIO[1:])
 SWEEP = Hunt(rounds=2, steps=20_000, portfolio=PORTFOLIO[:1])
@@ -42,13 +42,10 @@ def hunts_agree(case: Case) -> Finding | None:
             verdict_of(question, answer, WALKS)
         except NotARun as error:
             return Finding("hunt", f"{name} replay", f"{name}: {error}")
-        ignored = {FAULT} if shortest.keys() - {FAULT} else set()
-        if ignored & ({found.subject for found in answer.found} ^ shortest.keys()):
-            case.excuse(FAULT_IN_VIOLATED)
-        lengths = {found.subject: len(found.run) for found in answer.found if found.subject not in ignored}
+        lengths = {found.subject: len(found.run) for found in answer.found}
         extra = any(length < shortest.get(subject, length + 1) for subject, length in lengths.items())
         complete = name == "sweep" and answer.end is End.COMPLETE
-        missing = complete and (lengths.keys() != shortest.keys() - ignored or answer.states != reference.states)
+        missing = complete and (lengths.keys() != shortest.keys() or answer.states != reference.states)
         if reference.end is End.COMPLETE and (extra or missing or answer.states > reference.states):
             said = f"interpreter: {shortest}, {reference.states} states\n{name}: {lengths}, {answer.states} states"
             return Finding("hunt", name, said)

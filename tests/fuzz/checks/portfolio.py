@@ -12,7 +12,7 @@ from quorate.language import ir
 from quorate.portfolio.members import REDUCED
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
-from tests.fuzz.case import FAULT_IN_VIOLATED, INCOMPLETE, MANY_STATES, Case, Finding
+from tests.fuzz.case import INCOMPLETE, MANY_STATES, Case, Finding
 from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import liveness_text
@@ -76,7 +76,5 @@ def _difference(case: Case, truth: Verdict, alone: Verdict, merged: Verdict) -> 
     if merged.assurance is Assurance.EXHAUSTIVE and Status.UNKNOWN in said.values():
         return Finding("turns", "assurance", "exhaustive with an open property")
     if merged.outcome not in (alone.outcome, Outcome.BUDGET):
-        if merged.violations and any(len(claims(each)) < len(each.properties) for each in (truth, merged)):
-            return case.excuse(FAULT_IN_VIOLATED)
         return Finding("turns", "outcome", f"{merged.outcome.name} instead of {alone.outcome.name}")
     return None

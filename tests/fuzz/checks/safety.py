@@ -41,7 +41,6 @@ from tests.fuzz.accounts import Engine
 from tests.fuzz.case import (
     ALL_FINDINGS,
     CLAIMS,
-    FAULT_IN_VIOLATED,
     INCOMPLETE,
     STATES,
     UNDEFINED,
@@ -142,7 +141,7 @@ def bounded_runs_agree(case: Case) -> Finding | None:
     reference = check(without_liveness(case.spec), case.decl, options)
     with patch("quorate.prove.instance.bounded_check.validate_run"):  # the comparison alone must find a fault
         bounded = check(case.spec, case.decl, options, engine=BOUNDED)
-    expected, found = _lengths(case, reference), _lengths(case, bounded)
+    expected, found = _lengths(reference), _lengths(bounded)
     if expected != found:
         kinds = {p.name: p.kind for p in (*reference.properties, *bounded.properties)}
         apart = {name for name in {**expected, **found} if expected.get(name) != found.get(name)}
@@ -160,8 +159,7 @@ def induction_agrees(case: Case) -> Finding | None:
         if not explored.complete:
             case.skip(f"violations are not compared: {INCOMPLETE}")
         for p in found.properties if explored.complete else ():
-            if p.kind in ("undefined", "range") and explored.false:
-                case.excuse(FAULT_IN_VIOLATED)
+            if p.is_error and {"Undefined", "Range"}.intersection(explored.false):  # a search names only one error
                 continue
             if p.status is Status.VIOLATED and p.name not in explored.false:
                 return Finding("prove -i", "violated", f"prove -i: `{p.name}` is violated\ninterpreter: it holds")
@@ -338,15 +336,9 @@ def _status(verdict: Verdict, name: str) -> Status:
     return next(p.status for p in verdict.properties if p.name == name)
 
 
-def _lengths(case: Case, found: Verdict) -> dict[str, int]:
+def _lengths(found: Verdict) -> dict[str, int]:
     """The length of the shortest run to each violation or witness."""
-    lengths = {p.name: len(p.trace.steps) for p in found.properties if p.trace is not None}
-    faults = {p.name for p in found.properties if p.kind in ("undefined", "range")}
-    earliest = min((length for name, length in lengths.items() if name not in faults), default=STEPS + 1)
-    kept = {name: length for name, length in lengths.items() if name not in faults or length < earliest}
-    if kept != lengths:
-        case.excuse(FAULT_IN_VIOLATED)
-    return kept
+    return {p.name: len(p.trace.steps) for p in found.properties if p.trace is not None}
 
 
 def without(text: str, names: set[str]) -> str:
