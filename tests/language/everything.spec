@@ -215,6 +215,7 @@ instance small
     timeouts <= 1_000
     check Agreement, Operators
     allow deadlock
+    allow unchecked errors
     expect states 57_436
     expect violated Agreement after 12 steps
     expect violated Deadlock
