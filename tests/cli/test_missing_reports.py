@@ -117,3 +117,18 @@ def test_a_quiet_conform_prints_only_its_answer(capsys):
     assert run(["conform", "-q", "a.spec", "trace.json"]) == 0
     (line,) = capsys.readouterr().out.splitlines()
     assert line.startswith("Flip: conforms: ")
+
+
+def test_a_page_of_the_user_and_an_input_with_another_spelling_stay(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    texts = {"page.html": "<!doctype html><p>mine", "saved.json": '{"format": "quorate.verdicts"}'}
+    for name, text in texts.items():
+        Path(name).write_text(text)
+    assert run(["show", str(tmp_path / "saved.json"), "--json=saved.json", "--html", "page.html", "--typo"]) == 2
+    assert {name: Path(name).read_text() for name in texts} == texts
+
+
+def test_the_list_of_obligations_is_a_document(tmp_path, capsys):
+    (path := tmp_path / "s.spec").write_text("spec S\nstate x: Bool = false\ninvariant Off\n    not x\n")
+    assert run(["prove", str(path), "--list", "--json"]) == 0
+    assert any("Off" in each["name"] for each in json.loads(capsys.readouterr().out)["obligations"])

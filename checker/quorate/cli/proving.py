@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Any
 from quorate.cli.errors import exceeded
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.output.console import Console
-from quorate.cli.output.output_files import save_text
+from quorate.cli.output.output_files import save_document, save_text
 from quorate.cli.output.progress import ProofProgressLine
+from quorate.cli.output.report_files import STDOUT
 from quorate.cli.proof_limits import ProofLimits
 from quorate.language.load import Loaded
 from quorate.report.formats.cache import VerdictCache
@@ -151,11 +152,15 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
     return verdict
 
 
-def list_obligations(loaded: Loaded, only: tuple[str, ...], console: Console) -> None:
+def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None, console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
     from quorate.prove.prove import planned
 
-    for o in planned(loaded.spec, only=only).obligations:
+    listed = [(path, o) for path, loaded in found.loaded for o in planned(loaded.spec, only=only).obligations]
+    if json is not None:
+        rows = [{"file": path, "kind": o.kind, "name": o.name} for path, o in listed]
+        save_document({"format": "quorate.obligations", "version": 1, "obligations": rows}, json, console)
+    for _, o in () if json == STDOUT else listed:
         console.out(f"{o.kind:<9} {o.name}{f' ({o.decided})' if o.decided else ''}")
 
 

@@ -121,9 +121,7 @@ def command(
             "Q0713", "`--set` needs `--finite`", "add `--finite INSTANCE`; without it, the proof is for all sizes"
         )
     if listing:
-        for _, loaded in () if formats.fill_stdout else found.loaded:
-            list_obligations(loaded, solver["only"], console)
-        formats.write(console, report_of((), found.warnings))
+        list_obligations(found, solver["only"], dict(formats.targets).get("json"), console)
         return Exit.OK
     if k > 1 and instance is None:
         raise usage("Q0713", "`--k` needs `--finite`", "k-induction is available only for a finite instance")

@@ -25,11 +25,11 @@ from quorate.support.version import __version__
 from quorate.verdict import Outcome
 
 _BEGINNINGS = {
-    "json": rb'\{\s*"format": "quorate[.-](verdicts|outline|conformance|history)"',
+    "json": rb'\{\s*"format": "quorate[.-](verdicts|outline|obligations|conformance|history)"',
     "junit": rb"(<\?xml.*)?<testsuite",
     "sarif": rb'\{\s*"\$schema": "[^"]*sarif',
     "gitlab": rb'\[(\s*\]|.*"check_name")',
-    "html": rb"(?i)<!doctype html",
+    "html": rb'<!doctype html.*<meta name="generator" content="Quorate">',
 }
 
 _OUTCOMES = {Exit.USAGE: Outcome.INVALID, Exit.INCONCLUSIVE: Outcome.BUDGET, Exit.INTERRUPTED: Outcome.INTERRUPTED}
@@ -61,10 +61,17 @@ def _requested(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
     values = dict(pairwise(takewhile("--".__ne__, words)))
     for name in _BEGINNINGS:
         if f"--{name}" in flags and (target := values.get(f"--{name}")):
-            is_input = [*map(os.path.normpath, words)].count(os.path.normpath(target)) > 1
+            is_input = sum(_is_same_file(word, target) for word in words) > 1
             is_input |= (verb, name) == ("show", "json") and target in arguments  # `show --json saved.json`
             if target == STDOUT or not is_input:
                 yield name, target
+
+
+def _is_same_file(first: str, second: str) -> bool:
+    try:
+        return os.path.samefile(first, second)
+    except (OSError, ValueError):
+        return first == second
 
 
 def _may_write(name: str, target: str) -> bool:
