@@ -137,5 +137,6 @@ instance three_without_seats
 
 instance four_without_seats
     N = 4
+    allow unchecked errors
     check MutualExclusion, SomeoneEnters, TopLevelIsShared
     expect states 326640

@@ -219,6 +219,7 @@ instance two_and_one
     timeouts <= 1
     crashes <= 1
     messages <= 6
+    allow unchecked errors
     check without lemmas
     expect states 26586
     expect unreachable EntryOfALaterTermIsCommitted
@@ -234,6 +235,7 @@ instance two_and_one_unlimited
     Term = 2
     Index = 3
     engine reduced
+    allow unchecked errors
     check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
         CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
         OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, OneStepAtATime,
@@ -249,4 +251,5 @@ instance witnesses
     Term = 3
     Index = 2
     engine reduced
+    allow unchecked errors
     check EntryOfALaterTermIsCommitted, SuffixIsTruncated, LeaderStepsDown, RestartedServerVotes

@@ -28,6 +28,7 @@ instance two_servers
     Index = 2
     timeouts <= 2
     crashes <= 1
+    allow unchecked errors
     check ElectionSafety, EntriesAreCommitted, FollowersLearnCommits
     expect states 21808
 
@@ -38,5 +39,6 @@ instance three_servers
     Index = 2
     timeouts <= 1
     crashes <= 0
+    allow unchecked errors
     check ElectionSafety, EntriesAreCommitted, FollowersLearnCommits
     expect states 141373

@@ -113,6 +113,7 @@ instance three_servers
     timeouts <= 2
     crashes <= 0
     messages <= 10
+    allow unchecked errors
     check ElectionSafety, LogMatching, OneVoteInATerm, VoteIsKept, NewTermIsAgreed,
         PreVotesAreJustified, WillingIsGranted, LeaderIsHeard, NextTermAfterALeader,
         EntryOfALaterTermIsCommitted

@@ -306,6 +306,7 @@ instance witnesses
     Term = 3
     Index = 2
     engine reduced
+    allow unchecked errors
     check RestartedServerVotes
 
 # --- for older extensions -------------------------------------------------------------------------

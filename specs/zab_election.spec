@@ -278,6 +278,7 @@ instance three_servers
     timeouts <= 0
     crashes <= 0
     messages <= 5
+    allow unchecked errors
     check OneLeader, VotesAreTrue, VotesAreNotBehind, VotesGetBetter, RoundElectsTwo,
         LatecomerJoins
     expect states 1836276
@@ -293,6 +294,7 @@ instance witnesses
     Id = 2
     timeouts <= 1
     crashes <= 1
+    allow unchecked errors
     check SuffixIsDropped
     expect states 901933
 

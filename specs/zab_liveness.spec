@@ -40,6 +40,7 @@ instance two_servers
     Index = 2
     timeouts <= 1
     crashes <= 1
+    allow unchecked errors
     check OneLeader, TransactionsAreDelivered
     expect states 22116
 
@@ -52,5 +53,6 @@ instance three_servers
     Index = 2
     timeouts <= 0
     crashes <= 0
+    allow unchecked errors
     check OneLeader, TransactionsAreDelivered, ChiefIsEstablished
     expect states 20181

@@ -94,5 +94,6 @@ instance repaired
     fixed = true
     timeouts <= 1
     crashes <= 1
+    allow unchecked errors
     check ReadsAreFresh, ReadIsAnswered
     expect states 71632

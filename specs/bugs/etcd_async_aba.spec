@@ -64,5 +64,6 @@ instance repaired
     timeouts <= 2
     crashes <= 1
     allow deadlock
+    allow unchecked errors
     check StableIsOnDisk, FollowerHasStableEntry
     expect states 425614

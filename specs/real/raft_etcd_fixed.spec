@@ -170,4 +170,5 @@ instance witnesses
     Term = 3
     Index = 2
     engine reduced
+    allow unchecked errors
     check SuffixIsTruncated, RestartedServerVotes

@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 import quorate
+from quorate.engines import engine
+from quorate.explore.check import check
 from quorate.portfolio import follow_up
 from quorate.support.budget import Stopped
 from quorate.verdict import Outcome
@@ -159,3 +161,27 @@ def test_a_cached_verdict_is_not_reused_for_another_base_behind_a_link(command):
         )
         (variants / "variant.spec").write_text("spec Variant extends ../base\ninstance i\n")
         assert command("quorate", "ci", "specs", cwd=f"checkout{value}")[0] == code
+
+
+def test_a_search_without_deadlocks_excludes_no_error_in_terminal():
+    text = (
+        "spec T\nstate x: 0..9999 = 0\naction jump\n    require x == 0\n    x := 9999\n"
+        "action up\n    require x < 6000\n    x := x + 1\nterminal Done\n    10 / (x - 6000) == 77\n"
+        "invariant Natural\n    x >= 0\ninstance i\n"
+    )
+    spec = quorate.loads(text).typed
+    assert check(spec, spec.instances[0], engine=engine("reduced")).unchecked == ("Deadlock", "no errors")
+
+
+def test_a_hidden_counter_is_not_followed_to_the_end_of_its_range_after_a_hunt():
+    text = "spec W\nstate n: 0..5000 = 0\naction up\n    n := n + 1\ninvariant Low\n    n < 2\ninstance i\n"
+    verdict = quorate.loads(text + "    view without n\n    expect violated Low by hunt\n").check()
+    assert verdict.unchecked == ("Deadlock", "no errors")
+
+
+@pytest.mark.slow
+def test_a_selected_property_needs_the_required_assurance(command):
+    Path("counter.spec").write_text(COUNTER.format(limit=10).replace("x != 1", "x != 7"))
+    Path("quorate.toml").write_text("depth = 3\n")
+    code, text = command("pytest", "counter.spec::i::Known")
+    assert code == 1 and "bounded to depth 3" in text

@@ -15,7 +15,7 @@ from quorate.explore.coverage import coverage_of
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.grouping import grouped
-from quorate.explore.history_errors import has_unread_history, interpreter_of
+from quorate.explore.history_errors import interpreter_of
 from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
@@ -31,7 +31,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
-from quorate.language.analysis import has_assertions
+from quorate.language.analysis import Analysis, has_assertions
 from quorate.language.branches import marked
 from quorate.language.first_elements import ordered_sorts
 from quorate.language.liveness import checked_liveness, without_liveness
@@ -80,11 +80,17 @@ def check(
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
-    if remarks and has_unread_history(without_liveness(spec), decl):
+    if remarks or (wanted.deadlock and not question.deadlock and _has_partial_terminal(spec)):
         verdict = replace(verdict, error_free=None)
     verdict = replace(verdict, agenda=instance_agenda(spec, decl, deadlock=options.deadlock))
     remarks = (*remarks, *_without_symmetry(spec, question), *advice)
     return replace(verdict, notes=(*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes))
+
+
+def _has_partial_terminal(spec: ir.Spec) -> bool:
+    """Whether a `terminal` may be undefined. Only a search for deadlocks evaluates it."""
+    analysis = Analysis(spec)
+    return not all(analysis.total(clause) for p in spec.properties if p.kind == "terminal" for clause in p.clauses)
 
 
 def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
@@ -190,7 +196,11 @@ def to_verdict(
         reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
     results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
     census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
-    ignores_view = answer.view is None and hidden_variables(instance.spec, instance.decl.view)
+    preserves = answer.preserves
+    if answer.view is None and hidden_variables(instance.spec, instance.decl.view):
+        preserves &= ~Preserves.COUNTS
+    elif answer.view is not None and answer.view.doubt is not None:
+        preserves &= ~Preserves.SHORTEST_RUNS
     verdict = Verdict(
         spec=instance.spec.name,
         instance=instance.decl.name,
@@ -204,7 +214,7 @@ def to_verdict(
             results,
             answer.states,
             reach.assurance is Assurance.EXHAUSTIVE,
-            answer.preserves & ~Preserves.COUNTS if ignores_view else answer.preserves,
+            preserves,
             up_to_symmetry=answer.up_to_symmetry,
         ),
         reason=reach.reason,

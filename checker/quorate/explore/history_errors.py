@@ -1,7 +1,8 @@
 """Errors in the updates of history variables that a search does not store, because no checked property reads them.
 
 The variables would multiply the states. So the interpreter looks for such an error in the first states, and the verdict
-says if these are not all. Random and steered searches do not look for one, and say so.
+says if these are not all. A follow-up search then stores them.
+Random and steered searches do not look for one, and say so.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
     if not (others := _missing(small, whole)):
         return usual, ()
     trial = Interpreter(instantiate(whole, decl))
-    if options.all_history and has_unread_history(spec, decl):
+    if options.all_history:
         return trial, ()
     limits = Limits(options.depth, options.budget, frozenset({FAULT}), deadlock=False)
     answer = search(trial, len(whole.actions), (), replace(limits, states=MOST_STATES))
@@ -48,15 +49,6 @@ def unchecked_history(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -
     """The notes for a search that has only the variables of `searched`, and does not look for the other errors."""
     others = _missing(searched, for_instance(without_liveness(spec), decl, HistoryErrors.ALL))
     return (_note(others, "were not looked for"),) if others else ()
-
-
-def has_unread_history(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    """Whether an error can depend on a variable that no property reads.
-
-    Any other variable belongs to the properties that read it, so a `check` line leaves its errors out with them.
-    """
-    everything = replace(decl, only=None)
-    return bool(_missing(for_instance(spec, everything), for_instance(spec, everything, HistoryErrors.ALL)))
 
 
 def _missing(small: ir.Spec, whole: ir.Spec) -> list[str]:

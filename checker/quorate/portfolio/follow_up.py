@@ -19,7 +19,7 @@ from quorate.explore.progress import OnProgress
 from quorate.explore.reference import up_to
 from quorate.explore.views import with_refuted_view
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
+from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.portfolio.members import REDUCED
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
@@ -57,19 +57,23 @@ def follow_up(
     plain = up_to(MOST_INTERPRETED_STATES)
     if engine != "interpreter":
         plain = replace(engines.engine("auto"), explore=engines.Automatic(fallback=plain).explore)
-    may_go_deep = engine != "interpreter" and options.depth is None and not verdict.assumes_view
+    may_hide = decl.view is not None and (verdict.assumes_view or not verdict.view)
+    depth = MOST_DEPTH_WITHOUT_VIEW if may_hide and options.depth is None else options.depth
     try:
         for only_errors in (False, True):  # the ghost state for errors must not change a count of states
             entries = _open(verdict, options.known)
             if entries and only_errors == all(each.item == NO_ERRORS for each in entries):
-                further = _search(spec, decl, replace(options, all_history=only_errors), progress, verdict, plain)
-                verdict = _merged(verdict, further, options.known)
+                chosen = replace(options, depth=depth, all_history=only_errors)
+                verdict = _merged(verdict, further := _search(spec, decl, chosen, progress, verdict, plain), options)
                 if further.cut or further.depth_bound is not None:
                     break
-        for ask in (_hunt, _reduce) if may_go_deep else ():
-            if _open(verdict, options.known) and not (ask is _reduce and verdict.error_free):
-                with suppress(Unavailable):
-                    verdict = _merged(verdict, ask(without_liveness(spec), decl, options, progress), options.known)
+        if engine == "interpreter" or depth is not None:
+            return verdict
+        if _open(verdict, options.known):
+            verdict = _merged(verdict, _hunt(spec, decl, options, progress), options)
+        if _open(verdict, options.known) and not verdict.error_free and not checked_liveness(spec, decl):
+            with suppress(Unavailable):
+                verdict = _merged(verdict, _reduce(spec, decl, options, progress), options)
     except SpecError as error:
         return replace(verdict, notes=(*verdict.notes, f"a follow-up has failed: {error.diagnostics[0].message}"))
     except STOPS as stop:
@@ -95,15 +99,13 @@ def _search(
     spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, first: Verdict, plain: Engine
 ) -> Verdict:
     entries = _open(first, options.known)
-    names = {each.expectation.about if each.expectation else each.item.name for each in entries}
-    counts = None in names and decl.view is None  # `expect states` is about no property
+    counts = decl.view is None and any(each.expectation and each.expectation.about is None for each in entries)
     expected = tuple(each for each in decl.expected if counts or not isinstance(each, ir.ExpectStates))
-    depth = MOST_DEPTH_WITHOUT_VIEW if first.assumes_view and options.depth is None else options.depth
     repeated = min(first.census.states, MOST_REPEATED_STATES) if first.engine in _PLAIN else 0
     return check(
-        spec if any(p.name in names for p in spec.liveness) else without_liveness(spec),
+        spec,
         replace(decl, engine=None, view=None, expected=expected),
-        replace(options, depth=depth, states=repeated + MOST_STATES),
+        replace(options, states=repeated + MOST_STATES),
         progress,
         engine=plain,
     )
@@ -113,18 +115,19 @@ def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnPr
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
 
-    return hunt(spec, decl, Hunt(rounds=MOST_ROUNDS), replace(options, ends_early=False), progress)
+    return hunt(without_liveness(spec), decl, Hunt(rounds=MOST_ROUNDS), replace(options, ends_early=False), progress)
 
 
 def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    return REDUCED.solve(spec, decl, replace(options, states=MOST_REDUCED_STATES), progress)
+    return REDUCED.solve(spec, decl, replace(options, states=MOST_REDUCED_STATES, all_history=True), progress)
 
 
-def _merged(first: Verdict, further: Verdict, known: Collection[str]) -> Verdict:
+def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:
     """The first verdict, with the results of the further one for its open entries, and with any new failure."""
-    is_as_deep = further.depth_bound in (None, first.depth_bound)
+    known, is_as_deep = options.known, further.depth_bound in (None, first.depth_bound)
+    error_free = further.error_free if not further.cut and further.depth_bound in (None, options.depth) else None
     decided = [p for p in further.properties if p.status is not Status.UNKNOWN and (p.trace or is_as_deep)]
-    is_whole = is_as_deep and not further.cut and further.error_free is not None
+    is_whole = is_as_deep and error_free is not None
     if first.assumes_view and any(_is_new_finding(p, first) for p in decided):
         first = with_refuted_view(first)
     entries = [each for each in checklist(first, known) if each.is_open]
@@ -136,7 +139,7 @@ def _merged(first: Verdict, further: Verdict, known: Collection[str]) -> Verdict
         first,
         properties=tuple({(p.name, p.kind): p for p in (*first.properties, *taken)}.values()),
         expectations=tuple(compared.get(e.place, e) for e in first.expectations),
-        error_free=first.error_free or further.error_free,
+        error_free=first.error_free or error_free,
         contributions=(*_searches(first, taken), _contribution(further, taken)) if taken else first.contributions,
         notes=(*first.notes, *_notes(further, taken)),
         seconds=first.seconds + further.seconds,

@@ -128,7 +128,7 @@ class Results:
             properties=results,
             expectations=expectations(self.decl, results, 0, True, Preserves.NOTHING),
             seconds=seconds,
-            error_free=lead.error_free if whole.excludes_errors else None,
+            error_free=next((part.error_free for part in complete if part.error_free and whole.excludes_errors), None),
             notes=tuple(dict.fromkeys(note for part in (plain, *used, lead) for note in part.notes)),
             contributions=tuple(
                 Contribution(part.engine, names, part.census, part.seed)

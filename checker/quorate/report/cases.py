@@ -7,6 +7,7 @@ that is not a success has at least one case that is not a success.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Literal
 
 from quorate.report.results import PLAIN, Result
@@ -79,6 +80,8 @@ def _cases(result: Result) -> Iterator[Case]:
         for entry in result.entries:
             if entry.item in unchecked:
                 yield Case(entry.item.name, "skipped", NOT_CHECKED, not_checked([entry], verdict))
+            elif result.outcome is Outcome.WEAK and entry.falls_short_of(result.accepted):
+                yield replace(whole(result), name=entry.item.name)
             else:
                 yield _case(result, verdict, entry)
 

@@ -185,6 +185,9 @@ class Entry:
     def is_open(self) -> bool:
         return self.standing in (Standing.UNDECIDED, Standing.UNCHECKED)
 
+    def falls_short_of(self, accepted: Collection[Assurance]) -> bool:
+        return self.standing is not Standing.KNOWN and self.assurance not in accepted
+
 
 def checklist(verdict: Verdict, known: Collection[str] = ()) -> tuple[Entry, ...]:
     """An entry for each item of the agenda, and for each other result. `known` names the violations of a baseline."""
@@ -219,8 +222,7 @@ def unchecked(
         return ()
     if outcome(verdict, known) not in (Outcome.PASSED, Outcome.KNOWN):
         return ()
-    entries = checklist(verdict, known)
-    return tuple(each for each in entries if each.standing is not Standing.KNOWN and each.assurance not in accepted)
+    return tuple(each for each in checklist(verdict, known) if each.falls_short_of(accepted))
 
 
 def _item_of(verdict: Verdict, result: PropertyResult) -> Item:
