@@ -1,5 +1,7 @@
 """`deprecated` lines, and other names of a base that must keep their meaning in an extension."""
 
+from pathlib import Path
+
 import pytest
 import quorate
 from quorate.language.load import load
@@ -66,6 +68,63 @@ def test_a_spec_has_only_the_deprecated_declarations_that_it_uses(extension, tex
     spec = load(extension(text)).spec
     assert {each.name for each in (*spec.properties, *spec.definitions)} == {"Small", *names.split()}
     assert {each.name for each in (*spec.proofs, *spec.step_proofs)} == set(proofs.split())
+
+
+RELATIVES = {
+    "own_tiny": "extends base\ninvariant Tiny\n    x < 1",
+    "new_tiny": "extends base\nreplace invariant Tiny\n    x < 8",
+    "own_below": "extends base\ndefine below(n in 0..9) = true",
+    "uses_below": "extends base\ninvariant I\n    below(1)",
+    "unrelated": "\ninvariant Tiny\n    false\nlemma Six\n    false",
+    "renamed": "\ninvariant Other\n    false\ndeprecated Tiny = Other",
+}
+
+
+@pytest.fixture(params=[list, reversed])
+def combined(tmp_path, request):
+    def write(bases, text=""):
+        (tmp_path / "base.spec").write_text(BASE)
+        mine = f"extends {', '.join(request.param(bases.split()))}\n{text}"
+        for name, rest in {**RELATIVES, "mine": mine}.items():
+            (tmp_path / f"{name}.spec").write_text(f"spec S {rest}\n")
+        return tmp_path / "mine.spec"
+
+    return write
+
+
+@pytest.mark.parametrize(
+    ("bases", "files"),
+    [
+        ("own_tiny new_tiny", {"Small": "new_tiny", "Tiny": "own_tiny"}),
+        ("unrelated new_tiny", {"Small": "new_tiny", "Tiny": "unrelated", "Six": "unrelated"}),
+        ("renamed new_tiny", {"Small": "new_tiny", "Other": "renamed"}),
+    ],
+)
+def test_another_base_does_not_change_what_a_former_name_means(combined, bases, files):
+    assert {each.name: Path(each.span.source.name).stem for each in load(combined(bases)).spec.properties} == files
+
+
+@pytest.mark.parametrize(
+    ("bases", "text", "code", "name"),
+    [
+        ("own_below uses_below", "", "Q0202", "below"),
+        ("own_below", "instance i\n    check Six", "Q0202", "below"),
+        ("base", "define below(n in 0..9) = true\ninstance i\n    check Six", "Q0202", "below"),
+        ("base unrelated", "instance i\n    check Tiny", "Q0202", "Tiny"),
+        ("base unrelated", "instance i\n    check Six", "Q0202", "Six"),
+        ("base unrelated", "replace invariant Tiny\n    true", "Q0202", "Tiny"),
+        ("base unrelated", "replace lemma Six\n    true", "Q0202", "Six"),
+        ("base renamed", "instance i\n    check Tiny", "Q0202", "Tiny"),
+        ("uses_below", "deprecated I = Small\ninstance i\n    check I", "Q0202", "I"),
+        ("base", "deprecated Z = Nothing", "Q0201", "Nothing"),
+        ("base", "deprecated Z = x", "Q0201", "x"),
+        ("base", "deprecated Z = Tiny", "Q0201", "Tiny"),
+    ],
+)
+def test_a_name_needs_exactly_one_meaning(combined, bases, text, code, name):
+    with pytest.raises(SpecError) as raised:
+        load(combined(bases, text))
+    assert any(each.code == code and f"`{name}`" in each.message for each in raised.value.diagnostics)
 
 
 def test_an_added_invariant_can_use_them(extension):

@@ -133,8 +133,8 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
         raise SpecError(problems)
-    written = resolved([file for file, _ in parsed])
-    lines = _lines(written)
+    lines = _lines([file for file, _ in parsed])
+    written = resolved([file for file, _ in parsed], lines, problems)
     files, whole = _composed(written, lines, problems)
 
     def alone(file: s.File) -> s.File:

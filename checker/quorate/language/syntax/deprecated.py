@@ -1,17 +1,21 @@
 """`deprecated` lines: names that a base keeps for its older extensions.
 
 They are resolved before the files are merged. A spec that does not use such a name is the same as without the line.
+A name is looked up in its own file and the bases of that file only. A deprecated declaration that is used becomes an
+ordinary one, so elaboration reports any other declaration of its name.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from os.path import normpath
 from typing import Any, TypeAlias
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse_expression
 from quorate.language.syntax.visible_names import declared
+from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
 _WITH_PROPERTY_NAMES = (
@@ -29,89 +33,141 @@ class _Proof:
 
 
 _Name: TypeAlias = str | _Proof
+_Line: TypeAlias = s.DeprecatedItem | s.FormerNameItem
 
 
-def resolved(files: Sequence[s.File]) -> list[s.File]:
-    """The files in the order of merging, with the deprecated declarations that they use, and without the others."""
-    if not any(isinstance(item, s.DeprecatedItem | s.FormerNameItem) for file in files for item in file.items):
+def resolved(files: Sequence[s.File], lines: Mapping[str, frozenset[str]], problems: list[Diagnostic]) -> list[s.File]:
+    """The files in the order of merging, with the deprecated declarations that they use, and without the others.
+
+    `lines` maps the path of each file to the paths of the file itself and all its bases.
+    """
+    if not any(isinstance(item, _Line) for file in files for item in file.items):
         return list(files)
-    files = list(_with_present_names(files))
-    used = _used(files)
+    names = _Names(files, lines, problems)
+    files = [names.with_present_names(file) for file in files]
+    items = [item for file in files for item in file.items]
+    rest = [(item, _titles(item)) for item in items if isinstance(item, s.DeprecatedItem)]
+    used = {name for item in items if not isinstance(item, _Line) for name in names.used(item, names.scope(item))}
+    for text in files[-1].source.invariants:
+        used |= names.used(parse_expression(text), frozenset(lines))
+    while more := [item for item, titles in rest if used & titles]:
+        rest = [(item, titles) for item, titles in rest if not used & titles]
+        used.update(*(names.used(item, names.scope(item)) for item in more))
 
     def kept(item: s.Declaration) -> Iterator[s.Declaration]:
-        if not isinstance(item, s.DeprecatedItem):
+        if not isinstance(item, _Line):
             yield item
-        elif used & _titles(item):
+        elif isinstance(item, s.DeprecatedItem) and used & _titles(item):
             yield item.item
 
     return [replace(file, items=tuple(each for item in file.items for each in kept(item))) for file in files]
 
 
-def _with_present_names(files: Sequence[s.File]) -> Iterator[s.File]:
-    present: dict[str, str] = {}
-    for file in files:
-        present |= {item.name.text: item.present.text for item in file.items if isinstance(item, s.FormerNameItem)}
-        items = tuple(item for item in file.items if not isinstance(item, s.FormerNameItem))
-        own = set(_declared(items)) if present else set()
-        free = {former: name for former, name in present.items() if former not in own}
-        yield replace(file, items=tuple(_renamed(i, present if isinstance(i, s.SpecHead) else free) for i in items))
-        present = free
+class _Names:
+    """The declarations of all files by their names. A scope has the paths of the files that one place sees."""
+
+    def __init__(
+        self, files: Sequence[s.File], lines: Mapping[str, frozenset[str]], problems: list[Diagnostic]
+    ) -> None:
+        self.lines, self.problems = lines, problems
+        self.declarations: dict[_Name, list[s.Tree]] = {}
+        for item in (item for file in files for item in file.items):
+            for name in set(_declared(item)):
+                self.declarations.setdefault(name, []).append(item)
+
+    def scope(self, item: s.Tree) -> frozenset[str]:
+        """The head sees only the bases: a file can leave out a name, and then declare it."""
+        line = self.lines[_path(item)]
+        return line - {_path(item)} if isinstance(item, s.SpecHead) else line
+
+    def meanings(self, name: _Name, scope: frozenset[str]) -> list[s.Tree]:
+        """The declarations of a name. An ordinary one hides the deprecated ones of its own file and its bases."""
+        found = [item for item in self.declarations.get(name, ()) if _path(item) in scope]
+        hidden = {path for item in found if not isinstance(item, _Line) for path in self.lines[_path(item)]}
+        return [item for item in found if not isinstance(item, _Line) or _path(item) not in hidden]
+
+    def used(self, tree: s.Tree, scope: frozenset[str]) -> set[_Name]:
+        """The names in the tree that can mean a deprecated declaration."""
+        role = tree.name.text if isinstance(tree, s.RoleItem) else ""
+        role = tree.target[0].text if isinstance(tree, s.AfterItem) else role
+        names = (name for name in set(_mentioned(tree)) if not self.meanings(f"{role}.{name}", scope))
+        return {name for name in names if any(isinstance(i, s.DeprecatedItem) for i in self.meanings(name, scope))}
+
+    def with_present_names(self, file: s.File) -> s.File:
+        for item in file.items:
+            if isinstance(item, s.FormerNameItem):
+                self._check(item)
+        return replace(file, items=tuple(self._renamed(item, self.scope(item)) for item in file.items))
+
+    def _check(self, line: s.FormerNameItem) -> None:
+        name = line.present.text
+        found = self.meanings(name, self.scope(line))
+        if not any(name in _properties(item) for item in found):
+            newer = (f"write `{item.present.text}`" for item in found if isinstance(item, s.FormerNameItem))
+            hint = next(newer, "name a property of this file or of its bases")
+            message = f"`{name}` is not the present name of a property"
+            self.problems.append(Diagnostic("Q0201", message, line.present.span, hint))
+
+    def _renamed(self, tree: Any, scope: frozenset[str]) -> Any:
+        """A declaration, or a part of one, with the present names of properties. Formulas do not have such names."""
+        if isinstance(tree, s.Word):
+            return self._present(tree, scope)
+        if isinstance(tree, tuple):
+            return tuple(self._renamed(each, scope) for each in tree)
+        if isinstance(tree, s.InstanceItem):
+            return replace(tree, lines=self._renamed(tree.lines, scope))
+        if isinstance(tree, s.SpecHead):
+            return replace(tree, extends=self._renamed(tree.extends, scope))
+        if isinstance(tree, (*_WITH_PROPERTY_NAMES, s.ReplaceItem, s.DeprecatedItem)):
+            return replace(tree, **{field: self._renamed(value, scope) for field, value in vars(tree).items()})
+        return tree
+
+    def _present(self, word: s.Word, scope: frozenset[str]) -> s.Word:
+        found = self.meanings(word.text, scope)
+        places = {item.present.text if isinstance(item, s.FormerNameItem) else word.text: item.span for item in found}
+        if len(places) > 1:
+            message = f"`{word.text}` can mean {' or '.join(f'`{name}`' for name in places)}"
+            notes = tuple((f"here it means `{name}`", span) for name, span in places.items())
+            hint = "write the present name of the property, or rename the other declaration"
+            self.problems.append(Diagnostic("Q0202", message, word.span, hint, notes))
+        return replace(word, text=next(iter(places), word.text))
 
 
-def _renamed(tree: Any, present: Mapping[str, str]) -> Any:
-    """A declaration, or a part of one, with other names for properties. Formulas do not have such names."""
-    if isinstance(tree, s.Word) and tree.text in present:
-        return replace(tree, text=present[tree.text])
-    if isinstance(tree, tuple):
-        return tuple(_renamed(each, present) for each in tree)
-    if isinstance(tree, s.InstanceItem):
-        return replace(tree, lines=_renamed(tree.lines, present))
-    if isinstance(tree, s.SpecHead):
-        return replace(tree, extends=_renamed(tree.extends, present))
-    if present and isinstance(tree, (*_WITH_PROPERTY_NAMES, s.ReplaceItem)):
-        return replace(tree, **{field: _renamed(value, present) for field, value in vars(tree).items()})
-    return tree
-
-
-def _used(files: Sequence[s.File]) -> set[_Name]:
-    """The names that are used where no other declaration has them, and those that their declarations use."""
-    known, used = set[_Name](), set[_Name]()
-    for file in files:
-        items = [item for item in file.items if not isinstance(item, s.DeprecatedItem)]
-        used |= set(_mentioned(file.head)) - known  # a file can leave out a name, and then declare it
-        known.update(_declared(items))
-        for tree in (*items, *map(parse_expression, file.source.invariants)):
-            role = f"{tree.name.text}." if isinstance(tree, s.RoleItem) else ""
-            role = f"{tree.target[0].text}." if isinstance(tree, s.AfterItem) else role
-            used |= {name for name in _mentioned(tree) if name not in known and f"{role}{name}" not in known}
-    rest = [item for file in files for item in file.items if isinstance(item, s.DeprecatedItem)]
-    while more := {name for item in rest if used & _titles(item) for name in _mentioned(item)} - known - used:
-        used |= more
-    return used
+def _path(item: s.Tree) -> str:
+    return normpath(item.span.source.name)
 
 
 def _titles(line: s.DeprecatedItem) -> set[_Name]:
     """The names that refer to a deprecated declaration. A proof comes with its lemma."""
     item = line.item.item if isinstance(line.item, s.ReplaceItem) else line.item
-    return {*_declared([item]), *([item.name.text] if isinstance(item, s.ProofItem) else [])}
+    return {*_declared(item), *([item.name.text] if isinstance(item, s.ProofItem) else [])}
 
 
-def _declared(items: Iterable[s.Tree]) -> Iterator[_Name]:
-    """The new names of these declarations. A replacement has none."""
-    for item in items:
-        match item:
-            case s.ProofItem(_, name, step):
-                yield from (_Proof(name.text), _Proof(name.text, step))
-            case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name) | s.RefinementItem(name=name):
-                yield name.text
-            case s.DeprecatedItem():
-                pass
-            case _:
-                yield from (text for text, _ in declared([] if isinstance(item, s.ReplaceItem) else [item]))
-                yield from (a.name.text for a in s.walk(item) if isinstance(a, s.AssertStatement) and a.name)
+def _declared(item: s.Tree) -> Iterator[_Name]:
+    """The new names of a declaration. A replacement has none, apart from those of its assertions."""
+    match item:
+        case s.ProofItem(_, name, step):
+            yield from (_Proof(name.text), _Proof(name.text, step))
+        case s.FormerNameItem():
+            yield item.name.text
+        case s.DeprecatedItem():
+            yield from _declared(item.item)
+        case _:
+            yield from (text for text, _ in declared([] if isinstance(item, s.ReplaceItem) else [item]))
+            yield from _properties(item)
 
 
-def _mentioned(item: s.Tree | None) -> Iterator[_Name]:
+def _properties(item: s.Tree) -> Iterator[str]:
+    match item:
+        case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name) | s.RefinementItem(name=name):
+            yield name.text
+        case s.DeprecatedItem():
+            yield from _properties(item.item)
+        case _:
+            yield from (a.name.text for a in s.walk(item) if isinstance(a, s.AssertStatement) and a.name)
+
+
+def _mentioned(item: s.Tree) -> Iterator[_Name]:
     """The names in a declaration that can refer to a lemma, a definition or a proof."""
     trees = list(s.walk(item))
     fields = {id(tree.name) for tree in trees if isinstance(tree, s.Dot | s.Method)}
