@@ -54,3 +54,10 @@ def test_a_refusal_names_what_the_values_contain() -> None:
     text = "spec S\norder T\nrecord V(t: T, ok: Bool, s: Set[T])\ninvariant I\n    (max v in V by v.t).ok\n"
     with pytest.raises(SpecError, match="both a set, map or sequence, and an option or a `Bool`"):
         verdict(text)
+
+
+@pytest.mark.parametrize("fields", ["a: 3..4, b: (5..6)?", "a: Bool, b: Bool, c: Bool"])
+def test_values_with_many_numbers_and_booleans_are_refused(fields: str) -> None:
+    text = f"spec S\norder T\nrecord V(t: T, {fields})\ninvariant I\n    forall t in T: (max v in V by v.t).t >= t\n"
+    with pytest.raises(SpecError, match="more than two numbers"):
+        verdict(text)
