@@ -23,6 +23,7 @@ from quorate.report.cases import NOT_DECIDED, Case, cases, numbers, whole
 from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Result
 from quorate.report.text.style import clean
+from quorate.report.text.unchecked import not_checked
 from quorate.source import SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Outcome
@@ -180,16 +181,19 @@ class PropertyTest(pytest.Item):
                 pytest.fail(clean(f"{case.type}: {case.text or case.message}"), pytrace=False)
 
     def runtest(self) -> None:
+        self._warn_if_unchecked()
         for case in self.parent.answers(self.name):
             if case.answer == "failure":
                 pytest.fail(clean(case.text or case.message), pytrace=False)
             if case.answer == "skipped":
-                self._warn_if_unchecked(clean(case.message))
                 pytest.skip(clean(case.message))
 
-    def _warn_if_unchecked(self, message: str) -> None:
+    def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
-        if any(each.item.name == self.name for each in session.result(self.parent.job).unchecked):
+        result = session.result(self.parent.job)
+        entries = [each for each in result.unchecked if self.name in (each.item.name, WHOLE)]
+        if entries and result.verdict is not None:
+            message = clean(not_checked(entries, result.verdict))
             if session.settings.deny_warnings:
                 pytest.fail(message, pytrace=False)
             self.warn(pytest.PytestWarning(message))

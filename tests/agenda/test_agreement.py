@@ -113,7 +113,10 @@ def test_a_change_without_meaning_changes_no_answer(name, tmp_path):
     plain = re.sub(r"(?m)^    (check|expect) .*\n", "", text)
     for claim in [each for each in statuses if each not in ("Undefined", "Range")][:3]:
         alone = quorate.loads(INSTANCE.sub(rf"\g<0>\n    check {claim}", plain)).check(stop_at_first=False, threads=1)
-        assert statuses[claim] in (alone.properties[0].status, quorate.Status.UNKNOWN), claim
+        if any(p.is_error for p in alone.properties):
+            assert code == 1, claim
+        else:
+            assert statuses[claim] in (alone.properties[0].status, quorate.Status.UNKNOWN), claim
 
 
 # --- one spec, run in several ways ------------------------------------------------------------------

@@ -100,6 +100,13 @@ def test_the_remedy_of_the_warning_works(few_states):
     assert allowed.outcome is Outcome.PASSED and not unchecked(allowed) and not allowed.notes
 
 
+def test_the_follow_up_ends_if_a_node_has_very_many_states(few_states, monkeypatch):
+    monkeypatch.setattr(follow_up, "MOST_REDUCED_WORK", 10**8)
+    text = "spec A\nsingle role S\n    durable n: 0..999999999 = 0\n    action tick\n        n := (n + 1) % 999999999\n"
+    verdict = quorate.loads(text + "invariant P\n    S.n < 2\ninstance i\n    check P\n    expect violated P\n").check()
+    assert (verdict.unchecked, verdict.cut) == (("no errors",), "")
+
+
 def test_an_error_that_is_found_is_never_allowed():
     text = COUNTER.format(limit=1) + "    allow unchecked errors\n"
     assert [p.code for p in quorate.loads(text).check().failures] == ["Q0451"]
@@ -128,7 +135,11 @@ def test_an_open_entry_is_a_warning_in_ci_and_pytest(command):
     Path("large.spec").write_text(CORRECT)
     for denied in (False, True):
         Path("quorate.toml").write_text(f"deny-warnings = {json.dumps(denied)}\n")
-        for code, text in (command("quorate", "ci"), command("pytest")):
+        for code, text in (
+            command("quorate", "ci"),
+            command("pytest", "-k", "errors"),
+            command("pytest", "-k", "verdict"),
+        ):
             assert code == denied and "not fully checked: errors" in text
 
 
@@ -180,8 +191,9 @@ def test_a_hidden_counter_is_not_followed_to_the_end_of_its_range_after_a_hunt()
 
 
 @pytest.mark.slow
-def test_a_selected_property_needs_the_required_assurance(command):
-    Path("counter.spec").write_text(COUNTER.format(limit=10).replace("x != 1", "x != 7"))
+@pytest.mark.parametrize("other", ["", "invariant Other\n    x != 1\n"])
+def test_a_selected_property_needs_the_required_assurance(other, command):
+    Path("counter.spec").write_text(COUNTER.format(limit=10).replace("x != 1", "x != 7") + other)
     Path("quorate.toml").write_text("depth = 3\n")
     code, text = command("pytest", "counter.spec::i::Known")
     assert code == 1 and "bounded to depth 3" in text

@@ -10,7 +10,7 @@ from quorate.checking import check_instance
 from quorate.explore.liveness import replay
 from quorate.explore.problem import Options
 from quorate.hunt import fair_walker
-from quorate.hunt.hunt import hunt
+from quorate.hunt.hunt import as_expected, hunt
 from quorate.hunt.liveness import LivenessHunt
 from quorate.hunt.rounds import Hunt
 from quorate.hunt.sampled import sample
@@ -261,8 +261,9 @@ def test_an_instance_can_expect_a_fair_run():
 def test_an_instance_that_expects_no_fair_run_is_not_hunted_for_one():
     text = WEAK.replace("instance i", "invariant Free\n    holder == none\ninstance i")
     spec = spec_of(text + "    expect violated Free by hunt\n")
-    verdict = check_instance(spec, first(spec), Options())
+    verdict = as_expected(spec, first(spec), Options())
     assert (violated(verdict), result(verdict, "Served").message) == ({"Free"}, "not checked")
+    assert violated(check_instance(spec, first(spec), Options())) == {"Free", "Served", "Settles"}  # by the follow-up
 
 
 @pytest.mark.slow

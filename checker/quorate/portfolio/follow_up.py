@@ -12,11 +12,12 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate import engines
+from quorate.explore.answer import Answer
 from quorate.explore.check import check
 from quorate.explore.engine import Engine, Unavailable
-from quorate.explore.problem import Options
+from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.reference import up_to
+from quorate.explore.reference import INTERPRETER, up_to
 from quorate.explore.views import with_refuted_view
 from quorate.language import ir
 from quorate.language.liveness import checked_liveness, without_liveness
@@ -24,6 +25,7 @@ from quorate.portfolio.members import REDUCED
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
+from quorate.support.work import TooCostly
 from quorate.verdict import Assurance, Contribution, Outcome, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_ERRORS, Standing
 from quorate.verdict.check import Entry, checklist, outcome
@@ -34,10 +36,13 @@ MOST_STATES = 1_000_000
 MOST_REPEATED_STATES = 10_000_000
 MOST_INTERPRETED_STATES = 20_000
 MOST_ROUNDS = 4
-MOST_REDUCED_STATES = 20_000
 
-MOST_DEPTH_WITHOUT_VIEW = 1_000
-"""A view often hides a counter without a bound. A deeper search would only find the end of its declared range."""
+MOST_REDUCED_WORK = 5_000_000_000
+"""In the unit of `Options.count_work`. A few reduced states can stand for any number of states of the nodes."""
+
+MOST_DEPTH = 1_000
+"""A view often hides a counter without a bound, so a deeper search would only find the end of its declared range. And
+the interpreter takes over if a queue grows too long for compiled code, so its states may grow with the depth."""
 
 _PLAIN = ("interpreter", "native")
 
@@ -54,11 +59,11 @@ def follow_up(
     if not _open(verdict, options.known) or not _may_help(verdict, options.known, engine):
         return verdict
     options = replace(options, stop_at_first=False, threads=1, keep_states=None, coverage=False)
-    plain = up_to(MOST_INTERPRETED_STATES)
+    plain = replace(INTERPRETER, explore=_interpret)
     if engine != "interpreter":
         plain = replace(engines.engine("auto"), explore=engines.Automatic(fallback=plain).explore)
     may_hide = decl.view is not None and (verdict.assumes_view or not verdict.view)
-    depth = MOST_DEPTH_WITHOUT_VIEW if may_hide and options.depth is None else options.depth
+    depth = MOST_DEPTH if may_hide and options.depth is None else options.depth
     try:
         for only_errors in (False, True):  # the ghost state for errors must not change a count of states
             entries = _open(verdict, options.known)
@@ -72,7 +77,7 @@ def follow_up(
         if _open(verdict, options.known):
             verdict = _merged(verdict, _hunt(spec, decl, options, progress), options)
         if _open(verdict, options.known) and not verdict.error_free and not checked_liveness(spec, decl):
-            with suppress(Unavailable):
+            with suppress(Unavailable, TooCostly):
                 verdict = _merged(verdict, _reduce(spec, decl, options, progress), options)
     except SpecError as error:
         return replace(verdict, notes=(*verdict.notes, f"a follow-up has failed: {error.diagnostics[0].message}"))
@@ -111,6 +116,11 @@ def _search(
     )
 
 
+def _interpret(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    depth = MOST_DEPTH if options.depth is None else options.depth
+    return up_to(MOST_INTERPRETED_STATES).explore(problem, replace(options, depth=depth), progress)
+
+
 def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
@@ -119,7 +129,11 @@ def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnPr
 
 
 def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    return REDUCED.solve(spec, decl, replace(options, states=MOST_REDUCED_STATES, all_history=True), progress)
+    def limit(work: int) -> None:
+        if work > MOST_REDUCED_WORK:
+            raise TooCostly
+
+    return REDUCED.solve(spec, decl, replace(options, count_work=limit, all_history=True), progress)
 
 
 def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:

@@ -82,6 +82,9 @@ def _cases(result: Result) -> Iterator[Case]:
                 yield Case(entry.item.name, "skipped", NOT_CHECKED, not_checked([entry], verdict))
             elif result.outcome is Outcome.WEAK and entry.falls_short_of(result.accepted):
                 yield replace(whole(result), name=entry.item.name)
+            elif entry.standing is Standing.PASSED and entry.falls_short_of(result.accepted):
+                why = f"bounded to depth {verdict.depth_bound}, but the settings require all states"
+                yield Case(entry.item.name, *_open(result), why)
             else:
                 yield _case(result, verdict, entry)
 

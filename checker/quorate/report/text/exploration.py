@@ -66,9 +66,14 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
-    text, tone = _answer(verdict)
-    if not verdict.assumes_view and (entries := unchecked(verdict)):
+    text, tone = _answer_under_view(verdict)
+    if entries := unchecked(verdict):
         return f"{text}; not fully checked: {some_names(entry_names(entries))}", "warn"
+    return text, tone
+
+
+def _answer_under_view(verdict: Verdict) -> Cell:
+    text, tone = _answer(verdict)
     is_universal = any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)
     if not verdict.assumes_view or not (is_universal or _assertions_hold(verdict)):
         return text, tone
