@@ -60,8 +60,8 @@ class SharedResults:
             except SpecError as error:
                 result = result_of(self.settings, job, error)
             else:
-                self.cache.keep_verdict(job.key, answer)
                 result = result_of(self.settings, job, answer, cached=known is not None)
+                self.cache.keep_verdict(job.key, answer, result.known)
         if result.outcome is Outcome.INTERRUPTED:
             raise KeyboardInterrupt
         self.results[job.key] = result

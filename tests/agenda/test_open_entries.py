@@ -10,9 +10,12 @@ import pytest
 import quorate
 from quorate.engines import engine
 from quorate.explore.check import check
+from quorate.explore.problem import Options
 from quorate.portfolio import follow_up
+from quorate.portfolio.members import REDUCED, Question
+from quorate.report.formats.cache import is_answer
 from quorate.support.budget import Stopped
-from quorate.verdict import Outcome
+from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import unchecked
 
 from tests.mutants import SPECS
@@ -98,6 +101,7 @@ def test_the_remedy_of_the_warning_works(few_states):
     assert verdict.outcome is Outcome.PASSED and "`allow unchecked errors`" in quorate.as_text(verdict)
     allowed = quorate.loads(CORRECT + "    allow unchecked errors\n").check()
     assert allowed.outcome is Outcome.PASSED and not unchecked(allowed) and not allowed.notes
+    assert is_answer(allowed) and not is_answer(verdict)
 
 
 def test_the_follow_up_ends_if_a_node_has_very_many_states(few_states, monkeypatch):
@@ -121,7 +125,7 @@ def test_a_follow_up_that_is_stopped_settles_nothing(stop, outcome, monkeypatch)
 
     monkeypatch.setattr(follow_up, "_search", search)
     verdict = quorate.loads(CORRECT).check()
-    assert (verdict.outcome, verdict.error_free) == (outcome, None) and verdict.cut
+    assert (verdict.outcome, verdict.error_free) == (outcome, None) and verdict.cut in quorate.as_text(verdict)
 
 
 def test_a_view_that_is_seen_to_hide_behaviour_does_not_pass(few_states):
@@ -197,3 +201,27 @@ def test_a_selected_property_needs_the_required_assurance(other, command):
     Path("quorate.toml").write_text("depth = 3\n")
     code, text = command("pytest", "counter.spec::i::Known")
     assert code == 1 and "bounded to depth 3" in text
+
+
+FLIPS = """spec Flips
+state x: Bool = false
+ghost flips: 0..9 = 0
+action flip
+    x := not x
+after flip
+    flips := flips + 1
+invariant Either
+    x or not x
+instance i
+"""
+
+
+def test_a_depth_bounds_the_errors_of_a_ghost_also_if_the_other_states_are_complete():
+    verdict = quorate.loads(FLIPS).check(depth=5)
+    assert (verdict.assurance, verdict.error_free) == (Assurance.EXHAUSTIVE, Assurance.BOUNDED)
+
+
+def test_a_member_neither_finds_nor_excludes_the_errors_of_an_unread_ghost():
+    spec = quorate.loads(FLIPS).typed
+    verdict = Question(REDUCED, spec, spec.instances[0], ("Either",), Options()).answer(None)
+    assert (verdict.failures, verdict.error_free) == ((), None)

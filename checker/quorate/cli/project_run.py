@@ -106,9 +106,9 @@ class ProjectRun:
                 if not isinstance(event, Finished):
                     board.advance(event)
                     continue
-                if isinstance(event.answer, Verdict):
-                    self.cache.keep_verdict(event.job.key, event.answer)
                 result = result_of(self.settings, event.job, event.answer)
+                if isinstance(event.answer, Verdict):
+                    self.cache.keep_verdict(event.job.key, event.answer, result.known)
                 self.console.diagnose(result.diagnostics)
                 board.done(event.job, result)
                 yield event.job, result

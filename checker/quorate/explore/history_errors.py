@@ -31,8 +31,10 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
     usual = Interpreter(instantiate(small, decl))
     if not (others := _missing(small, whole)):
         return usual, ()
+    if options.unread_ghosts == "omitted":
+        return usual, (_note(others, "were not looked for"),)
     trial = Interpreter(instantiate(whole, decl))
-    if options.all_history:
+    if options.unread_ghosts == "stored":
         return trial, ()
     limits = Limits(options.depth, options.budget, frozenset({FAULT}), deadlock=False)
     answer = search(trial, len(whole.actions), (), replace(limits, states=MOST_STATES))
@@ -40,7 +42,7 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
         raise KeyboardInterrupt
     if answer.found:
         return trial, ()
-    if answer.end in (End.COMPLETE, End.DEPTH):
+    if answer.end is End.COMPLETE:
         return usual, ()
     return usual, (_note(others, "were looked for only in the first states"),)
 

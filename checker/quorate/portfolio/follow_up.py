@@ -31,7 +31,7 @@ from quorate.verdict.agenda import NO_ERRORS, Standing
 from quorate.verdict.check import Entry, checklist, outcome
 
 MOST_STATES = 1_000_000
-"""The new states of a search. It may also repeat up to `MOST_REPEATED_STATES` of an earlier plain search."""
+"""The new states of a search. It may also repeat up to `MOST_REPEATED_STATES` of a plain search that ended early."""
 
 MOST_REPEATED_STATES = 10_000_000
 MOST_INTERPRETED_STATES = 20_000
@@ -68,7 +68,7 @@ def follow_up(
         for only_errors in (False, True):  # the ghost state for errors must not change a count of states
             entries = _open(verdict, options.known)
             if entries and only_errors == all(each.item == NO_ERRORS for each in entries):
-                chosen = replace(options, depth=depth, all_history=only_errors)
+                chosen = replace(options, depth=depth, unread_ghosts="stored" if only_errors else "trial")
                 verdict = _merged(verdict, further := _search(spec, decl, chosen, progress, verdict, plain), options)
                 if further.cut or further.depth_bound is not None:
                     break
@@ -106,7 +106,8 @@ def _search(
     entries = _open(first, options.known)
     counts = decl.view is None and any(each.expectation and each.expectation.about is None for each in entries)
     expected = tuple(each for each in decl.expected if counts or not isinstance(each, ir.ExpectStates))
-    repeated = min(first.census.states, MOST_REPEATED_STATES) if first.engine in _PLAIN else 0
+    has_ended_early = first.engine in _PLAIN and first.census.frontier > 0
+    repeated = min(first.census.states, MOST_REPEATED_STATES) if has_ended_early else 0
     return check(
         spec,
         replace(decl, engine=None, view=None, expected=expected),
@@ -133,7 +134,7 @@ def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: On
         if work > MOST_REDUCED_WORK:
             raise TooCostly
 
-    return REDUCED.solve(spec, decl, replace(options, count_work=limit, all_history=True), progress)
+    return REDUCED.solve(spec, decl, replace(options, count_work=limit, unread_ghosts="stored"), progress)
 
 
 def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:

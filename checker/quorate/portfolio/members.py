@@ -54,7 +54,8 @@ class Question:
     def answer(self, progress: OnProgress, count_work: Callable[[int], None] | None = None) -> Verdict:
         """Raises SpecError or Unavailable if the member cannot work on this instance."""
         decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=len(self.names) > 1)
-        options = replace(self.options, stop_at_first=True, count_work=count_work)
+        # A trial with fewer properties goes deeper than that of the plain search, so time would decide what is found.
+        options = replace(self.options, stop_at_first=True, count_work=count_work, unread_ghosts="omitted")
         return self.member.solve(self.spec, decl, options, progress)
 
 

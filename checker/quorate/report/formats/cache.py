@@ -7,6 +7,7 @@ program. Inconclusive verdicts are not cached, so those checks run again. A dama
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
@@ -16,10 +17,16 @@ from quorate.support.cache_directory import Untrusted, directory, trusted
 from quorate.support.digests import digest, program_digest
 from quorate.support.store import Store
 from quorate.verdict import Assurance, ObligationResult, Outcome, Verdict
+from quorate.verdict.check import unchecked
 
 
-def is_answer(verdict: Verdict) -> bool:
-    """Whether a verdict is final: the check was complete, so running it again would give the same verdict."""
+def is_answer(verdict: Verdict, known: Collection[str] = ()) -> bool:
+    """Whether a verdict is final: the check was complete, so running it again would give the same verdict.
+
+    One with unchecked entries is not, because a follow-up covers more where it can be compiled.
+    """
+    if unchecked(verdict, known):
+        return False
     settled = verdict.assurance not in (Assurance.INCONCLUSIVE, Assurance.SAMPLED)
     return settled and not verdict.cut and verdict.outcome in (Outcome.PASSED, Outcome.VIOLATED)
 
@@ -56,9 +63,9 @@ class VerdictCache:
         data = self.read(key)
         return None if data is None else verdict_from_json(data)
 
-    def keep_verdict(self, key: str, verdict: Verdict) -> None:
-        """Stores a verdict, if it is final."""
-        if is_answer(verdict):
+    def keep_verdict(self, key: str, verdict: Verdict, known: Collection[str] = ()) -> None:
+        """Stores a verdict, if it is final. `known` names the violations of a baseline."""
+        if is_answer(verdict, known):
             self.write(key, verdict_to_json(verdict))
 
     def failure(self, key: str) -> ObligationResult | None:

@@ -16,7 +16,18 @@ from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace,
 from quorate.report.text.unchecked import entry_names, not_checked
 from quorate.source import is_option
 from quorate.support.plurals import count
-from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Trace, Verdict
+from quorate.verdict import (
+    Assurance,
+    Clause,
+    Contribution,
+    Expectation,
+    Outcome,
+    Place,
+    PropertyResult,
+    Status,
+    Trace,
+    Verdict,
+)
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import FAILED_ASSERTION, unchecked
 from quorate.verdict.values import readable_sizes
@@ -69,6 +80,8 @@ def answer(verdict: Verdict) -> Cell:
     text, tone = _answer_under_view(verdict)
     if entries := unchecked(verdict):
         return f"{text}; not fully checked: {some_names(entry_names(entries))}", "warn"
+    if verdict.outcome is Outcome.INTERRUPTED and verdict.assurance is not Assurance.INCONCLUSIVE:
+        return f"{text}; interrupted before the end of the check", "warn"
     return text, tone
 
 
