@@ -82,12 +82,12 @@ def test_the_api_hunts():
 
 
 @pytest.mark.slow
-def test_pytest_has_tests_only_for_what_a_hunt_decides(tmp_path):
+def test_pytest_warns_about_what_a_hunt_leaves_open(tmp_path):
     (tmp_path / "safe.spec").write_text(SAFE)
     arguments = [sys.executable, "-m", "pytest", "-v", "safe.spec"]
     ran = subprocess.run(arguments, cwd=tmp_path, capture_output=True, text=True, timeout=600)
     assert "expect violated Closed by hunt PASSED" in ran.stdout
-    assert "= 3 passed in" in ran.stdout
+    assert "= 3 passed, 2 skipped, 3 warnings in" in ran.stdout
 
 
 def test_what_a_hunt_cannot_decide_is_an_error():

@@ -132,10 +132,11 @@ def test_ci_hunts_in_an_instance_that_should_be_correct(command, tmp_path, text,
 
 
 @pytest.mark.slow
-def test_pytest_has_one_test_for_a_sampled_instance(tmp_path):
+def test_pytest_skips_what_a_sample_does_not_decide(tmp_path):
     (tmp_path / "safe.spec").write_text(CORRECT + "    expect states 5\n")
     (tmp_path / "quorate.toml").write_text(SAMPLED)
     arguments = [sys.executable, "-m", "pytest", "safe.spec"]
     assert (
-        "= 1 passed in" in subprocess.run(arguments, cwd=tmp_path, capture_output=True, text=True, timeout=600).stdout
+        "= 1 passed, 3 skipped in"
+        in subprocess.run(arguments, cwd=tmp_path, capture_output=True, text=True, timeout=600).stdout
     )

@@ -158,8 +158,8 @@ def test_a_lemma_that_only_a_range_needs_is_not_unused(shell: Shell) -> None:
     assert shell("prove") == 4 and "copy can put y out of its range in line 5" in shell.out
     shell.path.write_text(text + "lemma Small\n    x < 2\nlemma Idle\n    x == x\n")
     assert shell("prove") == 0
-    assert "depends on Idle" in shell.out and "depends on Small" not in shell.out
-    assert shell("prove", "--invariant", "Idle") == 0 and "unused" not in shell.out
+    assert "need the lemma Idle" in shell.out and "need the lemma Small" not in shell.out
+    assert shell("prove", "--invariant", "Idle") == 0 and "did not need" not in shell.out
 
 
 @pytest.mark.slow
