@@ -116,7 +116,7 @@ def test_another_base_does_not_change_what_a_former_name_means(combined, bases, 
         ("base unrelated", "replace lemma Six\n    true", "Q0202", "Six"),
         ("base renamed", "instance i\n    check Tiny", "Q0202", "Tiny"),
         ("uses_below", "deprecated I = Small\ninstance i\n    check I", "Q0202", "I"),
-        ("base", "deprecated Z = Nothing", "Q0201", "Nothing"),
+        ("base", "deprecated Z = Nothing\ninstance i\n    check Z", "Q0207", "Nothing"),
         ("base", "deprecated Z = x", "Q0201", "x"),
         ("base", "deprecated Z = Tiny", "Q0201", "Tiny"),
     ],
@@ -184,3 +184,7 @@ def test_a_sort_stays_a_set_in_the_base_of_a_single_role(extension, formula):
     base += f"define all = Node\ninvariant I\n    {formula}\n"
     path = extension("\nsingle role Node\ninvariant J\n    Node.up\ninstance i\n    allow deadlock", base)
     assert quorate.load(path).check(engine="interpreter").outcome is quorate.Outcome.PASSED
+
+
+def test_the_former_name_of_a_deleted_property_is_a_warning(combined):
+    assert "Q0201" in [each.code for each in load(combined("base", "deprecated Z = Nothing")).warnings]

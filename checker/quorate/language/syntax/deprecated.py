@@ -15,7 +15,7 @@ from typing import Any, TypeAlias
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse_expression
 from quorate.language.syntax.visible_names import declared
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, Severity
 from quorate.support.frozen import frozen
 
 _WITH_PROPERTY_NAMES = (
@@ -105,8 +105,9 @@ class _Names:
         if not any(name in _properties(item) for item in found):
             newer = (f"write `{item.present.text}`" for item in found if isinstance(item, s.FormerNameItem))
             hint = next(newer, "name a property of this file or of its bases")
+            severity = Severity.ERROR if found else Severity.WARNING  # `infer` may have deleted a false lemma
             message = f"`{name}` is not the present name of a property"
-            self.problems.append(Diagnostic("Q0201", message, line.present.span, hint))
+            self.problems.append(Diagnostic("Q0201", message, line.present.span, hint, severity=severity))
 
     def _renamed(self, tree: Any, scope: frozenset[str]) -> Any:
         """A declaration, or a part of one, with the present names of properties. Formulas do not have such names."""
