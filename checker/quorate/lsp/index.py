@@ -180,10 +180,25 @@ def _among(sources: tuple[Source, ...], name: str) -> Source:
 @lru_cache(CACHED)
 def index_of(sources: tuple[Source, ...], needed: tuple[Source, ...]) -> Index:
     """The index of the first source. The others are its bases, the nearest first. For `needed`, see `Index`."""
-    results, uses = [parsed(source) for source in sources], NameUses()
+    results = [parsed(source) for source in sources]
     files = tuple(file for file, _ in results)
+    uses = _deprecated_uses(files, needed)
     try:
         loaded = load_composed(*combine(results[::-1]), "declared", uses, partial(_among, needed))
     except SpecError as error:
         return Index(files, error.diagnostics, None, uses, needed)
     return Index(files, loaded.warnings, loaded.written, uses, needed)
+
+
+def _deprecated_uses(files: tuple[s.File, ...], needed: tuple[Source, ...]) -> NameUses:
+    """The names in the `deprecated` lines of the first file, which the spec itself omits."""
+    own, uses = files[0], NameUses()
+    if any(isinstance(item, s.DeprecatedItem) for item in own.items):
+        items = tuple(item.item if isinstance(item, s.DeprecatedItem) else item for item in own.items)
+        with suppress(SpecError):
+            whole = combine([(file, ()) for file in (*files[:0:-1], replace(own, items=items))])
+            load_composed(*whole, "declared", uses, partial(_among, needed))
+    for item in own.items:
+        if isinstance(item, s.FormerNameItem):
+            uses.record(item.present, "property")
+    return uses

@@ -112,8 +112,10 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span), tuple(asserts)[::-1])
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))
-        case s.FairItem() | s.FairChoiceItem() | s.FoldedItem() | s.PrivateProofItem() | s.FormerNameItem():
+        case s.FairItem() | s.FairChoiceItem() | s.FoldedItem() | s.PrivateProofItem():
             return None
+        case s.FormerNameItem(_, name, present):
+            return _named("lemma", item, name, present, "property")
         case s.NetworkItem() | s.FaultItem() | s.GuardItem() | s.BufferedItem() | s.WaitItem():
             return None
         case _:
