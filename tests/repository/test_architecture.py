@@ -47,7 +47,7 @@ MAY_IMPORT = {
     "lsp": {"source", "verdict", "language", "formatting", "report"},
     "history": {"source", "verdict"},
     "report": {"source", "verdict", "explain"},
-    "playground": CHECKING,
+    "playground": CHECKING | {"portfolio"},
     "api": CHECKING | {"native", "steering", "infer"},
     "ci": CHECKING,
     "pytest_items": CHECKING | {"ci"},

@@ -8,12 +8,14 @@ from dataclasses import field
 from typing import Any, Literal
 
 from quorate.explore.check import check
+from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.explore.reference import up_to
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
+from quorate.portfolio.follow_up import follow_up
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Look, clean
@@ -99,7 +101,8 @@ def _check(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     def progress(now: Progress) -> None:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
-    return check(spec, decl, progress=progress, engine=up_to(MOST_STATES))
+    verdict = check(spec, decl, progress=progress, engine=up_to(MOST_STATES))
+    return follow_up(spec, decl, Options(), progress, verdict, "interpreter")
 
 
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
