@@ -51,8 +51,8 @@ def check_instance(
     """The verdict of a steered search if there is a `route`, and otherwise of a search of the whole instance.
 
     Unless an option or the instance requires a certain engine, an instance that expects a violation `by hunt` is
-    hunted, and in any other the engines take turns. Without `may_hunt`, neither happens. What this leaves open gets a
-    `follow_up`. Raises SpecError if the instance cannot be explored in this way.
+    hunted, and in any other the engines take turns. Without `may_hunt`, neither happens. Open entries get a
+    `follow_up`, unless the search is steered. Raises SpecError if the instance cannot be explored in this way.
     """
     chosen = engines.engine(engine)
     may_hunt = may_hunt and not options.inspects_states
@@ -69,7 +69,9 @@ def check_instance(
 
         if engine == "bmc":
             raise unsteerable("--engine bmc")
-        return follow(spec, decl, route, [advised.answer], options, progress)
+        verdict = follow(spec, decl, route, [advised.answer], options, progress)
+        uncounted = replace(decl, expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)))
+        return replace(verdict, agenda=instance_agenda(spec, uncounted, deadlock=options.deadlock))
     elif may_hunt and decl.is_hunted and engine == "auto" and options.depth is None:
         from quorate.hunt.hunt import as_expected
 

@@ -8,12 +8,14 @@ from pathlib import Path
 
 import pytest
 import quorate
+from quorate.ci.plan import plan
+from quorate.ci.settings import find_settings
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.portfolio import follow_up
 from quorate.portfolio.members import REDUCED, Question
-from quorate.report.formats.cache import is_answer
+from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.support.budget import Stopped
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import unchecked
@@ -225,3 +227,14 @@ def test_a_member_neither_finds_nor_excludes_the_errors_of_an_unread_ghost():
     spec = quorate.loads(FLIPS).typed
     verdict = Question(REDUCED, spec, spec.instances[0], ("Either",), Options()).answer(None)
     assert (verdict.failures, verdict.error_free) == ((), None)
+
+
+def test_a_steered_search_names_what_it_leaves_open():
+    spec = quorate.loads(COUNTER.format(limit=6).replace("x != 1", "x != 2") + "    expect violated Known\n")
+    assert spec.check(via=["x == 1"]).unchecked == ("no errors",)
+
+
+def test_an_instance_that_must_be_proved_plans_the_proof(tmp_path):
+    (path := tmp_path / "a.spec").write_text(COUNTER.format(limit=10))
+    (tmp_path / "quorate.toml").write_text('[[override]]\nmatch = "a.spec:i"\nassurance = "proved"\n')
+    assert [job.name for job in plan(find_settings(tmp_path), [str(path)], VerdictCache(None)).jobs] == ["i", "proof"]

@@ -106,9 +106,12 @@ def _jobs(settings: ProjectSettings, file: str, outline: Outline, cache: Verdict
         skipped = any(matches(pattern, path, name) for pattern in settings.skip)
         return Job(file, name, kind, limits, outline, key, known=known, place=place, skipped=skipped)
 
-    yield from (job(name, "instance", place) for name, place in outline.instances)
-    if outline.proves or settings.limits_of(path, PROOF).assurance == "proved":
-        yield job(PROOF, "proof")
+    instances, proof = [job(name, "instance", place) for name, place in outline.instances], job(PROOF, "proof")
+    yield from instances
+    is_inherited = settings.limits_of(path, "").assurance == "proved"  # an override for the proof can then lower it
+    asking = (proof, *(each for each in instances if not each.skipped and not is_inherited))
+    if outline.proves or any(each.limits.assurance == "proved" for each in asking):
+        yield proof
 
 
 def in_order(jobs: Iterable[Job]) -> list[Job]:

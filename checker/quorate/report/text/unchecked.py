@@ -26,6 +26,8 @@ def not_checked(entries: Sequence[Entry], verdict: Verdict) -> str:
     text = f"not fully checked: {', '.join(entry_names(entries))}"
     if verdict.cut:
         return f"{text} ({cut_text(verdict.cut)})"
+    if verdict.steered:
+        return f"{text}, because the search is steered"
     if verdict.assumes_view:
         return f"{text}; passed only {verdict.assumption}"
     remedies = dict.fromkeys(filter(None, (_REMEDIES.get(each.item.topic) for each in entries)))
