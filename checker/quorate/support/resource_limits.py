@@ -8,6 +8,7 @@ from __future__ import annotations
 import errno
 import signal
 import threading
+import traceback
 from collections.abc import Callable
 from types import FrameType, TracebackType
 from typing import Any, Self
@@ -68,7 +69,6 @@ class ResourceGuard:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, _: TracebackType | None) -> None:
-        self.budget = UNLIMITED  # it is too late to stop
         if self.before is not None:
             signal.setitimer(signal.ITIMER_REAL, 0)
             signal.signal(signal.SIGALRM, self.before)
@@ -81,11 +81,17 @@ class ResourceGuard:
         if self.limit is None:
             self.budget = Budget(self.budget.seconds, self.budget.memory)
 
-    def _look(self, _: int, __: FrameType | None) -> None:
+    def _look(self, _: int, frame: FrameType | None) -> None:
         """Stop the work if it exceeds a limit, and again after each `GRACE` seconds in which it has not ended."""
+        if any(each.f_code in _SETTING_TIMERS for each, _ in traceback.walk_stack(frame)):
+            return
         self.tick()
         try:
             self.budget.check()
         except Stopped as stop:
             self.limit, self.budget = self.limit or stop.limit, Budget(GRACE)
             raise Stopped(self.limit) from None
+
+
+_SETTING_TIMERS = (ResourceGuard.__enter__.__code__, ResourceGuard.__exit__.__code__)
+"""An exception in these would leave a timer running, and it would stop whatever the process does later."""
