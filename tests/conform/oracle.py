@@ -17,8 +17,8 @@ from typing import Any
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
+from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from walks import NAMELESS, EventWriter, ways
 
 Json = dict[str, Any]
@@ -160,7 +160,7 @@ class Oracle:
                 yield Where(taken, state, network, contents, 0, gaps)
         for step in self.steps(here.state):
             action = self.spec.actions[step.number]
-            is_silent = action.kind == "lose" or action.qualified == NEXT_ROUND
+            is_silent = action.kind == "lose" or action.origin is ir.Origin.NEXT_ROUND
             if not (is_silent or action.qualified in self.hidden or any(here.gaps)):
                 continue
             after = [(step.done.taken.state, network) for network in self.networks(here, step, None, ())]
@@ -218,7 +218,7 @@ class Oracle:
             if action.role is None and name is not None and role in named and role is not None:
                 continue
             if name != action.label and (
-                name is not None or action.kind not in NAMELESS or action.qualified == NEXT_ROUND
+                name is not None or action.kind not in NAMELESS or action.origin is ir.Origin.NEXT_ROUND
             ):
                 continue
             if not subset(event.get("args", {}), step.json["args"]) or not self.fields(here.state, step, line, role):

@@ -151,6 +151,32 @@ def test_another_initial_state_begins_another_run() -> None:
 # --- why --------------------------------------------------------------------------------------------
 
 
+OWN_GUARD = """
+    spec OwnGuard
+    sort Node
+    message Ping from Node to Node
+    network lossy, reordering
+    role Node
+        fault stop
+        fault link
+        on Ping
+            skip
+    state turn: 0..1 = 0
+    define fine(n in Node) = {}
+    action promote(n in Node)
+        require turn == 1 and fine(n)
+        turn := 0
+    instance two
+        Node = 2
+"""
+
+
+@pytest.mark.parametrize("formula", ["not n.stopped", "n.reaches(n)"])
+def test_a_written_guard_about_faults_is_not_taken_for_a_generated_one(formula) -> None:
+    (reasons,) = session(OWN_GUARD.format(formula)).why("promote(n: n0)")
+    assert [(each.clause.text, each.differences) for each in reasons.obstacles] == [("turn == 1 and fine(n)", ())]
+
+
 def test_a_disabled_step_is_explained_by_the_false_condition_and_its_values() -> None:
     (reasons,) = walked("grant(c: c1)").why("grant(c: c0)")
     (obstacle,) = reasons.obstacles

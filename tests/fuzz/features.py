@@ -13,7 +13,6 @@ from quorate.language.constraints import on_states, on_steps
 from quorate.language.constructs import groups
 from quorate.language.sparse_maps.selection import has_sparse_maps
 from quorate.language.specialise import for_instance
-from quorate.language.taken import is_taken_formula
 from quorate.language.traverse import everything, subterms
 from quorate.verdict import Census
 
@@ -163,7 +162,7 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
             found |= _operations(spec, (analysis.definitions[part.name].body,))
         elif isinstance(part, ir.SentMatch):
             found.add(Feature.SENT)
-        elif is_taken_formula(part):
+        elif isinstance(part, ir.Or) and part.origin is ir.Origin.TAKEN:
             found.add(Feature.TAKEN)
         elif isinstance(part, ir.First):
             found.add(Feature.CHOOSE)

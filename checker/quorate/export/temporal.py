@@ -37,7 +37,6 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.language.liveness import fair_leaders, is_about_steps, with_fair_copies
-from quorate.language.round_ends import without_flag
 
 Avoided: TypeAlias = Mapping[str, ir.Expr | None]
 """Some steps: for the qualified name of an action, a condition on its parameters and the step, or None for all."""
@@ -57,7 +56,7 @@ class Temporal:
     @property
     def _changed(self) -> str:
         """The subscript for formulas about steps, without the variable that only ends the faults of a round."""
-        counted = [v for v in without_flag(self.spec).variables if v.kind not in ("ghost", "limit")]
+        counted = [v for v in self.spec.variables if v.is_of_system]
         if len(counted) == len(self.spec.variables):
             return "vars"
         return f"<<{', '.join(self.expressions.names['value', v.name] for v in counted)}>>"

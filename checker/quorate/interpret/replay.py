@@ -17,8 +17,6 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.operations.bags_and_queues import without
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS, KEEPS_CONNECTIONS
-from quorate.language.fair_loss import DUPLICATED
 from quorate.language.traverse import reached
 from quorate.source import Span
 from quorate.verdict import Place, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
@@ -166,7 +164,8 @@ class TraceWriter:
 
     def step(self, before: State, taken: Taken) -> Step:
         action = self.spec.actions[taken.action]
-        node, received, rest = None, None, [choice for choice in taken.choices if choice[0].name != DUPLICATED]
+        node, received = None, None
+        rest = [(binder, value) for binder, value in taken.choices if binder.origin is not ir.Origin.DUPLICATED]
         if action.role is not None:
             binder, value = rest.pop(0)
             node = show(to_value(self.domains, binder.type, value))
@@ -190,8 +189,8 @@ class TraceWriter:
     def sent_by(self, before: State, taken: Taken) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds."""
         action = self.spec.actions[taken.action]
-        keeps = any(binder.name == KEEPS_CONNECTIONS and value for binder, value in taken.choices)
-        breaks = (action.kind == "crash" and not keeps) or action.name == BREAK_CONNECTIONS
+        keeps = any(binder.origin is ir.Origin.KEEPS_CONNECTIONS and value for binder, value in taken.choices)
+        breaks = (action.kind == "crash" and not keeps) or action.origin is ir.Origin.BREAK_CONNECTIONS
         received = consumed(action, taken)
         if breaks and received is not None and self.spec.network_of(received[0]).breaking:
             received = None

@@ -17,11 +17,11 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.restored_runs import Columns, columns, instance_of, partial_state, whole_states
 from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.language.elaborate.system.old_connections import for_one_crash
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.ir import build
 from quorate.language.liveness import without_liveness
 from quorate.language.load import as_written, expressions_about, extended
+from quorate.language.one_crash import for_one_crash
 from quorate.language.traverse import subterms
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen

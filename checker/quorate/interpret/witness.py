@@ -16,7 +16,6 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import place, text
 from quorate.language import ir, types
-from quorate.language.taken import is_taken_formula
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, MapValue, ShownValue, show
@@ -189,7 +188,7 @@ class _Reasons:
     def explain(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
         """Add to `found` why the formula is true or false. `verdict` must be its truth value."""
         match expr:
-            case ir.Or() if is_taken_formula(expr):
+            case ir.Or(origin=ir.Origin.TAKEN):  # its parts are not in the source
                 found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
             case ir.And(items=items) if verdict:
                 self._each(items, env, verdict, found)

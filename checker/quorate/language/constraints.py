@@ -11,9 +11,6 @@ from quorate.language import types as t
 from quorate.language.ir import build
 from quorate.language.liveness import is_about_steps
 
-NEVER_CUTS = Constraint("true")
-"""The bound of a `Within` that only evaluates its condition."""
-
 
 def on_states(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
     return tuple(each for each in constraints if not is_about_steps(each))
@@ -26,7 +23,7 @@ def on_steps(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
 def or_unchanged(constraint: ir.Expr, variables: Iterable[ir.VariableDecl]) -> ir.Expr:
     """A constraint on steps does not cut one that changes nothing, which would then count as enabled for fairness."""
     span = constraint.span
-    reads = (ir.Read(v.name, type=t.erased(v.type), span=span) for v in variables if v.kind not in ("ghost", "limit"))
+    reads = (ir.Read(v.name, type=t.erased(v.type), span=span) for v in variables if v.is_of_system)
     same = [build.compare(now, "==", ir.Old(now, type=now.type, span=span)) for now in reads]
     return ir.Or((build.all_of(same or [build.truth(True, span)]), constraint), type=t.Bool(), span=span)
 
@@ -51,7 +48,7 @@ def beyond(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
 def constraints_of(action: ir.ActionDecl) -> list[ir.Within]:
     """The statements with which constraints cut the steps of an action. They are consecutive."""
     bounds = (each for each in action.body if isinstance(each, ir.Within))
-    return [each for each in bounds if isinstance(each.bound, Constraint) and each.bound != NEVER_CUTS]
+    return [each for each in bounds if isinstance(each.bound, Constraint) and each.origin is not ir.Origin.EVALUATION]
 
 
 def _leaving(action: ir.ActionDecl) -> ir.ActionDecl:

@@ -28,8 +28,7 @@ ALLOWED = Allowlist(
 CHOSEN = "chosen "
 """The prefix of the variable for a bound name. Without it, the name could be that of the counter of a limit."""
 
-TOGGLE = "steps taken"
-"""The variable that the steps of a goal negate. With it, the clause binds no name of the user."""
+_TOGGLE = "steps taken"
 
 
 def needs_observers(clause: ir.LeadsTo) -> bool:
@@ -97,7 +96,8 @@ def _with_chosen_names(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.L
     names: dict[int, ir.Expr] = {
         b.uid: ir.Read(CHOSEN + b.name, type=t.erased(b.type), span=b.span) for b in clause.binders
     }
-    chosen = (ir.VariableDecl(CHOSEN + b.name, b.span, b.type, None, "observer") for b in clause.binders)
+    origin = ir.Origin.CHOSEN
+    chosen = (ir.VariableDecl(CHOSEN + b.name, b.span, b.type, None, "observer", origin=origin) for b in clause.binders)
     formulas = [build.compare(build.use(b), "in", b.domain) for b in clause.binders if b.domain is not None]
     formulas += [] if clause.initially is None else [clause.initially]
     initially = (*spec.initially, *(substitute(formula, names) for formula in formulas))
@@ -124,10 +124,11 @@ def _watching(
     writing: Callable[[ir.ActionDecl, ir.Read], ir.ActionDecl],
     *,
     starts_false: bool = True,
+    origin: ir.Origin | None = None,
 ) -> ir.Spec:
     """The spec with one more observer, and with actions that write it."""
     initial = build.truth(False, flag.span) if starts_false else None
-    variable = ir.VariableDecl(flag.name, flag.span, t.Bool(), initial, "observer")
+    variable = ir.VariableDecl(flag.name, flag.span, t.Bool(), initial, "observer", origin=origin)
     return replace(spec, variables=(*spec.variables, variable), actions=tuple(writing(a, flag) for a in spec.actions))
 
 
@@ -135,8 +136,8 @@ def _without_fairness(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.Le
     """For `always`. Each run can stop, so a violation needs no fair run within the bounds."""
     missed = build.not_(clause.goal)
     if clause.taken:
-        missed = _flag(TOGGLE, spec)
-        spec = _watching(spec, missed, StepTests(spec, clause.taken).toggling)
+        missed = _flag(_TOGGLE, spec)
+        spec = _watching(spec, missed, StepTests(spec, clause.taken).toggling, origin=ir.Origin.TOGGLE)
     unfair = tuple(replace(action, fairness=None) for action in spec.actions)
     return replace(spec, actions=unfair), ir.LeadsTo((), missed, build.truth(False, clause.span), clause.span, "always")
 
@@ -153,8 +154,8 @@ def _with_last_step(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.Lead
 
 def _with_toggle(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     """Each step of the goal negates a truth value, so the goal is that this value changes."""
-    span, toggle = clause.span, _flag(TOGGLE, spec)
-    observed = _watching(spec, toggle, StepTests(spec, clause.taken).toggling)
+    span, toggle = clause.span, _flag(_TOGGLE, spec)
+    observed = _watching(spec, toggle, StepTests(spec, clause.taken).toggling, origin=ir.Origin.TOGGLE)
     if clause.premise is None:
         return observed, replace(clause, goal=build.any_of([clause.goal, toggle]), taken=())
     before = ir.Binder("before", next(unused_uids(observed)), t.Bool(), None, span)

@@ -10,12 +10,11 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, subterms, unused_uids
+from quorate.language.traverse import freshened, unused_uids
 
 FAULTS_END = "faults of the round end"
-"""The name of the step."""
+"""The name of the step, which saved runs contain."""
 
 _ENDED = "faults ended"
 _REPEATABLE = ("crash", "lie", "partition")
@@ -23,13 +22,8 @@ _REPEATABLE = ("crash", "lie", "partition")
 
 def needs_round_ends(spec: ir.Spec) -> bool:
     """Whether the spec has rounds, and faults that can happen again and again."""
-    has_rounds = any(action.qualified == NEXT_ROUND for action in spec.actions)
+    has_rounds = any(action.origin is ir.Origin.NEXT_ROUND for action in spec.actions)
     return bool(spec.liveness) and has_rounds and any(action.kind in _REPEATABLE for action in spec.actions)
-
-
-def without_flag(spec: ir.Spec) -> ir.Spec:
-    """The spec with only the variables of the system: a step that changes just the added one has no effect."""
-    return replace(spec, variables=tuple(variable for variable in spec.variables if variable.name != _ENDED))
 
 
 def with_round_ends(spec: ir.Spec) -> ir.Spec:
@@ -38,14 +32,12 @@ def with_round_ends(spec: ir.Spec) -> ir.Spec:
     It needs a round to end: one in which a node has moved or a message is in transit. Otherwise it would enable a
     `next round` that has no effect in the system.
     """
-    next_round = next(action for action in spec.actions if action.qualified == NEXT_ROUND)
+    next_round = next(action for action in spec.actions if action.origin is ir.Origin.NEXT_ROUND)
     span, uids = next_round.span, unused_uids(spec)
-    moved = {variable.name for variable in spec.variables if variable.kind == "moved"}
     all_moved = (
         replace(guard, condition=freshened(guard.condition, uids))
         for guard in next_round.body
-        if isinstance(guard, ir.Require)
-        and any(isinstance(part, ir.Read) and part.name in moved for part in subterms(guard.condition))
+        if isinstance(guard, ir.Require) and guard.origin is ir.Origin.ALL_MOVED
     )
     resets = (statement for statement in next_round.body if isinstance(statement, ir.Assign))
     types = {variable.name: t.erased(variable.type) for variable in spec.variables}
@@ -69,6 +61,7 @@ def with_round_ends(spec: ir.Spec) -> ir.Spec:
         has_begun,
         ir.Assign(_ENDED, build.truth(True, span), span),
     )
-    end = ir.ActionDecl(FAULTS_END, span, "action", None, (), body, fairness=ir.Fairness("weak", None, span))
-    ended = ir.VariableDecl(_ENDED, span, t.Bool(), build.truth(False, span), "state")
+    fair = ir.Fairness("weak", None, span)
+    end = ir.ActionDecl(FAULTS_END, span, "action", None, (), body, fairness=fair, origin=ir.Origin.FAULTS_END)
+    ended = ir.VariableDecl(_ENDED, span, t.Bool(), build.truth(False, span), "state", origin=ir.Origin.FAULTS_END)
     return replace(spec, variables=(*spec.variables, ended), actions=(*map(adapted, spec.actions), end))

@@ -15,9 +15,9 @@ from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.constraints import on_states, on_steps, or_unchanged, step_conditions
 from quorate.language.early_lies import with_early_lies
-from quorate.language.elaborate.system.old_connections import for_one_crash
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.liveness import without_liveness
+from quorate.language.one_crash import for_one_crash
 from quorate.language.order_bounds import false_past_the_end
 from quorate.language.traverse import freshened, reached, statements, subterms, unused_uids
 from quorate.language.views import applied_view, visible_ghosts
@@ -132,7 +132,7 @@ def if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, .
     """The body of the action, followed by more statements if it has changed a variable."""
     span, assigned, uids = action.span, written(spec, action), unused_uids(spec)
     before, differences = [], []
-    for variable in (v for v in spec.variables if v.name in assigned and v.kind != "ghost"):
+    for variable in (v for v in spec.variables if v.name in assigned and v.is_of_system):
         now = ir.Read(variable.name, type=t.erased(variable.type), span=span)
         binder = ir.Binder("before", next(uids), now.type, None, span)
         old = ir.Local(binder.name, binder.uid, type=now.type, span=span)

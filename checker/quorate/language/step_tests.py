@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from quorate.bounds import Constraint
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
-from quorate.language.constraints import NEVER_CUTS, constraints_of
+from quorate.language.constraints import constraints_of
 from quorate.language.ir import build
 from quorate.language.liveness import any_step
 from quorate.language.order_bounds import false_past_the_end, passed_orders
-from quorate.language.round_ends import without_flag
 from quorate.language.specialise import written
 from quorate.language.traverse import freshened, unused_uids
 
@@ -50,7 +50,7 @@ class StepTests:
 
     def _changes(self, action: ir.ActionDecl) -> ir.Expr:
         assigned = written(self._spec, action)
-        variables = (v for v in without_flag(self._spec).variables if v.name in assigned and v.kind != "ghost")
+        variables = (v for v in self._spec.variables if v.name in assigned and v.is_of_system)
         reads = (ir.Read(v.name, type=t.erased(v.type), span=action.span) for v in variables)
         differences = [build.compare(ir.Old(now, type=now.type, span=now.span), "!=", now) for now in reads]
         return build.any_of(differences or [build.truth(False, action.span)])
@@ -70,7 +70,7 @@ class StepTests:
         if not passed_orders(self._spec, [step.condition for step in self._steps if step.is_of(action)]):
             return ()
         same = build.compare(self._matches(action), "==", self._matches(action))
-        return (ir.Within(same, NEVER_CUTS, action.span),)
+        return (ir.Within(same, Constraint("true"), action.span, origin=ir.Origin.EVALUATION),)
 
 
 def without_outcomes(spec: ir.Spec) -> ir.Spec:

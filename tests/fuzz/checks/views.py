@@ -9,7 +9,7 @@ from random import Random
 
 from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.language.taken import is_taken_formula
+from quorate.language import ir
 from quorate.language.traverse import everything
 from quorate.verdict import Status, Verdict
 
@@ -94,7 +94,8 @@ def hidden_noise_changes_nothing(case: Case) -> Finding | None:
     variant = case.variant(_with_view(noisy, "without noise"))
     for by in (Engine.INTERPRETER, Engine.NATIVE):
         viewed = _checked(variant, by, symmetry=by is Engine.NATIVE)
-        if (is_doubted := viewed.assumes_view) and any(map(is_taken_formula, everything(case.spec))):
+        has_taken = any(isinstance(part, ir.Or) and part.origin is ir.Origin.TAKEN for part in everything(case.spec))
+        if (is_doubted := viewed.assumes_view) and has_taken:
             case.excuse("`taken` compares all variables, so the view is an assumption")
             is_doubted = False
         if is_doubted or (not viewed.census.symmetry and viewed.census.states != case.whole.census.states):

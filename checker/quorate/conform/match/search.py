@@ -16,8 +16,8 @@ from quorate.conform.match.partial_order_reduction import Commuting
 from quorate.conform.match.successors import MOST_TRIED, Attempt, Successors
 from quorate.conform.read.events import EventSource
 from quorate.conform.stepping.folding import Undecided
+from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.support.frozen import frozen
 
 
@@ -77,7 +77,7 @@ class BehaviourSearch:
         self.fault: Rejection | None = None
         self.accepted = 0  # events of the longest run
         self.longest: Hypothesis | None = None
-        self._next_round = next((i for i, a in enumerate(self.spec.actions) if a.qualified == NEXT_ROUND), None)
+        self._next_round = next((i for i, a in enumerate(self.spec.actions) if a.origin is ir.Origin.NEXT_ROUND), None)
         self._missing = {lane: gap.node for (lane, _), gap in self.survey.gaps.items()}
 
     def first_points(self, runs: Iterable[Hypothesis]) -> list[SearchPoint]:

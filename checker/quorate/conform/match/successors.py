@@ -22,7 +22,6 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.language.peeks import peeked, with_sent_for_flying
 from quorate.support.budget import Budget
 
@@ -191,7 +190,7 @@ class Successors:
         Only receipts depend on losses, so it is enough to try them before a receipt. The end of a round depends on them
         too, and follows all that are possible. An action that can see the absence of a message follows any of them.
         """
-        ends_round = [self.driver.spec.actions[number].qualified for number in actions] == [NEXT_ROUND]
+        ends_round = [self.driver.spec.actions[number].origin for number in actions] == [ir.Origin.NEXT_ROUND]
         yield self._after_all_losses(run) if ends_round else run
         if seen := {kind for number in actions for kind in self._seen_losses[number]}:
             yield from self._after_any_losses(run, seen)

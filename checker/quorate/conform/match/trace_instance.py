@@ -20,7 +20,6 @@ from quorate.interpret.domains import Value
 from quorate.interpret.instance import Computed, Instance, World, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS
 from quorate.language.history import HistoryErrors
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import reached
@@ -233,7 +232,7 @@ class Surveyor:
         self._steps |= {a.kind for a in actions}
         handles = [a.handles for a in actions if message_parameter(a) is not None]
         crashes = not resolved.begins and any(a.kind in ("crash", "stop") for a in actions)
-        if any(a.name == BREAK_CONNECTIONS for a in actions):
+        if any(a.origin is ir.Origin.BREAK_CONNECTIONS for a in actions):
             breaks.postpone(resolved.event, resolved.nth)
         breaks.note(resolved.event, resolved.nth, crashes, all(handles))
         if any(handles) and not all(handles):  # the message can still be in transit

@@ -7,10 +7,7 @@ from quorate.explore.liveness.towards_goal import FAULTS, nearest_first
 from quorate.interpret.display import to_value
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language import ir
-from quorate.language.elaborate.system.rounds import NEXT_ROUND
-from quorate.language.fair_loss import ARRIVALS
 from quorate.language.recurrences import is_added
-from quorate.language.round_ends import FAULTS_END
 from quorate.verdict import show
 
 _MOST = 3  # steps that a text names
@@ -22,7 +19,7 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     taken = {group for found, after in edges for step, group in found.steps if step.state == after}
     stops = len(loop.states) == 1
     steps = [(step, group) for found in loop.enabled for step, group in found.steps]
-    added = {n for n, a in enumerate(interpreter.spec.actions) if a.qualified == FAULTS_END or is_added(a)}
+    added = {n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_added(a)}
     steps = [(step, group) for step, group in steps if step.action not in added]
     if not stops and _prolongs_round(interpreter.spec, loop):
         return "the round never ends, because handlers or actions outside of roles always send another message"
@@ -70,14 +67,18 @@ def _only_repeats_messages(spec: ir.Spec, loop: Loop) -> bool:
 
 
 def _is_of_links(variable: ir.VariableDecl) -> bool:
-    return variable.holds_messages or variable.name == ARRIVALS
+    return variable.holds_messages or variable.origin is ir.Origin.ARRIVALS
 
 
 def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
     """Whether a loop receives messages, all within one synchronous round."""
     actions = [spec.actions[step.action] for step in loop.steps]
     is_synchronous = spec.network is not None and spec.network.synchronous
-    return is_synchronous and any(a.handles for a in actions) and all(a.qualified != NEXT_ROUND for a in actions)
+    return (
+        is_synchronous
+        and any(a.handles for a in actions)
+        and all(a.origin is not ir.Origin.NEXT_ROUND for a in actions)
+    )
 
 
 def _fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:

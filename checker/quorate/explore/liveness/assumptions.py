@@ -6,8 +6,6 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.interpret.replay import text
 from quorate.language import ir
-from quorate.language.elaborate.system.rounds import NEXT_ROUND
-from quorate.language.round_ends import FAULTS_END
 from quorate.source import Span
 
 
@@ -22,7 +20,7 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
     """Sentences about some properties, each with the fair steps that it uses."""
     alike: dict[str, list[str]] = {}
     for property_, actions in holding:
-        named = (_group(action) for action in actions if action.qualified != FAULTS_END)
+        named = (_group(action) for action in actions if action.origin is not ir.Origin.FAULTS_END)
         alike.setdefault(", ".join(dict.fromkeys(named)), []).append(property_.name)
     for fair, names in alike.items():
         if fair:
@@ -32,9 +30,9 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
     for network in spec.networks:
         if own := [action for action in handlers if spec.network_of(action.message) is network]:
             yield from _of_handlers(network, own)
-    if any(action.qualified == NEXT_ROUND for _, actions in holding for action in actions):
+    if any(action.origin is ir.Origin.NEXT_ROUND for _, actions in holding for action in actions):
         yield "a round that can end again and again does end"
-    if any(action.qualified == FAULTS_END for _, actions in holding for action in actions):
+    if any(action.origin is ir.Origin.FAULTS_END for _, actions in holding for action in actions):
         yield "only finitely many faults happen while the messages of one round are delivered"
     for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
     for property_, _ in holding:

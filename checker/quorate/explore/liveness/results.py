@@ -15,7 +15,7 @@ from quorate.interpret.replay import NotARun, place, text, trace_from_states, tr
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.liveness import originals
-from quorate.language.observers import CHOSEN, TOGGLE
+from quorate.language.observers import CHOSEN
 from quorate.language.recurrences import is_added
 from quorate.language.specialise import LIMITED
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
@@ -53,8 +53,8 @@ def violated(
     domains = interpreter.domains(run.start)
     values = zip(interpreter.spec.variables, run.start, strict=False)
     observers = [(v, value) for v, value in values if v.kind == "observer"]
-    chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.name.startswith(CHOSEN)]
-    if all(v.name != TOGGLE for v, _ in observers):
+    chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.origin is ir.Origin.CHOSEN]
+    if all(v.origin is not ir.Origin.TOGGLE for v, _ in observers):  # with it, the clause binds no name of the user
         chosen += [(b.name, b.type, names[b.uid]) for b in clause.binders]
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
     failed = Clause(text(clause.span), witnesses, place(clause.span))

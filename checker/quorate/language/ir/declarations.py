@@ -6,6 +6,7 @@ from dataclasses import field, replace
 from typing import Literal, TypeAlias, get_args
 
 from quorate.language.ir.expressions import Binder, Expr, Type
+from quorate.language.ir.origins import HasOrigin, Origin
 from quorate.language.ir.statements import Let, Pick, Require, Statement
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
@@ -121,7 +122,7 @@ NetworkKind: TypeAlias = Literal[MessagesKind, "cut", "moved"]
 
 
 @frozen
-class VariableDecl(Declared):
+class VariableDecl(Declared, HasOrigin):
     """A state variable. If `initial` is None, it starts with any value of its type.
 
     A role's field `f` is the variable `Role.f`, a map from the role's nodes. The other kinds are generated:
@@ -150,6 +151,11 @@ class VariableDecl(Declared):
     def short_name(self) -> str:
         """The name without that of its role."""
         return self.name if self.role is None else self.name.removeprefix(f"{self.role}.")
+
+    @property
+    def is_of_system(self) -> bool:
+        """Whether a step that changes this variable *changes the state*, as `taken` and constraints need it."""
+        return self.kind not in ("ghost", "limit") and self.origin is not Origin.FAULTS_END
 
     @property
     def holds_messages(self) -> bool:
@@ -201,7 +207,7 @@ class Fairness:
 
 
 @frozen
-class ActionDecl(Declared):
+class ActionDecl(Declared, HasOrigin):
     """A family of atomic steps, one for each choice of the parameters.
 
     In an action of a role, the first parameter is the node, named `self`. In a handler (`on`) and a loss (`lose`), the

@@ -11,8 +11,8 @@ from functools import partial
 from itertools import islice
 
 from quorate.explore.problem import Options, Problem
+from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS
 from quorate.language.endless import node_orders, stepped_orders
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
@@ -136,7 +136,7 @@ def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> 
 def lacks_states(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> bool:
     """Whether a checkpoint of this search is from before old connections, which add states and variables to it."""
     same = (was.source, was.instance, was.options) == (now.source, now.instance, now.options)
-    breaks = any(action.name == BREAK_CONNECTIONS for action in problem.interpreter.spec.actions)
+    breaks = any(action.origin is ir.Origin.BREAK_CONNECTIONS for action in problem.interpreter.spec.actions)
     return same and breaks and was.meaning < now.meaning and was.program != now.program
 
 

@@ -19,7 +19,6 @@ from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.ir import build
 from quorate.language.refinement.steps import enumerated_step
 from quorate.language.syntax import tree as s
-from quorate.language.taken import taken_formula
 from quorate.language.traverse import substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -51,7 +50,8 @@ class TakenFormulas:
         """The condition that the two states differ, and that one of the steps leads from one to the other."""
         scope.reads.mark("state", tree.span)
         cases = [] if self.draft is None else list(self._cases(self.draft, tree, scope))
-        return taken_formula(cases, tree.span)
+        some = build.any_of(cases or [_old(build.truth(False, tree.span))])
+        return ir.Or((some,), type=t.Bool(), span=tree.span, origin=ir.Origin.TAKEN)
 
     def _cases(self, draft: Draft, tree: s.Taken, scope: Scope) -> Iterator[ir.Expr]:
         actions = {action.qualified: action for action in (draft.spec or draft).actions}
@@ -67,7 +67,7 @@ class TakenFormulas:
 
     def _of_action(self, spec: ir.Spec, action: ir.ActionDecl, match: ir.StepMatch) -> Iterator[ir.Expr]:
         analysis = Analysis(spec)
-        now = {v.name: ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.kind != "ghost"}
+        now = {v.name: ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.is_of_system}
         for path in paths(spec, action):
             if not (assigned := now.keys() & {update.variable for update in path.updates}):
                 continue

@@ -1,0 +1,62 @@
+"""The origins of generated parts of the typed form, so that no later stage has to guess them from a shape or a name.
+
+Like a span, an origin does not change what a part means. So comparisons and allowlists ignore it.
+"""
+
+from __future__ import annotations
+
+import enum
+from dataclasses import field
+
+from quorate.source import POSITION
+from quorate.support.frozen import frozen
+
+__all__ = ["HasOrigin", "Origin"]
+
+
+class Origin(enum.Enum):
+    """What a generated part stands for."""
+
+    # guards
+    NOT_STOPPED = enum.auto()
+    SENDER_STOPPED = enum.auto()
+    ADDRESSED = enum.auto()  # the node is the receiver of the message
+    NOT_MOVED = enum.auto()
+    ALL_MOVED = enum.auto()
+    ALL_ARRIVED = enum.auto()
+    ROUND_BEGUN = enum.auto()
+    REACHED = enum.auto()  # the link from the sender is intact
+    LINK_INTACT = enum.auto()
+    LINK_BROKEN = enum.auto()
+    UNSYNCED = enum.auto()
+    HAS_OLD_CONNECTIONS = enum.auto()
+    NO_OLD_CONNECTIONS = enum.auto()
+    NEW_LIE = enum.auto()
+    EVALUATION = enum.auto()  # a bound that is always true, and only evaluates its condition
+
+    # actions
+    NEXT_ROUND = enum.auto()
+    FAULTS_END = enum.auto()  # the step, and the variable that it sets
+    BREAK_CONNECTIONS = enum.auto()
+
+    # choices and names in a body
+    DUPLICATED = enum.auto()  # whether a received message stays in transit
+    KEEPS_CONNECTIONS = enum.auto()  # whether a crash leaves old connections
+    OLD_QUEUES = enum.auto()
+
+    # variables
+    OLD_CONNECTIONS = enum.auto()
+    UNSENT = enum.auto()  # the messages that wait for new connections
+    ARRIVALS = enum.auto()  # negated by a handler that changes nothing else
+    CHOSEN = enum.auto()  # the value of a name that a liveness clause binds
+    TOGGLE = enum.auto()  # negated by the steps of a goal
+
+    # formulas
+    TAKEN = enum.auto()
+
+
+@frozen
+class HasOrigin:
+    """A part that can be generated. `origin` is None if it is written, or if no stage needs to recognise it."""
+
+    origin: Origin | None = field(default=None, compare=False, repr=False, kw_only=True, metadata=POSITION)
