@@ -106,10 +106,15 @@ def test_the_remedy_of_the_warning_works(few_states):
     assert is_answer(allowed) and not is_answer(verdict)
 
 
-def test_the_follow_up_ends_if_a_node_has_very_many_states(few_states, monkeypatch):
+NODE = "single role S\n    durable n: 0..999999999 = 0\n    action tick\n        n := (n + 1) % 999999999\n"
+SHARED = "state n: 0..999999999 = 0\naction tick\n    n := (n + 1) % 999999999\n"
+
+
+@pytest.mark.parametrize(("system", "counter"), [(NODE, "S.n"), (SHARED, "n")], ids=["node", "shared"])
+def test_the_follow_up_ends_if_a_counter_has_very_many_states(system, counter, few_states, monkeypatch):
     monkeypatch.setattr(follow_up, "MOST_REDUCED_WORK", 10**8)
-    text = "spec A\nsingle role S\n    durable n: 0..999999999 = 0\n    action tick\n        n := (n + 1) % 999999999\n"
-    verdict = quorate.loads(text + "invariant P\n    S.n < 2\ninstance i\n    check P\n    expect violated P\n").check()
+    text = f"spec A\n{system}invariant P\n    {counter} < 2\ninstance i\n    check P\n    expect violated P\n"
+    verdict = quorate.loads(text).check(memory=4 << 30)
     assert (verdict.unchecked, verdict.cut) == (("no errors",), "")
 
 

@@ -141,6 +141,7 @@ static void store_successors(Worker *w, const Stored *state, uint32_t node)
     find_successors(w, state, node);
     FOR_EACH_ITEM(position, w->order) {
         Component *const *next = w->successors.items + (uint32_t)*position * width;
+        if (node == w->centre) leave_if_ended(w); /* the work for a node is counted in its closure */
         if (same_others(w, next, state->components, node)) {
             bool is_member = false;
             FOR_EACH_ITEM(member, w->closures[node]) is_member |= member->component == next[node];

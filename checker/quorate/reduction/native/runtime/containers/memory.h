@@ -35,8 +35,7 @@ static _Noreturn void leave(Worker *w, Ending why)
     longjmp(w->exit, 1);
 }
 
-/* For loops that can take long. */
-/* Each long loop calls this, so the calls also measure the work. */
+/* Each loop that can take long calls this, so the calls also measure the work. */
 HOT void leave_if_ended(Worker *w)
 {
     SET(w->work, GET(w->work) + 1);
