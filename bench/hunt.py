@@ -21,9 +21,9 @@ from statistics import median
 
 import click
 from quorate.engines import engine
+from quorate.explore.interpreted.simulate import Walks, simulate
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
-from quorate.explore.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.overrides import with_overrides

@@ -58,10 +58,9 @@ def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int
     from quorate.explore.problem import problem
     from quorate.interpret.instance import instantiate
     from quorate.interpret.interpreter import Interpreter
-    from quorate.language.liveness import without_liveness
-    from quorate.language.specialise import for_instance
+    from quorate.language.passes.pipelines import for_safety
 
-    task = problem(Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl)), settings)
+    task = problem(Interpreter(instantiate(for_safety(spec, decl), decl)), settings)
     answer = engine("native").answer(task, settings)
     assert answer.end is End.COMPLETE, answer.end
     return answer.states, answer.transitions

@@ -68,7 +68,7 @@ def consistent(state: State) -> bool:
     return not (state.managers("committed") and state.managers("aborted"))
 
 
-# --- Exploration: see checker/quorate/explore/search.py ---------------------------------------------
+# --- Exploration: see checker/quorate/explore/interpreted/search.py ---------------------------------
 
 
 def explore(protocol: Protocol, holds: Property) -> tuple[int, list[str]]:
@@ -87,7 +87,7 @@ def explore(protocol: Protocol, holds: Property) -> tuple[int, list[str]]:
     return len(run_to), []
 
 
-# --- Proof by induction: see checker/quorate/prove/obligations.py -----------------------------------
+# --- Proof by induction: see checker/quorate/prove/planning/obligations.py --------------------------
 
 
 def explained(state: State) -> bool:

@@ -154,8 +154,8 @@ class Spec:
         Without a violation, the verdict is inconclusive. It contains the seed, with which the hunt can be repeated.
         Raises SpecError like `check`, and if there is no C compiler.
         """
+        from quorate.explore.interpreted.simulate import fresh_seed
         from quorate.explore.problem import Options
-        from quorate.explore.simulate import fresh_seed
         from quorate.hunt.hunt import hunt
         from quorate.hunt.rounds import Hunt
 
@@ -183,8 +183,8 @@ class Spec:
         """Takes random walks through an instance. The verdict contains the seed, with which the walks can be
         repeated.
         """
+        from quorate.explore.interpreted.simulate import Walks, fresh_seed, simulate
         from quorate.explore.problem import Options
-        from quorate.explore.simulate import Walks, fresh_seed, simulate
         from quorate.native.walks.sampling import sample
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)

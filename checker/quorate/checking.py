@@ -11,9 +11,9 @@ from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import Answer
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
-from quorate.explore.forecast import Forecast, command_line
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress, Progress
+from quorate.explore.reporting.forecast import Forecast, command_line
 from quorate.language import ir
 from quorate.portfolio.follow_up import follow_up
 from quorate.portfolio.policy import Policy, needs_plain_search

@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING, assert_never
 from quorate.explore.answer import Answer, End, TooManyStates
 from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.engine import Engine, Unavailable
+from quorate.explore.interpreted.reference import INTERPRETER, reference_runs, up_to
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, Undefined
 from quorate.explore.liveness.state_space import state_space
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.reference import INTERPRETER, reference_runs, up_to
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language.fair_loss import needs_losses
+from quorate.language.passes.fair_loss import needs_losses
 from quorate.language.traverse import binders, children
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import UNLIMITED

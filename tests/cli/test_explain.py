@@ -14,7 +14,7 @@ from quorate.interpret.instance import default_instance
 from quorate.language.elaborate.system.node_faults import KINDS
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import read_source
-from quorate.prove.obligations import plan
+from quorate.prove.planning.obligations import plan
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance

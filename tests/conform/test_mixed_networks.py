@@ -9,7 +9,7 @@ import pytest
 import quorate
 from checking import check
 from quorate.language.load import reload
-from quorate.language.peeks import peeked
+from quorate.language.passes.peeks import peeked
 from quorate.verdict import Conforms, Status
 from walks import EventWriter, walk
 

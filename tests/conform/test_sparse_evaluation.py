@@ -12,7 +12,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Expr
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 
 ROOT = Path(__file__).parent.parent.parent
 SPECS = sorted([*(ROOT / "specs").glob("*.spec"), *(ROOT / "tests" / "native" / "little").glob("*.spec")])

@@ -17,7 +17,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.scenarios.documents import trace_value
 
 Json = dict[str, Any]

@@ -7,13 +7,13 @@ from typing import Any
 
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
+from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.problem import Options
-from quorate.explore.reference import INTERPRETER
 from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load_source
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult, Verdict
 

@@ -8,7 +8,7 @@ import pytest
 import quorate
 from quorate.engines import engine, first_of
 from quorate.explore.capabilities import Preserves
-from quorate.explore.reference import INTERPRETER
+from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.verdict import Outcome, Status
 from quorate.verdict.check import unchecked
 

@@ -18,9 +18,9 @@ from quorate.export.tla import export
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import NotARun
-from quorate.language import fair_loss
-from quorate.language.fair_loss import for_fair_runs
 from quorate.language.load import load_source
+from quorate.language.passes import fair_loss
+from quorate.language.passes.pipelines import for_fair_runs
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event

@@ -7,7 +7,7 @@ from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.export.tla import export
-from quorate.language.fair_loss import is_fair_at_times
+from quorate.language.passes.fair_loss import is_fair_at_times
 from quorate.verdict import Status
 
 from tests.prove.proving import spec

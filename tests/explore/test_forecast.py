@@ -6,9 +6,9 @@ import shlex
 
 import pytest
 from quorate.cli import run
-from quorate.explore import forecast
 from quorate.explore.problem import Options
 from quorate.explore.progress import LEVELS, Growth, Progress
+from quorate.explore.reporting import forecast
 from quorate.support.budget import Budget
 
 # The sizes of the levels in the instances of the gallery that are largest, or whose growth ends most suddenly.

@@ -12,11 +12,11 @@ from fuzz.protocol_specs import protocol_text
 from quorate.cli import run as quorate
 from quorate.explore.answer import Found
 from quorate.explore.check import check
-from quorate.explore.grouping import grouped
-from quorate.explore.history_errors import interpreter_of
+from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.problem import Options, problem
-from quorate.language.liveness import without_liveness
+from quorate.explore.reporting.grouping import grouped
 from quorate.language.load import load_source
+from quorate.language.passes.claims import without_liveness
 from quorate.report.html.page import page
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Look

@@ -7,8 +7,9 @@ from dataclasses import replace
 import pytest
 from quorate.explore.liveness import check, scope
 from quorate.explore.liveness.endless import find
-from quorate.language import fair_loss, ir, observers
+from quorate.language import ir
 from quorate.language.constructs.allowlist import Form
+from quorate.language.passes import fair_loss, observers
 from quorate.verdict import Outcome, Status
 
 from tests.explore.exploring import result, verdict_of

@@ -10,10 +10,10 @@ from catalogue import one_in
 from pages import read
 from quorate.engines import engine
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import reference_runs
 from quorate.explore.liveness.check import LivenessResults, check_liveness
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.problem import Options
-from quorate.explore.reference import reference_runs
 from quorate.language.load import load_source
 from quorate.native.fair_runs import NativeRuns, native_runs
 from quorate.report.results import PLAIN

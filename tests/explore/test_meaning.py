@@ -10,9 +10,9 @@ from quorate.debugger.session import Session
 from quorate.engines import engine
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import check
+from quorate.explore.interpreted.simulate import Walks, interpreted, simulate
+from quorate.explore.interpreted.state_graph import state_graph
 from quorate.explore.problem import Options
-from quorate.explore.simulate import Walks, interpreted, simulate
-from quorate.explore.state_graph import state_graph
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.language.load import load_source

@@ -3,8 +3,8 @@
 import pytest
 import quorate
 from quorate.checking import check_instance
+from quorate.explore.interpreted.simulate import Walks, simulate
 from quorate.explore.problem import Options
-from quorate.explore.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
+from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.explore.progress import Progress
-from quorate.explore.search import Limits, Watch, search
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.source import Source, Span

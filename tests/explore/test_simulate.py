@@ -6,9 +6,9 @@ from itertools import pairwise
 from typing import Any
 
 import pytest
+from quorate.explore.interpreted.simulate import Walks, interpreted
+from quorate.explore.interpreted.simulate import simulate as simulate_by
 from quorate.explore.problem import Options
-from quorate.explore.simulate import Walks, interpreted
-from quorate.explore.simulate import simulate as simulate_by
 from quorate.native.walks.sampling import sample
 from quorate.support.budget import Budget
 from quorate.support.machine import memory_used

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from quorate.explore.answer import TooManyStates
 from quorate.explore.check import check
+from quorate.explore.interpreted.state_graph import state_graph
 from quorate.explore.problem import Options
-from quorate.explore.state_graph import state_graph
 from quorate.interpret.instance import find_instance
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load, load_source
@@ -68,6 +68,28 @@ def test_state_graph_has_the_states_of_the_search(path: str, name: str, states: 
     assert len(set(found.edges)) == len(found.edges) == edges <= census.transitions
     assert max(found.depths) == census.depth
     assert not any(found.violated) and not found.unexplored
+
+
+BEATS = """spec Beats
+sort Node
+message Beat from Node
+network reordering
+role Node
+    durable up: Bool = false
+    action beat
+        fair
+        up := not up
+        send Beat
+liveness Beats
+    always eventually taken Node.beat
+instance two
+    Node = 2
+"""
+
+
+def test_the_graph_leaves_out_the_state_that_only_liveness_needs() -> None:
+    spec = load_source(Source("beats.spec", BEATS)).spec
+    assert len(state_graph(spec, spec.instances[0], 100).states) == check(spec, spec.instances[0]).census.states == 4
 
 
 def test_edges_are_labelled_with_their_action() -> None:

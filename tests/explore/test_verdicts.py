@@ -11,8 +11,8 @@ from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
+from quorate.explore.interpreted.reference import explore
 from quorate.explore.problem import Options, Problem
-from quorate.explore.reference import explore
 from quorate.interpret.replay import NotARun
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict

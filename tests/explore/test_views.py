@@ -9,11 +9,11 @@ import pytest
 import quorate
 from quorate.checking import check_instance
 from quorate.explore.check import check
-from quorate.explore.history_errors import interpreter_of
+from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.problem import Options, problem
 from quorate.export.tla import export
 from quorate.language.load import load_source
-from quorate.language.views import applied_view
+from quorate.language.passes.views import applied_view
 from quorate.native import build
 from quorate.native.compiler.program import generate
 from quorate.native.disk.storage import Storage

@@ -15,10 +15,10 @@ from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
 from quorate.interpret.instance import instantiate
 from quorate.interpret.overrides import with_overrides
-from quorate.language.fair_loss import needs_losses
 from quorate.language.ir import ExpectViolated, InstanceDecl, Spec
-from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.fair_loss import needs_losses
 from quorate.language.types import Message
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult

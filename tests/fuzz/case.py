@@ -11,14 +11,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options, Problem
-from quorate.explore.reference import up_to
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
-from quorate.language.fair_loss import needs_losses
 from quorate.language.load import load_source
+from quorate.language.passes.fair_loss import needs_losses
 from quorate.language.syntax.parser import read_source
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.budget import Budget

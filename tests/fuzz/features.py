@@ -8,11 +8,11 @@ from typing import Protocol
 
 from quorate.bounds import Limit
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.constraints import on_states, on_steps
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
-from quorate.language.sparse_maps.selection import has_sparse_maps
-from quorate.language.specialise import for_instance
+from quorate.language.passes.constraints import on_states, on_steps
+from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.sparse_maps.selection import has_sparse_maps
 from quorate.language.traverse import everything, subterms
 from quorate.verdict import Census
 

@@ -23,16 +23,18 @@ from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
 from quorate.native.compiler.lower.functions.actions import ActionSteps
 from quorate.native.compiler.optimise.masks import _Masks
-from quorate.prove import counterexample, obligations, prove
+from quorate.prove import prove
 from quorate.prove.counting import linear, regions
+from quorate.prove.failures import counterexample
 from quorate.prove.instance.integers import _Names
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.liveness import conditions
 from quorate.prove.logic import definedness
 from quorate.prove.logic.evaluate import SymbolicEvaluator
-from quorate.prove.obligations import Obligation
+from quorate.prove.planning import obligations
+from quorate.prove.planning.obligations import Obligation
+from quorate.prove.planning.transitions import _Taking
 from quorate.prove.solver import smtlib_names
-from quorate.prove.transitions import _Taking
 
 from tests.fuzz.solvers import without_cross_check
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
-from quorate.language.analysis import conjuncts
+from quorate.language.analyses.expressions import conjuncts
 from quorate.reduction import lifetimes, polarity, split
 from quorate.reduction.native import library
 

@@ -15,7 +15,7 @@ from quorate.prove import prove
 from quorate.prove.solver import discharge
 from quorate.prove.solver.instantiation.search import refute
 from quorate.prove.solver.process import worker
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.threads import Threads
 
 prover = worker.Prover()
@@ -52,7 +52,7 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
 @contextmanager
 def solving_here() -> Iterator[None]:
     """Use solvers of this process for the duration of a `with` statement."""
-    with patch.object(Child, "ask", ask), patch.object(discharge, "Threads", lambda _: Threads(0)):
+    with patch.object(SolverProcess, "ask", ask), patch.object(discharge, "Threads", lambda _: Threads(0)):
         yield
 
 

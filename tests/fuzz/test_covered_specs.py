@@ -11,8 +11,8 @@ from quorate.interpret.execute import Executor
 from quorate.interpret.interpreter import Interpreter, Machine, reads
 from quorate.interpret.replay import text
 from quorate.language import ir
-from quorate.language.branches import marked
 from quorate.language.load import load_source
+from quorate.language.passes.branches import marked
 from quorate.source import Source, SpecError
 
 from tests.fuzz.campaign import KINDS

@@ -12,8 +12,8 @@ from effort import counted
 from mutate import ALL, SMALL, Damage, mutated
 from pages import read
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
-from quorate.explore.reference import up_to
 from quorate.interpret.instance import default_instance
 from quorate.language.load import Loaded, load_source
 from quorate.report.formats.json import document, read_document

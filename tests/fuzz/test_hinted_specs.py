@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 from catalogue import seeds
-from quorate.prove import guidance
+from quorate.prove.planning import guidance
 
 from tests.fuzz.case import Case
 from tests.fuzz.checks.guidance import hints_prove_nothing_false

@@ -1,7 +1,7 @@
 """A view changes no result of a random spec, unless the verdict names it as an assumption."""
 
 import pytest
-from quorate.language import views
+from quorate.language.passes import views
 
 from tests.fuzz.campaign import Campaign
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.search import Limits, Watch, search
+from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, trace_from_states
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, Status, Step, Trace, show

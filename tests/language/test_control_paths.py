@@ -8,7 +8,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Interpreter, Taken
 from quorate.language import control_paths as cp
 from quorate.language.load import load_source
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.source import Source
 
 HEAD = """spec Paths

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.language import ir
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.language.traverse import free as free_names
 from quorate.prove.instance.induction import prove_instance
 from quorate.source import Source

@@ -8,7 +8,7 @@ import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language.load import reload
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event
 from quorate.verdict import Status

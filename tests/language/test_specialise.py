@@ -2,12 +2,21 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
+from quorate.interpret.instance import default_instance
 from quorate.language import ir
-from quorate.language.history import without_history
-from quorate.language.specialise import for_instance, with_limits
+from quorate.language.passes.history import without_history
+from quorate.language.passes.limits import with_limits
+from quorate.language.passes.pipelines import for_instance
 from quorate.language.types import show
 from typed import action, body, shown, spec, variable
+
+
+def instance_with(**limits):
+    return replace(default_instance(spec(GHOSTS)), limits=tuple(limits.items()))
+
 
 GHOSTS = """
 spec Ghosts
@@ -149,7 +158,7 @@ def test_a_spec_that_needs_all_its_ghost_state_is_unchanged() -> None:
         "spec Plain\nstate x: 0..3 = 0\naction step\n    require x < 3\n    x := x + 1\ninvariant I\n    x <= 3\n"
     )
     assert without_history(of) is of
-    assert with_limits(of, {}) is of
+    assert with_limits(of, instance_with()) is of
 
 
 def test_sent_messages_are_kept_if_a_guard_or_choice_reads_them() -> None:
@@ -266,5 +275,5 @@ def test_recorded_messages_are_not_in_transit() -> None:
 
 def test_limits_without_effect_do_not_change_the_spec() -> None:
     of = spec("spec Plain\nstate x: Bool = true\naction flip\n    x := not x\n")
-    assert with_limits(of, {"crashes": 1, "timeouts": 1, "messages": 1}) == of
-    assert action(of, "flip").body == action(with_limits(of, {"messages": 0}), "flip").body
+    assert with_limits(of, instance_with(crashes=1, timeouts=1, messages=1)) == of
+    assert action(of, "flip").body == action(with_limits(of, instance_with(messages=0)), "flip").body

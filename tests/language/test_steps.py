@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.formatting.formatter import formatted
-from quorate.language.meaning import differences
+from quorate.language.analyses.meaning import differences
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source

@@ -12,7 +12,7 @@ from typing import Literal
 
 from pages import read
 from quorate.language import ir
-from quorate.language.liveness import bound_names, formulas
+from quorate.language.analyses.liveness import bound_names, formulas
 from quorate.language.load import Loaded, load_source
 from quorate.language.traverse import binders, children
 from quorate.language.types import show

@@ -6,12 +6,12 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.explore.answer import FAULT, Answer, End
+from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.reference import explore as interpreted
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.native.engine import explore as compiled
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.explore.problem import Options, Problem
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import paths
 from quorate.native.compiler.affected_properties import Touch
 

@@ -15,7 +15,7 @@ from quorate.native.compiler.optimise.masks import mask_of, use_masks
 from quorate.native.compiler.optimise.sharing import share
 from quorate.native.compiler.print_c import program_text
 
-X, Y, Z = (c.Name(wish, c.WORD) for wish in "xyz")
+X, Y, Z = (c.Name(name_hint, c.WORD) for name_hint in "xyz")
 STATE = c.Name("s", c.STATE)
 BINARY = {
     "+": operator.add,

@@ -15,8 +15,8 @@ import pytest
 from catalogue import BUGS, SPECS, instance, names, sample, spec_of
 from pages import BLOCKS, read
 from quorate.explore.answer import End
+from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options
-from quorate.explore.reference import explore as interpreted
 from quorate.language.ir import ExpectStates, Spec
 from quorate.language.syntax.parser import read_source
 from quorate.native.compiler.program import generate

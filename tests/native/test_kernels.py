@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 from quorate.explore.answer import DEADLOCK, FAULT
+from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options
-from quorate.explore.reference import explore as interpreted
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_ROOM

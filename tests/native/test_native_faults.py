@@ -10,8 +10,8 @@ from textwrap import indent
 import pytest
 from catalogue import one_in, sample
 from quorate.engines import engine
+from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options
-from quorate.explore.reference import explore as interpreted
 from quorate.native.engine import explore
 
 from tests.explore.exploring import first, spec_of, verdict_of

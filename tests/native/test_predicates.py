@@ -13,7 +13,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Property
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 
 SPECS = sorted((Path(__file__).parents[2] / "specs").glob("*.spec"))
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from quorate.language.analysis import Analysis
-from quorate.language.protection import Protection
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.protection import Protection
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both

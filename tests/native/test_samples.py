@@ -6,11 +6,11 @@ from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
-from quorate.explore import sample
 from quorate.explore.answer import End
+from quorate.explore.interpreted import sample
+from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.explore.liveness.check import check_liveness
 from quorate.explore.problem import Options, Problem
-from quorate.explore.sample import EnginesDiffer
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
 from quorate.native import engine as native

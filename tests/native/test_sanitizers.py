@@ -38,7 +38,7 @@ print("clean")
 WALK = """
 import os, sys
 from quorate.explore.problem import Options
-from quorate.explore.simulate import Walks, simulate
+from quorate.explore.interpreted.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.walks.sampling import sample

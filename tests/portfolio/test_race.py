@@ -8,9 +8,9 @@ import quorate
 from quorate import engines
 from quorate.explore.check import check
 from quorate.explore.engine import UNREPEATABLE
+from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
-from quorate.explore.reference import INTERPRETER
 from quorate.native import kernels
 from quorate.native.build import BuildError
 from quorate.portfolio import child

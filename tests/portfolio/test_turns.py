@@ -12,9 +12,9 @@ from catalogue import SPECS, loaded
 from quorate import checking
 from quorate.cli import run
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import INTERPRETER, up_to
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
-from quorate.explore.reference import INTERPRETER, up_to
 from quorate.portfolio import team
 from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.portfolio.members import HUNT, REDUCED, SERIAL

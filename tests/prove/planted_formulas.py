@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import _Lowering
-from quorate.prove import guidance, obligations, quorums, transitions
 from quorate.prove.counting import facts, thresholds
 from quorate.prove.logic import choices, definedness, evaluate, normal_forms, values
+from quorate.prove.planning import guidance, obligations, quorums, transitions
 from quorate.prove.solver import smtlib
 
 from tests.fuzz.planted import Edit

@@ -11,7 +11,7 @@ from pathlib import Path
 from quorate.language.ir import Spec
 from quorate.language.load import load, load_source
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, ProofPlan, plan
+from quorate.prove.planning.obligations import Obligation, ProofPlan, plan
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions

@@ -9,9 +9,9 @@ from catalogue import by_spec, sample
 from mutants import MUTANTS, is_proved, load_mutant
 from proving import changed, refutations
 from quorate.language.load import load, load_source
-from quorate.prove.obligations import plan
+from quorate.prove.planning.obligations import plan
+from quorate.prove.planning.selection import selected
 from quorate.prove.prove import planned
-from quorate.prove.selection import selected
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 import pytest
 from proving import failed, verdict
 from quorate.prove.counting import differences
-from quorate.prove.cross_check import FalseProof
 from quorate.prove.logic import terms as t
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here

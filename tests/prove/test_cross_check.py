@@ -7,9 +7,9 @@ import time
 import pytest
 from proving import spec, verdict
 from quorate.prove import prove as prover
-from quorate.prove.cross_check import FalseProof, _time_limit, cross_check
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Script
+from quorate.prove.validation.cross_check import FalseProof, _time_limit, cross_check
 from quorate.verdict import Assurance
 
 

@@ -15,11 +15,11 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language.ir import Expr
 from quorate.language.load import load
-from quorate.prove.assumptions import Assumption
-from quorate.prove.obligations import ProofPlan, plan, stated
-from quorate.prove.prove import growing
+from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import ProofPlan, plan, stated
+from quorate.prove.prove import for_proof
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
-from quorate.prove.structure import Decoder, Structure
 
 SPECS = Path(__file__).parent.parent.parent / "specs"
 ROUNDS = str(Path(__file__).with_name("rounds.spec"))
@@ -55,7 +55,7 @@ def models(
 
 @pytest.fixture(scope="module", params=one_in(4, FILES))
 def planned(request: pytest.FixtureRequest) -> ProofPlan:
-    return plan(growing(load(SPECS / request.param).spec))
+    return plan(for_proof(load(SPECS / request.param).spec))
 
 
 def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.prove.obligations import plan
+from quorate.prove.planning.obligations import plan
 from quorate.verdict import Assurance
 
 from tests.prove.proving import spec, verdict

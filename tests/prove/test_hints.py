@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.prove.obligations import Obligation, plan
+from quorate.prove.planning.obligations import Obligation, plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
 

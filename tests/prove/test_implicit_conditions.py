@@ -9,7 +9,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.prove import growing, prove
+from quorate.prove.prove import for_proof, prove
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
@@ -210,7 +210,7 @@ def test_a_property_named_definedness_is_an_ordinary_one():
 
 def inductive(text):
     spec = loaded(text).spec
-    return prove_instance(growing(spec), spec.instances[0], 1, 5.0).assurance is Assurance.INDUCTIVE
+    return prove_instance(for_proof(spec), spec.instances[0], 1, 5.0).assurance is Assurance.INDUCTIVE
 
 
 def test_a_limit_on_messages_in_transit_does_not_limit_the_sent_ones():

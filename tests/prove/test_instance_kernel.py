@@ -7,7 +7,6 @@ from proving import spec
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.language.control_paths import paths
-from quorate.prove.cross_check import FalseProof
 from quorate.prove.instance import induction, unrolling
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import _Induction, prove_instance
@@ -15,7 +14,8 @@ from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.kernel import InvalidProof
 from quorate.prove.logic import terms as t
-from quorate.prove.transitions import transition
+from quorate.prove.planning.transitions import transition
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here

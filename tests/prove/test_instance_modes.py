@@ -14,8 +14,8 @@ from quorate.explore.problem import Options
 from quorate.language.ir import Spec
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.obligations import plan
-from quorate.prove.prove import ProofProgress, growing, prove
+from quorate.prove.planning.obligations import plan
+from quorate.prove.prove import ProofProgress, for_proof, prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.exploration import answer
 from quorate.report.text.proof import report
@@ -42,7 +42,7 @@ def explored(read: Spec, depth: int = 4) -> Found:
 
 
 def inductive(read: Spec, k: int = 1) -> bool:
-    return prove_instance(growing(read), read.instances[0], k, 10.0).assurance is Assurance.INDUCTIVE
+    return prove_instance(for_proof(read), read.instances[0], k, 10.0).assurance is Assurance.INDUCTIVE
 
 
 @pytest.mark.parametrize(("positions", "expected"), [(1, {"Low": 2}), (2, {"Low": 2}), (3, {"Low": 2, "Small": 3})])

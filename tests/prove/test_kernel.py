@@ -6,10 +6,10 @@ from textwrap import dedent
 import pytest
 from quorate.prove import kernel
 from quorate.prove import prove as prover
-from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.kernel import Accepted, InvalidProof, accept
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable
+from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.prove import planned, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.queries import QuerySession

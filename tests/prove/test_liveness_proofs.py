@@ -8,7 +8,7 @@ import pytest
 from fair_runs import Runs
 from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.prove.liveness.plan import with_liveness
-from quorate.prove.obligations import plan
+from quorate.prove.planning.obligations import plan
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
 from quorate.report.text.proof import report
 from quorate.report.text.style import Look

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.prove.cross_check import FalseProof
 from quorate.prove.liveness.helpful import HelpfulSteps, _Course
 from quorate.prove.liveness.obligations import RankingObligations
 from quorate.prove.liveness.ranking import FiniteSets
 from quorate.prove.logic import terms as t
 from quorate.prove.prove import planned
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import validate
 
 from tests.prove.proving import spec, verdict

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.language.load import load
-from quorate.prove import vacuity
 from quorate.prove.prove import prove
+from quorate.prove.reporting import vacuity
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
 from quorate.verdict import Assurance

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from catalogue import one_in, sample, seeds
 from proving import SPECS, until_refuted, verdict, without_lemma
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.verdict import Assurance
 
 LONG = {
@@ -69,13 +69,13 @@ def test_proof_succeeds_with_every_seed(name: str, seed: int) -> None:
 def test_missing_lemma_gives_a_small_counterexample(name: str, lemma: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Every lemma is needed. Without it, a few solver requests find a state that only this lemma excludes."""
     requests: list[object] = []
-    ask = Child.ask
+    ask = SolverProcess.ask
 
-    def counted(child: Child, request: Mapping[str, Any], seconds: float) -> dict[str, Any]:
+    def counted(child: SolverProcess, request: Mapping[str, Any], seconds: float) -> dict[str, Any]:
         requests.append(request["op"])
         return ask(child, request, seconds)
 
-    monkeypatch.setattr(Child, "ask", counted)
+    monkeypatch.setattr(SolverProcess, "ask", counted)
     found = until_refuted(without_lemma(TEXTS[name], lemma), FACTS)
     assert len(requests) < QUESTIONS
     assert found.assurance is Assurance.INCONCLUSIVE

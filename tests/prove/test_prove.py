@@ -18,11 +18,11 @@ from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.explain import page
 from quorate.infer.suggest import suggesting, with_suggestions
 from quorate.language.load import load
-from quorate.prove.obligations import plan
-from quorate.prove.prove import growing, prove
+from quorate.prove.planning.obligations import plan
+from quorate.prove.prove import for_proof, prove
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
-from quorate.prove.solver.process.worker_pool import CannotStart, Child, end_idle_solvers
+from quorate.prove.solver.process.worker_pool import CannotStart, SolverProcess, end_idle_solvers
 from quorate.prove.solver.queries import QuerySession
 from quorate.prove.solver.results import Discharged
 from quorate.source import SpecError
@@ -339,8 +339,8 @@ def test_spec_without_obligations_raises_an_error(code: str, text: str) -> None:
 
 
 def test_seconds_of_an_obligation_exclude_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
-    ask = Child.ask
-    monkeypatch.setattr(Child, "ask", lambda *given: {**ask(*given), "seconds": 64.0})
+    ask = SolverProcess.ask
+    monkeypatch.setattr(SolverProcess, "ask", lambda *given: {**ask(*given), "seconds": 64.0})
     obligations = plan(spec(COUNTER.format(guard="N")))
     found = Discharger(obligations, ProofOptions(jobs=1), HintCache(None)).run(obligations.obligations)
     assert {r.seconds % 64 for r in found} == {0} and any(r.seconds for r in found)
@@ -466,7 +466,7 @@ def test_smt2_files_are_unsatisfiable(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_interrupt_keeps_finished_results() -> None:
-    obligations = plan(growing(load(SPECS / "peterson.spec").spec))
+    obligations = plan(for_proof(load(SPECS / "peterson.spec").spec))
     discharger = Discharger(obligations, ProofOptions(cache=False, jobs=1), HintCache(None))
     seen: list[str] = []
 
@@ -483,7 +483,7 @@ def test_interrupt_keeps_finished_results() -> None:
 
 @pytest.mark.slow
 def test_solver_that_does_not_answer_is_killed() -> None:
-    child = Child()
+    child = SolverProcess()
     slow = {"op": "prove", "declarations": "(declare-fun f (Int) Int)", "assertions": _HARD, "options": {},
             "simple": False, "fresh": True, "steps": 4_000_000_000}  # fmt: skip
     try:
@@ -498,16 +498,16 @@ def test_solver_that_crashes_in_limited_address_space_is_out_of_memory(monkeypat
     end_idle_solvers()
     monkeypatch.setattr("quorate.support.processes.module", lambda _: [sys.executable, "-c", "import os; os.abort()"])
     with pytest.raises(CannotStart):
-        Child().ask({}, 20.0)
+        SolverProcess().ask({}, 20.0)
     monkeypatch.setattr("resource.getrlimit", lambda _: (1 << 26, 1 << 26))
     with pytest.raises(MemoryError):
-        Child().ask({}, 20.0)
+        SolverProcess().ask({}, 20.0)
 
 
 def test_reused_solver_process_has_no_earlier_clauses() -> None:
     solve = {"op": "solve", "assumptions": [1], "steps": 10_000, "smallest": False, "kept": [], "model": []}
     end_idle_solvers()
-    first, second = Child(), Child()
+    first, second = SolverProcess(), SolverProcess()
     first.ask({"op": "clauses", "clauses": [[-1]]}, 600)
     assert first.ask(solve, 600)["answer"] == "unsat"
     process = first.process
@@ -521,7 +521,7 @@ def test_solver_process_that_owes_an_answer_is_not_reused(monkeypatch: pytest.Mo
     def interrupted(*_: object) -> str:
         raise KeyboardInterrupt
 
-    child = Child()
+    child = SolverProcess()
     child.ask({"op": "clauses", "clauses": [[1]]}, 600)
     monkeypatch.setattr(child, "_answer", interrupted)
     with pytest.raises(KeyboardInterrupt):
@@ -533,7 +533,7 @@ def test_solver_process_that_owes_an_answer_is_not_reused(monkeypatch: pytest.Mo
 
 def test_closed_solver_is_not_restarted() -> None:
     """Regression: an interrupted proof continued until new solver processes had answered."""
-    child = Child()
+    child = SolverProcess()
     child.close()
     assert child.ask({"op": "prove"}, 1.0)["answer"] == "unknown"
     assert child.process is None
@@ -541,8 +541,8 @@ def test_closed_solver_is_not_restarted() -> None:
 
 _ASKING = """
 import json, sys
-from quorate.prove.solver.process.worker_pool import Child
-child = Child()
+from quorate.prove.solver.process.worker_pool import SolverProcess
+child = SolverProcess()
 print(child.start().pid, flush=True)
 child.ask(json.loads(sys.argv[1]), 600)
 """

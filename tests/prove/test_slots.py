@@ -6,9 +6,9 @@ from contextlib import closing
 
 import pytest
 from proving import spec, verdict
-from quorate.prove.counterexample import confirmed
-from quorate.prove.obligations import plan
-from quorate.prove.prove import growing
+from quorate.prove.failures.counterexample import confirmed
+from quorate.prove.planning.obligations import plan
+from quorate.prove.prove import for_proof
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
 from quorate.prove.solver.slots import with_slots
 from quorate.verdict import Assurance, Status
@@ -51,7 +51,7 @@ action alarm
 
 @pytest.mark.parametrize(("lemmas", "failures"), [(HEARD, 1), (HEARD + PAST, 0)])
 def test_slots_give_the_same_answers_with_fewer_clauses(lemmas: str, failures: int) -> None:
-    of = plan(growing(spec(NOTES + lemmas)))
+    of = plan(for_proof(spec(NOTES + lemmas)))
     exact, found = scope(of, 2), 0
     with closing(FiniteCheck(exact, 10)) as whole, closing(FiniteCheck(with_slots(exact, of.spec), 10)) as few:
         for o in (o for o in of.obligations if not o.decided):

@@ -8,7 +8,7 @@ import pytest
 from proving import failed, spec, verdict
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.prove.prove import growing
+from quorate.prove.prove import for_proof
 from quorate.prove.solver.budget import Budget
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED
@@ -309,7 +309,7 @@ action idle
 invariant Fine
     true
 """)
-    assert {a.qualified for a in of.actions} <= {a.qualified for a in growing(of).actions}
+    assert {a.qualified for a in of.actions} <= {a.qualified for a in for_proof(of).actions}
 
 
 def must_not_be_proved(body: str, sizes: str = "Node = 2\n    Place = 2", limits: str = "") -> list[str]:

@@ -16,10 +16,10 @@ from planted_formulas import FORMULAS, REVERTED, TEXT
 from proving import SPECS, spec, verdict
 from quorate.language.load import load
 from quorate.prove import prove as prover
-from quorate.prove.cross_check import FalseProof
 from quorate.prove.prove import planned, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import usual_work, validate
 from quorate.report.text.proof import report
 from quorate.report.text.style import Look

@@ -3,8 +3,8 @@
 import pytest
 import quorate
 from catalogue import THOROUGH
+from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
-from quorate.explore.reference import up_to
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.portfolio.members import REDUCED

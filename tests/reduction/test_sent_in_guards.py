@@ -8,8 +8,8 @@ from textwrap import indent
 import pytest
 import quorate
 from catalogue import PROTOCOLS
+from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.explore.problem import Options, problem
-from quorate.explore.sample import EnginesDiffer
 from quorate.language.ir import build
 from quorate.reduction.native.engine import search
 from quorate.reduction.split import obstacles, split

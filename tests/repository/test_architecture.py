@@ -150,15 +150,21 @@ def test_an_import_cycle_is_found() -> None:
 
 
 def test_the_search_does_not_depend_on_the_language() -> None:
-    names = list(imported(CHECKER / "explore" / "search.py"))
+    names = list(imported(CHECKER / "explore" / "interpreted" / "search.py"))
     assert names
     assert not [name for name in names if name.startswith("quorate.language")]
 
 
 def test_the_interpreter_does_not_share_the_lowering_that_it_checks() -> None:
     native_only = ("quorate.language.control_paths", "quorate.native")
-    for path in sorted([*(CHECKER / "interpret").glob("*.py"), *(CHECKER / "explore").glob("*.py")]):
+    searches = (path for path in (CHECKER / "explore").rglob("*.py") if "liveness" not in path.parts)
+    for path in sorted([*(CHECKER / "interpret").glob("*.py"), *searches]):
         assert not [name for name in imported(path) if name.startswith(native_only)], label(path)
+
+
+def test_no_analysis_depends_on_a_pass() -> None:
+    for path in sorted((CHECKER / "language" / "analyses").glob("*.py")):
+        assert not [name for name in imported(path) if name.startswith("quorate.language.passes")], label(path)
 
 
 def _does_io(node: ast.AST) -> bool:

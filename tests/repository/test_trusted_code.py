@@ -8,7 +8,7 @@ import pytest
 PACKAGE = Path(__file__).parents[2] / "checker" / "quorate"
 
 PARTS = {
-    "the kernel": "prove/kernel.py prove/assumptions.py prove/liveness/rule.py prove/instance/queries.py",
+    "the kernel": "prove/kernel.py prove/planning/assumptions.py prove/liveness/rule.py prove/instance/queries.py",
     "the parser and elaboration": "language/syntax/*.py language/syntax/*.lark "
     "language/elaborate/**/*.py language/ir/*.py",
     "refinement": "language/refinement/*.py",
@@ -16,9 +16,9 @@ PARTS = {
     "finiteness": "prove/liveness/finiteness.py prove/liveness/orders.py prove/liveness/conditions.py",
     "the solver's text": "prove/solver/smtlib*.py prove/solver/queries.py prove/solver/cache.py "
     "prove/solver/process/worker.py prove/solver/instantiation/ground.py prove/logic/normal_forms.py",
-    "the plan and the formulas": "prove/logic/*.py prove/counting/*.py prove/obligations.py prove/guidance.py "
-    "prove/transitions.py prove/liveness/obligations.py prove/liveness/helpful.py prove/liveness/ranking.py "
-    "prove/liveness/simplify.py language/control_paths.py",
+    "the plan and the formulas": "prove/logic/*.py prove/counting/*.py prove/planning/obligations.py "
+    "prove/planning/guidance.py prove/planning/transitions.py prove/liveness/obligations.py prove/liveness/helpful.py "
+    "prove/liveness/ranking.py prove/liveness/simplify.py language/control_paths.py",
     "the validation": "prove/validation/*.py prove/instance/validation.py",
 }
 

@@ -72,8 +72,8 @@ def test_all_other_modules_leave_the_clock_to_a_budget_or_a_stopwatch():
         # These measure CPU time.
         "support/host.py",
         "cli/proving.py",
-        "explore/search.py",
-        "prove/cross_check.py",
+        "explore/interpreted/search.py",
+        "prove/validation/cross_check.py",
         "prove/solver/process/worker.py",
         "prove/solver/profile.py",
     }

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
-from quorate.explore.reference import up_to
 from quorate.verdict import Outcome
 
 from tests.fuzz.campaign import Campaign

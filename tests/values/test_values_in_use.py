@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from quorate.conform.conformance import ConformanceOptions, conform
+from quorate.explore.interpreted.reference import explore
 from quorate.explore.problem import Options
-from quorate.explore.reference import explore
 from quorate.interpret.display import from_value, to_value
 from quorate.interpret.instance import instantiate
 from quorate.language import types as ty

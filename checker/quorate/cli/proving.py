@@ -98,7 +98,7 @@ def _prove(loaded: Loaded, request: ProofRequest, console: Console, watcher: Wat
 
 
 def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, recall: bool) -> Verdict:
-    from quorate.prove.prove import ProofProgress, growing, prove
+    from quorate.prove.prove import ProofProgress, for_proof, prove
     from quorate.prove.solver.budget import patience, steps
 
     options = proof_options(**request.solver, total=Budget(request.time_limit))
@@ -141,7 +141,7 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
             from quorate.interpret.instance import selected_instances
             from quorate.prove.instance.induction import prove_instance
 
-            [decl] = selected_instances(spec := growing(loaded.spec), [request.instance], request.overrides)
+            [decl] = selected_instances(spec := for_proof(loaded.spec), [request.instance], request.overrides)
             verdict = prove_instance(spec, decl, request.k, options.timeout, progress)
             if changes := ", ".join(f"{name} = {value}" for name, value in request.overrides.items()):
                 verdict = replace(verdict, notes=(f"this is the instance {decl.name} with {changes}", *verdict.notes))

@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
 from quorate.conform.match.successors import GivenUp
-from quorate.conform.match.trace_instance import without_properties
 from quorate.conform.pieces.doubts import CUT_OFF
 from quorate.conform.pieces.piece_check import MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
@@ -22,8 +21,9 @@ from quorate.conform.stepping.action_bodies import later_assertions
 from quorate.conform.stepping.foldable import Foldable
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
-from quorate.language.first_elements import ordered_sorts
-from quorate.language.peeks import peeked
+from quorate.language.analyses.first_elements import ordered_sorts
+from quorate.language.passes.peeks import peeked
+from quorate.language.passes.pipelines import for_traces
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
@@ -73,7 +73,7 @@ def conform(
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
-    written, spec = spec, without_properties(spec)
+    written, spec = spec, for_traces(spec)
     _check_ordered(spec, trace.header)
     job = PieceJob(
         spec,

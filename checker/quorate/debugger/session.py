@@ -26,9 +26,9 @@ from quorate.interpret.watching import Watcher, property_named
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.liveness import without_liveness
 from quorate.language.load import expressions_about
-from quorate.language.specialise import with_bounds
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.pipelines import for_stepping
 from quorate.report.text.trace import event
 from quorate.source import Diagnostic, SpecError
 from quorate.steering.saved_runs import SavedRun, repeat
@@ -66,7 +66,7 @@ class Session:
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         self.spec, self.decl = spec, decl
         # Ghost state is kept, unlike in a search, so that expressions can use it.
-        bounded = without_liveness(with_bounds(spec, decl))
+        bounded = without_liveness(for_stepping(spec, decl))
         self._interpreter = Interpreter(instantiate(bounded, decl))
         self._start = first_state(self._interpreter)
         self._taken: tuple[Taken, ...] = ()

@@ -3,5 +3,5 @@
 * An engine states what it preserves and accepts (`capabilities.py`): exact counts, shortest runs, deadlocks and
   fairness. The choice of an engine, the expectations that a verdict decides, and its notes follow from this value.
 * A view belongs to a search, not to the spec. Only `check` puts it into a `Problem`, so all else sees every state.
-  Stored states are real ones, beside their view. Only `language/views.py` can show that a view hides nothing.
+  Stored states are real ones, beside their view. Only `language/passes/views.py` can show that a view hides nothing.
 """

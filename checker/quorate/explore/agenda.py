@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from quorate.explore.expectations import as_written
+from quorate.explore.reporting.expectations import as_written
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, Topic, expect_line

@@ -8,7 +8,7 @@ from typing import Any
 
 from quorate.bounds import Bound
 from quorate.explore.capabilities import Preserves
-from quorate.language.views import AppliedView
+from quorate.language.passes.views import AppliedView
 from quorate.support.budget import cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict.coverage import Spread

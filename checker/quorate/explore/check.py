@@ -11,32 +11,33 @@ from dataclasses import replace
 from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
-from quorate.explore.coverage import coverage_of
 from quorate.explore.engine import Engine, ReducedAnswer
-from quorate.explore.expectations import expectations, notes
-from quorate.explore.grouping import grouped
-from quorate.explore.history_errors import interpreter_of
-from quorate.explore.left_out import with_left_out
+from quorate.explore.interpreted.history_errors import interpreter_of
+from quorate.explore.interpreted.left_out import with_left_out
+from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.reference import INTERPRETER
-from quorate.explore.terminal_advice import terminal_advice
-from quorate.explore.unchecked import with_unchecked_deadlock
-from quorate.explore.views import under_view, with_hidden_findings
+from quorate.explore.reporting.coverage import coverage_of
+from quorate.explore.reporting.expectations import expectations, notes
+from quorate.explore.reporting.grouping import grouped
+from quorate.explore.reporting.terminal_advice import terminal_advice
+from quorate.explore.reporting.unchecked import with_unchecked_deadlock
+from quorate.explore.reporting.views import under_view, with_hidden_findings
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
-from quorate.language.analysis import Analysis, has_assertions
-from quorate.language.branches import marked
-from quorate.language.first_elements import ordered_sorts
-from quorate.language.liveness import checked_liveness, without_liveness
-from quorate.language.senders import delivery_notes
-from quorate.language.views import applied_view, hidden_variables
+from quorate.language.analyses.expressions import Analysis, has_assertions
+from quorate.language.analyses.first_elements import ordered_sorts
+from quorate.language.analyses.liveness import checked_liveness
+from quorate.language.analyses.senders import delivery_notes
+from quorate.language.passes.branches import marked
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.views import applied_view, hidden_variables
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
 

@@ -10,16 +10,16 @@ from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
 from quorate.explore.progress import Progress
-from quorate.explore.vacuity import probes
+from quorate.explore.reporting.vacuity import probes
 from quorate.explore.visited import Visited
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import fault_in_step
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.branches import Marked
-from quorate.language.views import AppliedView
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.branches import Marked
+from quorate.language.passes.views import AppliedView
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.frozen import frozen

@@ -13,10 +13,10 @@ from quorate.export.terms import AND, OR, Tla, after, bullets, call, equation, i
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.endless import node_types
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
-from quorate.language.endless import node_types
 from quorate.language.ir import build
-from quorate.language.order_bounds import passed_orders
 from quorate.language.traverse import bottom_up, statements
 from quorate.support.frozen import frozen
 

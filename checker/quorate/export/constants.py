@@ -14,7 +14,7 @@ from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import everything, free
 from quorate.source import Span
 

@@ -17,7 +17,7 @@ from quorate.export.expressions import TlaScope
 from quorate.export.terms import OPEN, Row, Tla, equation, headed, infix, of_rows
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import conjuncts
+from quorate.language.analyses.expressions import conjuncts
 from quorate.language.ir import build
 
 

@@ -18,11 +18,11 @@ from quorate.export.terms import AND, Row, Tla, after, call, indented, infix, ju
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.constraints import on_states, on_steps, or_unchanged
+from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.ir import build
-from quorate.language.order_bounds import false_past_the_end
+from quorate.language.passes.constraints import on_states, on_steps, or_unchanged
+from quorate.language.passes.views import hidden_variables
 from quorate.language.traverse import everything, unused_uids
-from quorate.language.views import hidden_variables
 
 
 class Module:

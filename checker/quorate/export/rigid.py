@@ -10,9 +10,9 @@ from quorate.export.expressions import TlaExpressions
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.failures import Ranges
+from quorate.language.analyses.failures import Ranges
+from quorate.language.analyses.order_bounds import LAST
 from quorate.language.ir import build
-from quorate.language.order_bounds import LAST
 from quorate.language.traverse import free
 
 

@@ -35,8 +35,9 @@ from quorate.export.terms import (
 )
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
+from quorate.language.analyses.liveness import fair_leaders, is_about_steps
 from quorate.language.ir import build
-from quorate.language.liveness import fair_leaders, is_about_steps, with_fair_copies
+from quorate.language.passes.fair_copies import with_fair_copies
 
 Avoided: TypeAlias = Mapping[str, ir.Expr | None]
 """Some steps: for the qualified name of an action, a condition on its parameters and the step, or None for all."""

@@ -13,13 +13,13 @@ from quorate.export.names import identifier, module_name, names_of
 from quorate.export.unsupported import unsupported
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.constraints import on_states, on_steps
-from quorate.language.endless import endless_orders
-from quorate.language.fair_loss import for_fair_runs, has_more_steps
-from quorate.language.liveness import without_liveness
-from quorate.language.order_bounds import OrderBounds
-from quorate.language.specialise import for_instance, with_limits
+from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.order_bounds import OrderBounds
+from quorate.language.passes.constraints import on_states, on_steps
+from quorate.language.passes.fair_loss import has_more_steps
+from quorate.language.passes.limits import with_limits
+from quorate.language.passes.pipelines import for_fair_runs, for_instance, for_safety
 from quorate.language.traverse import unused_uids
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
@@ -77,10 +77,8 @@ def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
         raise unsupported("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
     live = tuple(p.name for p in small.liveness)
     fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True, view=None)
-    losing = (
-        with_limits(for_fair_runs(spec, decl), dict(decl.limits)) if has_more_steps(small) else for_instance(spec, fair)
-    )
-    return instantiate(for_instance(without_liveness(spec), decl), decl), instantiate(losing, fair)
+    losing = with_limits(for_fair_runs(spec, decl), decl) if has_more_steps(small) else for_instance(spec, fair)
+    return instantiate(for_safety(spec, decl), decl), instantiate(losing, fair)
 
 
 def _shape(instance: Instance) -> object:

@@ -6,7 +6,7 @@ from collections.abc import Set as AbstractSet
 from dataclasses import replace
 
 from quorate.explore.answer import Answer, End
-from quorate.explore.left_out import with_left_out
+from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress

@@ -11,21 +11,21 @@ from dataclasses import replace
 from quorate.explore.answer import DEADLOCK, Answer, End
 from quorate.explore.check import Extent, extent, to_verdict
 from quorate.explore.engine import Unavailable
-from quorate.explore.history_errors import unchecked_history
-from quorate.explore.left_out import with_left_out
+from quorate.explore.interpreted.history_errors import unchecked_history
+from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.terminal_advice import terminal_advice
-from quorate.explore.unchecked import with_unchecked_liveness
+from quorate.explore.reporting.terminal_advice import terminal_advice
+from quorate.explore.reporting.unchecked import with_unchecked_liveness
 from quorate.hunt.rounds import Hunt, search
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language.liveness import checked_liveness, without_liveness
+from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import requested_invariants
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance, for_safety
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict
@@ -115,7 +115,7 @@ def question_of(
     liveness: Collection[str] = (),
 ) -> Problem:
     """The problem for a hunt in an instance, without its liveness properties."""
-    interpreter = Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl))
+    interpreter = Interpreter(instantiate(for_safety(spec, decl), decl))
     return question_for(interpreter, options, witnesses, liveness)
 
 

@@ -16,12 +16,12 @@ from random import Random
 from typing import TypeAlias
 
 from quorate.explore.engine import Unavailable
+from quorate.explore.interpreted.simulate import WalkProgress
 from quorate.explore.liveness.check import LivenessResults, graphs_of, unknown, unsupported
 from quorate.explore.liveness.confirmation import Confirmation
 from quorate.explore.liveness.questions import FoundRun
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.simulate import WalkProgress
 from quorate.hunt.fair_walker import FairWalker, FairWalking
 from quorate.hunt.rounds import (
     GROWTH_ROUNDS,
@@ -36,8 +36,8 @@ from quorate.hunt.strategies import draw_strategy, usual_strategy
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
 from quorate.language import ir
-from quorate.language.endless import endless_orders
-from quorate.language.liveness import checked_liveness
+from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.liveness import checked_liveness
 from quorate.native.engine import EVERY, step_work
 from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MOST_ROOM, compiling

@@ -18,9 +18,9 @@ from operator import add
 from quorate.bounds import Bound
 from quorate.explore.answer import Answer, End, Found
 from quorate.explore.capabilities import Preserves
+from quorate.explore.interpreted.simulate import WalkProgress
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.simulate import WalkProgress
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.optimiser import Optimiser
 from quorate.hunt.shortening import shortened, tidied

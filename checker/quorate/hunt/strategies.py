@@ -15,7 +15,7 @@ from typing import TypeAlias
 from quorate.explore.problem import Problem
 from quorate.hunt.features import Aspect, StateLeaf
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler.lower.functions.gates import is_fault
 from quorate.native.compiler.state_packing import Layout
 from quorate.support.frozen import frozen

@@ -12,10 +12,10 @@ from dataclasses import replace
 
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
-from quorate.explore.forecast import command_line
+from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
-from quorate.explore.reference import INTERPRETER
+from quorate.explore.reporting.forecast import command_line
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.hunt.unproved_liveness import liveness_refutation

@@ -24,8 +24,8 @@ from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
 from quorate.prove.counting.counters import counter_advice
-from quorate.prove.known_start import with_known_steps
-from quorate.prove.prove import growing
+from quorate.prove.planning.known_start import with_known_steps
+from quorate.prove.prove import for_proof
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status
@@ -106,7 +106,7 @@ class _Session:
             self.enter("exploring")
             try:
                 self.clauses = ClauseSource(
-                    with_known_steps(growing(self.spec)), self.options.seed, lambda _: self.verifier.tick()
+                    with_known_steps(for_proof(self.spec)), self.options.seed, lambda _: self.verifier.tick()
                 )
             except Unavailable as reason:
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
@@ -148,7 +148,7 @@ class _Session:
 
     def rest_of_false(self) -> Iterator[Conjecture]:
         """The clauses of false lemmas, some of which may be true."""
-        for p in growing(self.spec).properties if self.verifier.false else ():
+        for p in for_proof(self.spec).properties if self.verifier.false else ():
             if p.name in self.verifier.false and len(p.clauses) > 1:
                 yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN_COST) for i, clause in enumerate(p.clauses))
 

@@ -18,7 +18,7 @@ from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
-from quorate.prove.obligations import Obligation
+from quorate.prove.planning.obligations import Obligation
 from quorate.prove.prove import ProofProgress, planned
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import STOPS, cause_of

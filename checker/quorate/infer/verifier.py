@@ -16,7 +16,7 @@ from quorate.infer.violations import RunFinder
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.prove import inheritance, planned, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache

@@ -13,7 +13,7 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
 from quorate.language.ir import Spec, UnionDecl
-from quorate.language.sparse_maps.selection import why_not_sparse
+from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 

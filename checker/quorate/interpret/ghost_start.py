@@ -7,9 +7,9 @@ from dataclasses import replace
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language.constraints import on_states
-from quorate.language.ghost_start import ghost_start
+from quorate.language.analyses.ghost_start import ghost_start
 from quorate.language.ir import build
+from quorate.language.passes.constraints import on_states
 from quorate.source import Diagnostic, SpecError
 
 

@@ -16,7 +16,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.initial_steps import Conjunct, Place, Tries, Values, with_value
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import bottom_up, children, free
 
 

@@ -37,7 +37,7 @@ from quorate.interpret.initial_steps import (
 )
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.traverse import children, free, unused_uids
 from quorate.support.frozen import frozen

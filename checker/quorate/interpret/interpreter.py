@@ -24,9 +24,9 @@ from quorate.interpret.initial_solutions import Solutions
 from quorate.interpret.initial_states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.constraints import beyond, on_states, on_steps
-from quorate.language.endless import node_orders
+from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.constraints import on_states, on_steps, with_only_cut_steps
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -75,7 +75,7 @@ _Enter: TypeAlias = Callable[[State, Env, _Emit], None]
 
 
 class Interpreter:
-    """An instance as a model for `search`. `spec` is the result of `specialise.for_instance`."""
+    """An instance as a model for `search`. `spec` is the result of `pipelines.for_instance`."""
 
     def __init__(self, instance: Instance) -> None:
         self.instance = instance
@@ -96,7 +96,7 @@ class Interpreter:
     @cached_property
     def beyond(self) -> Interpreter | None:
         """The initial states and the steps that the constraints of the instance cut off, if it has constraints."""
-        spec = beyond(self.spec, self.instance.decl)
+        spec = with_only_cut_steps(self.spec, self.instance.decl)
         if spec is None:
             return None
         return Interpreter(replace(self.instance, spec=spec, decl=replace(self.instance.decl, constraints=())))

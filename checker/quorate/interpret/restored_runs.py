@@ -20,7 +20,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.round_ends import FAULTS_END
+from quorate.language.passes.round_ends import FAULTS_END
 from quorate.source import SpecError
 from quorate.verdict.trace import Origin, Step, Trace
 

@@ -16,12 +16,12 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.restored_runs import Columns, columns, instance_of, partial_state, whole_states
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.history import HistoryErrors, without_assertions, without_history
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.liveness import without_liveness
 from quorate.language.load import as_written, expressions_about, extended
-from quorate.language.one_crash import for_one_crash
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
+from quorate.language.passes.one_crash import without_old_connections
 from quorate.language.traverse import subterms
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
@@ -126,7 +126,7 @@ def _values(
     if missing and origin.from_start:
         # The update of other ghost state may be undefined.
         spec = replace(without_liveness(without_assertions(spec, _asserted(spec, missing))), properties=())
-        spec = for_one_crash(spec) if origin.limits.get("crashes") in (0, 1) else spec
+        spec = without_old_connections(spec, replace(instance.decl, limits=tuple(origin.limits.items())))
         interpreter = Interpreter(replace(instance, spec=without_history(spec, (expr,), HistoryErrors.OF_SENDS)))
         states = whole_states(interpreter, known, trace.steps)
     else:

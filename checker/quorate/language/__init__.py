@@ -1,5 +1,7 @@
 """The language: from text to the typed form that all engines share. The entry point is `load.load`.
 
+`passes/` changes that form for the engines, and `analyses/` answers questions about it.
+
 * New words are soft keywords, so that they remain usable as names (`syntax/soft_keywords.py`).
 * Extensions are combined before names are resolved. `extends` and `replace` are applied to syntax trees. So a variant
   of a protocol is explored, proved and shown like any other spec, and its declarations still refer to their own files.
@@ -10,14 +12,14 @@
   with a case and optional fields. An assignment to many nodes is a map. A recursion is one expression inside its
   definition, so definitions have no cycles. A fold needs an ordered domain unless the order cannot matter, which keeps
   symmetry reduction sound.
-* A sparse map is a set of entries. `load` rewrites the maps with large key types (`sparse_maps/`), so searches need no
-  new operation. Proofs, refinements and editors start from `Loaded.written`, in which every map is total.
+* A sparse map is a set of entries. `load` rewrites the maps with large key types (`passes/sparse_maps/`), so searches
+  need no new operation. Proofs, refinements and editors start from `Loaded.written`, in which every map is total.
 * Sorts have no literals, except for the only node of a single role. So states that differ only in the names of elements
   behave alike, unless the constants or quorums of an instance distinguish them, or a `choose` does
-  (`first_elements.py`). Quorate finds the sorts for which symmetry reduction is correct.
+  (`analyses/first_elements.py`). Quorate finds the sorts for which symmetry reduction is correct.
 * Ghost state is checked. Guards, other state and `reachable` properties cannot read it. So an exploration can omit it
-  if it checks no property about it. `history.py` keeps the parts of its updates that can be undefined, and
-  `ghost_start.py` has the condition that it excludes no initial state.
+  if it checks no property about it. `passes/history.py` keeps the parts of its updates that can be undefined, and
+  `analyses/ghost_start.py` has the condition that it excludes no initial state.
 * A private proof changes no meaning. Before a proof, `private_proofs.py` compares the typed form with that of an empty
   extension of the file.
 """

@@ -13,7 +13,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.bounds import Constraint, Limit
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis, has_range
+from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.ir import (
     ActionDecl,
     And,

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis, has_assertions
-from quorate.language.liveness import bound_names, formulas
+from quorate.language.analyses.expressions import Analysis, has_assertions
+from quorate.language.analyses.liveness import bound_names, formulas
 from quorate.language.traverse import binders, everything, expressions, statements, subterms
 from quorate.source import Diagnostic, Severity, Span
 

@@ -8,13 +8,13 @@ from functools import cached_property
 from pathlib import Path
 from typing import Literal
 
+from quorate.language.analyses.expanded_size import too_large
 from quorate.language.elaborate.spec import elaborate, elaborate_expressions
-from quorate.language.expanded_size import too_large
 from quorate.language.ir import Entries, Expr, OfSize, Refinement, Spec
 from quorate.language.lint import warnings
 from quorate.language.name_uses import NameUses
+from quorate.language.passes.sparse_maps.selection import has_sparse_maps, rewrite_expression, with_sparse_maps
 from quorate.language.refinement.abstract_specs import abstract_specs, not_inherited
-from quorate.language.sparse_maps.selection import about, has_sparse_maps, with_sparse_maps
 from quorate.language.syntax.added_invariants import named_invariants, with_invariants
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
@@ -138,7 +138,7 @@ def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str | S
 
     def read(text: str | Source, wanted: Type | None) -> Expr:
         tree = parse_expression(Source("expression", text) if isinstance(text, str) else text)
-        return about(spec, elaborated(tree, wanted))
+        return rewrite_expression(spec, elaborated(tree, wanted))
 
     return read
 

@@ -10,8 +10,8 @@ from functools import lru_cache
 from pathlib import Path
 
 from quorate.language import ir
+from quorate.language.analyses.meaning import differences
 from quorate.language.load import load_composed, load_source
-from quorate.language.meaning import differences
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import Reader, chain, combine, parse_base
 from quorate.language.syntax.inherited_proofs import private_from, without_private_proof, without_proof

@@ -13,8 +13,8 @@ from contextlib import closing
 from typing import Protocol
 
 from quorate.explore.answer import Answer, End
+from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.explore.problem import Problem
-from quorate.explore.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.interpret.domains import Value
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State

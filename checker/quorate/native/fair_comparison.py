@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cache
 
+from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.explore.problem import Problem
-from quorate.explore.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State

@@ -17,9 +17,9 @@ from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import Progress
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
+from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import node_orders, stepped_orders
 from quorate.native.build import FAIR_RUNS, Work, build
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import bits

@@ -1,11 +1,11 @@
-"""`explore.spread` for the packed states of a compiled search, which spread.h counts."""
+"""`explore.reporting.spread` for the packed states of a compiled search, which spread.h counts."""
 
 from __future__ import annotations
 
 import ctypes
 from collections.abc import Iterable
 
-from quorate.explore.spread import parts_of, ranked
+from quorate.explore.reporting.spread import parts_of, ranked
 from quorate.language import ir
 from quorate.native.compiler.shapes import bits
 from quorate.native.compiler.state_packing import Field, Layout

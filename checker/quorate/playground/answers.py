@@ -8,9 +8,9 @@ from dataclasses import field
 from typing import Any, Literal
 
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
-from quorate.explore.reference import up_to
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source

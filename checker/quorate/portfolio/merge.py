@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 
 from quorate.explore.agenda import instance_agenda
 from quorate.explore.capabilities import Preserves
-from quorate.explore.expectations import expectations
 from quorate.explore.problem import Options
+from quorate.explore.reporting.expectations import expectations
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.portfolio.members import Member
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK, Standing, Topic

@@ -17,9 +17,9 @@ from __future__ import annotations
 from dataclasses import replace
 from math import exp, log, sqrt
 
-from quorate.explore.forecast import states_ahead
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
+from quorate.explore.reporting.forecast import states_ahead
 from quorate.language import ir
 from quorate.portfolio.members import HUNT, REDUCED, SERIAL, Member
 from quorate.support.frozen import frozen

@@ -10,7 +10,7 @@ from quorate.engines import has_compiler
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
 from quorate.explore.check import check
 from quorate.explore.engine import UNREPEATABLE, Engine
-from quorate.explore.left_out import left_out
+from quorate.explore.interpreted.left_out import left_out
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import Decision, OnProgress, Progress
 from quorate.interpret.instance import instantiate

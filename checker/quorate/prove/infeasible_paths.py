@@ -11,17 +11,17 @@ from contextlib import closing
 
 from quorate.language import ir
 from quorate.language.control_paths import Path
-from quorate.prove.assumptions import Assumption
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, plan
-from quorate.prove.prove import growing
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import Obligation, plan
+from quorate.prove.planning.transitions import Transition
+from quorate.prove.prove import for_proof
 from quorate.prove.solver.budget import steps as solver_steps
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import Core, FiniteModel
 from quorate.prove.solver.phases import CORE, CORE_WITH_MORE_WORK, NAMED_PREMISES
 from quorate.prove.solver.queries import ObligationWork, QuerySession
-from quorate.prove.transitions import Transition
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
@@ -72,7 +72,7 @@ class _PathQueries:
     """Queries about the paths of a spec."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.plan = plan(growing(spec))
+        self.plan = plan(for_proof(spec))
         self.steps = self.plan.transitions
         self.discharger = Discharger(self.plan, ProofOptions(jobs=1), HintCache(directory()))
         self.session = QuerySession(self.discharger.writer, self.discharger.children[0])

@@ -6,11 +6,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
 from quorate.language.load import abstract_of
+from quorate.language.passes.claims import without_liveness
 from quorate.language.refinement.names import within_refinement
 from quorate.prove.kernel import Accepted
-from quorate.prove.transitions import Untranslatable
+from quorate.prove.planning.transitions import Untranslatable
 from quorate.support.frozen import frozen
 
 

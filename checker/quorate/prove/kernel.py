@@ -21,18 +21,18 @@ from itertools import product
 from typing import TypeAlias, assert_never
 
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
-from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.instance.queries import RunQuery, Says, Statement
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.liveness.rule import Demand, demanded
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import DEFINEDNESS
 from quorate.prove.solver.results import Discharged
-from quorate.prove.transitions import DEFINEDNESS
 from quorate.support.frozen import frozen
 
 

@@ -15,31 +15,31 @@ from quorate.explore.agenda import proof_agenda
 from quorate.explore.engine import Engine
 from quorate.interpret.replay import place
 from quorate.language import ir
-from quorate.language.endless import endless_orders
+from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.senders import delivery_notes
 from quorate.language.load import as_written, reloaded
 from quorate.language.private_proofs import check_private_proofs
-from quorate.language.senders import delivery_notes
 from quorate.prove.counting.plan import counting_notes, with_counting
-from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
 from quorate.prove.inherited import Inherited, inherited
 from quorate.prove.kernel import Accepted, accept
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan
-from quorate.prove.refusals import Refusal, UntranslatablePart
-from quorate.prove.selection import as_part, may_select, selected
+from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, plan
+from quorate.prove.planning.refusals import Refusal, UntranslatablePart
+from quorate.prove.planning.selection import as_part, may_select, selected
+from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable
+from quorate.prove.reporting.vacuity import Vacuity, image_changes, vacuity
+from quorate.prove.reporting.verdicts import verdict
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.results import Discharged, result
 from quorate.prove.solver.second_solver import files, rechecked
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.prove.transitions import DEFINEDNESS, Untranslatable
-from quorate.prove.vacuity import Vacuity, image_changes, vacuity
+from quorate.prove.validation.cross_check import cross_check
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate
-from quorate.prove.verdicts import verdict
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget, Stopwatch, stop_for
 from quorate.support.cache_directory import directory
@@ -188,7 +188,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequ
     With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
     left to prove.
     """
-    spec = growing(spec)
+    spec = for_proof(spec)
     refusals: list[Refusal] = []
     while True:
         try:
@@ -338,7 +338,7 @@ def _network_notes(spec: ir.Spec) -> tuple[str, ...]:
     return ("the proof uses the set of all sent messages, which allows all behaviours of the declared network",)
 
 
-def growing(spec: ir.Spec) -> ir.Spec:
+def for_proof(spec: ir.Spec) -> ir.Spec:
     """The spec with the network that proofs use: a monotonic message set, or for rounds the set of current messages.
 
     Each kind of proof starts from it. Raises SpecError (Q0221) if a private proof changes what is to be proved.

@@ -12,7 +12,7 @@ from quorate.bounds import Limit
 from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.specialise import LIMITED
+from quorate.language.passes.limits import LIMITED
 from quorate.reduction.widening import with_actions
 
 

@@ -14,7 +14,7 @@ from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.constraints import constraints_of
+from quorate.language.passes.constraints import constraints_of
 
 
 def has_cut_steps(answer: Answer) -> bool:

@@ -12,11 +12,11 @@ from dataclasses import replace
 
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
 from quorate.explore.capabilities import Preserves
+from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, EnginesDiffer, SampledSteps
 from quorate.explore.problem import Goal, Problem
-from quorate.explore.sample import LEAST_WORK_UNITS, EnginesDiffer, SampledSteps
 from quorate.interpret.interpreter import State
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.reduction.enabling import enabling_conditions
 from quorate.support.frozen import frozen

@@ -12,8 +12,8 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
-from quorate.language.endless import node_orders
+from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, reached, substitute, unused_uids
 from quorate.source import Span

@@ -10,9 +10,9 @@ from dataclasses import replace
 
 from quorate.explore.answer import FAULT, Answer, End, Found
 from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, ReducedProgress, Unavailable
+from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress, Progress
-from quorate.explore.sample import LEAST_WORK_UNITS, SampledSteps
 from quorate.interpret.runs import Run
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.counters import without_idle_counters
@@ -116,8 +116,7 @@ def _solve(
     on_steps = {FAULT, *(subject for subject, goal in enumerate(problem.goals) if goal.kind == "step")}
     if answer.unconfirmed & on_steps and lenient is not wider:  # it has more steps that change nothing
         answer = attempt(wider)
-    if lenient is not problem:
-        _test_widening(problem, answer)
+    _test_rewritings(problem, answer)
     for settle in (_short_search, _short_hunt):
         if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
             question = replace(problem, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
@@ -128,8 +127,8 @@ def _solve(
     return replace(answer, seconds=clock.seconds)
 
 
-def _test_widening(problem: Problem, answer: ReducedAnswer) -> None:
-    """Raise EnginesDiffer if a random run of the declared problem shows something that the wider one did not."""
+def _test_rewritings(problem: Problem, answer: ReducedAnswer) -> None:
+    """Raise EnginesDiffer if a random run of the declared problem shows something that the search did not."""
     found = answer.unconfirmed | {each.subject for each in answer.found}
     if answer.end is End.COMPLETE and FAULT not in found:
         sample = SampledSteps(problem, found, LEAST_WORK_UNITS // 4)

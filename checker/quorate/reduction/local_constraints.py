@@ -16,11 +16,11 @@ from dataclasses import replace
 
 from quorate.explore.problem import Problem
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.constraints import constraints_of
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.ranges import within
 from quorate.language.ir import build
-from quorate.language.specialise import written
-from quorate.language.traverse import substitute, unused_uids
+from quorate.language.passes.constraints import constraints_of
+from quorate.language.traverse import substitute, unused_uids, written
 from quorate.reduction import locality
 from quorate.reduction.widening import with_actions
 from quorate.support.frozen import frozen
@@ -66,10 +66,16 @@ class _Step:
                 inner = _without_first_binder(formula)
                 if (own := self._only_element(first, inner)) is None:
                     return build.quantified("forall", (first,), self._test(inner))
-                test = substitute(inner, {first.uid: own})
-                return test if first.domain is None else _implies(build.compare(own, "in", first.domain), test)
+                test, premises = substitute(inner, {first.uid: own}), self._membership(own, first)
+                return _implies(build.all_of(premises), test) if premises else test
             case _:
                 return formula
+
+    def _membership(self, value: ir.Expr, binder: ir.Binder) -> tuple[ir.Expr, ...]:
+        """The conditions that the binder has this value. A parameter with a domain can be outside of its own type."""
+        if binder.domain is not None:
+            return (build.compare(value, "in", binder.domain),)
+        return within(value, binder.type, self.analysis.spec, self.uids)
 
     def _changed(self, expr: ir.Expr) -> frozenset[str]:
         return self.analysis.reads(expr) & self.writes

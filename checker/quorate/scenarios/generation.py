@@ -10,7 +10,6 @@ import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from quorate.conform.match.trace_instance import without_properties
 from quorate.conform.stepping.action_bodies import statements
 from quorate.conform.stepping.single_step import Blocked, Done, Driver
 from quorate.interpret.evaluation_errors import CutOff
@@ -18,7 +17,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.control_paths import Branch, paths
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance, for_traces
 from quorate.source import Span, SpecError
 from quorate.support.budget import STOPS, UNLIMITED, Budget, cause_of
 from quorate.support.frozen import frozen
@@ -237,7 +236,7 @@ class Labels:
     """Names of control paths. They consist of the branches taken, without those that only update ghost variables."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.spec = without_properties(spec)
+        self.spec = for_traces(spec)
         self.actions = {action.qualified: action for action in self.spec.actions}
         self._known = {name: frozenset(_conditions(self.spec, a)) for name, a in self.actions.items()}
 

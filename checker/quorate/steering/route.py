@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
 from quorate.explore.check import to_verdict
-from quorate.explore.history_errors import unchecked_history
-from quorate.explore.left_out import left_out
+from quorate.explore.interpreted.history_errors import unchecked_history
+from quorate.explore.interpreted.left_out import left_out
 from quorate.explore.liveness.check import LivenessResults, unknown
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
@@ -16,8 +16,9 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import trace_of_steps
 from quorate.language import ir
-from quorate.language.liveness import checked_liveness, without_liveness
-from quorate.language.specialise import for_instance
+from quorate.language.analyses.liveness import checked_liveness
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.pipelines import for_instance
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.steering.saved_runs import Repeated, SavedRun, repeat
 from quorate.steering.searches import Solve, SteeredSearch

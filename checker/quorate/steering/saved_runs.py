@@ -16,8 +16,8 @@ from quorate.interpret.replay import TraceWriter
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.elaborate.instances import LIMITS
-from quorate.language.fair_loss import is_fair_set
-from quorate.language.round_ends import FAULTS_END
+from quorate.language.passes.fair_loss import is_fair_set
+from quorate.language.passes.round_ends import FAULTS_END
 from quorate.report.formats.itf import value_to_itf
 from quorate.report.formats.saved import read_json, saved_results, unsuitable
 from quorate.report.formats.step_names import stored_event

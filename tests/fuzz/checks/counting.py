@@ -14,11 +14,11 @@ from quorate.prove.counting.first_order import SizeRemover, has_count
 from quorate.prove.counting.linear import as_term
 from quorate.prove.counting.thresholds import unknown_size
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.structure import Structure
 from quorate.prove.logic.symbols import Counting, Sort
 from quorate.prove.logic.terms import Name
-from quorate.prove.obligations import plan
+from quorate.prove.planning.obligations import plan
 from quorate.prove.solver.grounding import FiniteScope
-from quorate.prove.structure import Structure
 from quorate.source import SpecError
 from quorate.verdict import Status
 

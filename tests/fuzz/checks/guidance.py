@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import closing
 
-from quorate.prove.counterexample import confirmed
+from quorate.prove.failures.counterexample import confirmed
 from quorate.prove.prove import planned
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope

@@ -6,8 +6,8 @@ from dataclasses import replace
 from unittest.mock import patch
 
 from quorate.explore.answer import End
-from quorate.explore.reference import explore as interpreted
-from quorate.explore.simulate import Walks
+from quorate.explore.interpreted.reference import explore as interpreted
+from quorate.explore.interpreted.simulate import Walks
 from quorate.hunt import shortening
 from quorate.hunt.hunt import question_of, verdict_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import closing
 
-from quorate.prove.counterexample import confirmed
-from quorate.prove.obligations import Obligation
+from quorate.prove.failures.counterexample import confirmed
+from quorate.prove.planning.obligations import Obligation
 from quorate.prove.prove import planned
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.engine import Unavailable
+from quorate.explore.interpreted.reference import watch
 from quorate.explore.problem import Problem
-from quorate.explore.reference import watch
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir

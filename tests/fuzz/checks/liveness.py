@@ -9,9 +9,9 @@ from random import Random
 
 from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.explore.reference import up_to
+from quorate.explore.interpreted.reference import up_to
 from quorate.language import ir
-from quorate.language.endless import node_types
+from quorate.language.analyses.endless import node_types
 from quorate.verdict import PropertyResult, Status, Verdict
 
 from tests.fuzz.accounts import Engine

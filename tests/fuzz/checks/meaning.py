@@ -16,11 +16,11 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.constraints import on_states, on_steps
-from quorate.language.endless import node_orders
-from quorate.language.liveness import without_liveness
-from quorate.language.specialise import with_limits
+from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.constraints import on_states, on_steps
+from quorate.language.passes.limits import with_limits
 from quorate.verdict import Status
 
 from tests.fuzz.accounts import Engine
@@ -91,7 +91,7 @@ def _varied(spec: ir.Spec, decl: ir.InstanceDecl, random: Random) -> ir.Instance
 def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
     """The steps to each violation. None if there are many states or none, or if a formula is undefined."""
     free = replace(decl, constraints=())
-    model = Interpreter(instantiate(with_limits(spec, dict(decl.limits)), free))
+    model = Interpreter(instantiate(with_limits(spec, decl), free))
     found: dict[str, int] = {}
     try:
         for name, steps in _violations(model, decl):

@@ -6,8 +6,8 @@ from dataclasses import replace
 from random import Random
 
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
-from quorate.explore.reference import up_to
 from quorate.language import ir
 from quorate.portfolio.members import REDUCED
 from quorate.verdict import Assurance, Outcome, Status, Verdict

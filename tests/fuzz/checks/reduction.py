@@ -12,15 +12,15 @@ from quorate.engines import engine
 from quorate.explore.answer import FAULT, End
 from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
+from quorate.explore.interpreted.reference import up_to, watch
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.reference import up_to, watch
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
-from quorate.language.specialise import for_instance
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.pipelines import for_safety
 from quorate.reduction.native import description
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
@@ -60,7 +60,7 @@ class Seen:
 
 
 def question(spec: ir.Spec, decl: ir.InstanceDecl) -> Problem:
-    return problem(Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl)), OPTIONS)
+    return problem(Interpreter(instantiate(for_safety(spec, decl), decl)), OPTIONS)
 
 
 def interpreted(asked: Problem, most: int) -> Seen:

@@ -13,27 +13,27 @@ from unittest.mock import patch
 
 from quorate.explore.answer import FAULT, End
 from quorate.explore.check import check
+from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options, problem
-from quorate.explore.reference import explore as interpreted
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
-from quorate.language.peeks import peeked
-from quorate.language.specialise import for_instance
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.peeks import peeked
+from quorate.language.passes.pipelines import for_instance
 from quorate.language.traverse import everything
 from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import Seeding, Unrolling
+from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Stored, Uninterpreted
-from quorate.prove.obligations import plan, stated
-from quorate.prove.prove import growing
+from quorate.prove.planning.obligations import plan, stated
+from quorate.prove.planning.transitions import placed
+from quorate.prove.prove import for_proof
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
-from quorate.prove.structure import Decoder, Structure
-from quorate.prove.transitions import placed
 from quorate.source import Source
 from quorate.verdict import Assurance, Status, Verdict
 
@@ -154,7 +154,7 @@ def induction_agrees(case: Case) -> Finding | None:
     """Properties that are inductive on an instance hold there, and reported violations are real."""
     if case.worlds > WORLDS:
         return case.skip(MANY_WORLDS)
-    for left, found in _claims(case, lambda left: prove_instance(growing(left.spec), left.decl, 1, 1.0)):
+    for left, found in _claims(case, lambda left: prove_instance(for_proof(left.spec), left.decl, 1, 1.0)):
         explored = left.written
         if not explored.complete:
             case.skip(f"violations are not compared: {INCOMPLETE}")
@@ -176,7 +176,7 @@ def steps_agree(case: Case) -> Finding | None:
         return case.skip(MANY_WORLDS)
     if any(isinstance(part, ir.InTransit) for part in everything((case.spec.properties, case.decl.constraints))):
         return case.skip("a formula reads the messages in a bag or a queue, which proofs do not have")
-    spec = for_instance(growing(case.spec), case.decl)
+    spec = for_instance(for_proof(case.spec), case.decl)
     if any(peeked(spec, action) for action in spec.actions):
         return case.skip("a step reads the messages in a bag or a queue, which proofs do not have")
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
@@ -209,7 +209,7 @@ def _is_step(interpreter: Interpreter, *states: State) -> bool:
 
 def meanings_agree(case: Case) -> Finding | None:
     """A clause has the same value for the prover and the interpreter, even in unreachable states."""
-    planned = plan(growing(case.spec))
+    planned = plan(for_proof(case.spec))
     solver = FiniteCheck(replace(scope(planned, 2), integers=range(-8, 9)), 1.0)
     literals = [solver.grounder.literal(fact.formula) for fact in planned.invariants]
     given = [solver.grounder.literal(fact.formula) for fact in (*planned.axioms, *planned.ranges)]

@@ -14,7 +14,7 @@ from quorate.hunt.steered import hunt_along
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.interpret.replay import trace_of_steps
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.steering.route import Route, follow
 from quorate.steering.saved_runs import run_of
 from quorate.steering.waypoints import of_texts

@@ -9,7 +9,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.support.graphs import components
 from quorate.verdict import Status
 

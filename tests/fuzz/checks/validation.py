@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.prove.cross_check import FalseProof
 from quorate.prove.prove import planned
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate
 

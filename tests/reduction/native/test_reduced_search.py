@@ -16,7 +16,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Interpreter, Taken
 from quorate.interpret.replay import trace_from_states
 from quorate.language.load import load_source
-from quorate.language.specialise import for_instance
+from quorate.language.passes.pipelines import for_instance
 from quorate.native import build
 from quorate.reduction.native import library
 from quorate.reduction.native.engine import search

@@ -36,8 +36,8 @@ class Graphs:
         """
         from quorate.cli.output.progress import SearchProgress
         from quorate.explore.answer import TooManyStates
+        from quorate.explore.interpreted.state_graph import state_graph
         from quorate.explore.problem import Options
-        from quorate.explore.state_graph import state_graph
         from quorate.report.html.graph import dot, draw, graph_page
 
         most = VISITED if self.by else DRAWN

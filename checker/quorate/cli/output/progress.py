@@ -31,7 +31,7 @@ FIRST_LIVE = 0.7
 def sentence(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
     from quorate.explore.engine import ReducedProgress
-    from quorate.explore.simulate import WalkProgress
+    from quorate.explore.interpreted.simulate import WalkProgress
 
     reduced = isinstance(progress, ReducedProgress)
     states = "reduced states" if reduced else "states"

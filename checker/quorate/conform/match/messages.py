@@ -24,7 +24,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.support.frozen import frozen
 
 KEPT = 8

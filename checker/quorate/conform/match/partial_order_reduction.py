@@ -15,8 +15,8 @@ from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.stepping.action_bodies import deciding, later_assertions
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
-from quorate.language.peeks import peeked
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.peeks import peeked
 from quorate.language.traverse import expressions
 from quorate.support.frozen import frozen
 

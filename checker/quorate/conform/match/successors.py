@@ -22,7 +22,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.peeks import peeked, with_sent_for_flying
+from quorate.language.passes.peeks import peeked, with_sent_for_flying
 from quorate.support.budget import Budget
 
 MOST_TRIED = 1000

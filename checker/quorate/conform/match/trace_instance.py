@@ -20,8 +20,6 @@ from quorate.interpret.domains import Value
 from quorate.interpret.instance import Computed, Instance, World, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.history import HistoryErrors
-from quorate.language.specialise import for_instance
 from quorate.language.traverse import reached
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
@@ -128,13 +126,6 @@ class Survey:
     def open_order(self) -> bool:
         """Whether the events can have happened in another order than that of the lines."""
         return not self.ordered and len(self.lanes) > 1
-
-
-def without_properties(spec: ir.Spec) -> ir.Spec:
-    """The spec without properties, and without the ghost variables that only they read."""
-    assumed = tuple(p for p in spec.properties if p.kind == "assume")
-    decl = ir.InstanceDecl("trace", spec.span, (), (), (), (), ())
-    return for_instance(replace(spec, properties=assumed, liveness=()), decl, errors=HistoryErrors.OF_SENDS)
 
 
 class Surveyor:

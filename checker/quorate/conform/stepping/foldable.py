@@ -15,7 +15,7 @@ from typing import TypeAlias
 from quorate.conform.stepping.action_bodies import deciding
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.traverse import binders, children, everything, expressions, free

@@ -18,7 +18,7 @@ from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import conjuncts
+from quorate.language.analyses.expressions import conjuncts
 from quorate.language.traverse import free
 from quorate.source import Span
 from quorate.support.frozen import frozen

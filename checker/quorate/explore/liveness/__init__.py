@@ -11,7 +11,7 @@ would need fewer states, but it accepts a retry with ever new ballots, which suc
   engine cannot mistake one for the other. A verdict lists those that its engine does not check as undecided. Liveness
   also has its own state graph, so it does not change the number of states. Only that graph has observers, the losses of
   fair-lossy links, and the step that ends the faults of a round. There, several fairness conditions are copies of an
-  action, and `assuming always eventually` is weak fairness (`language/recurrences.py`).
+  action, and `assuming always eventually` is weak fairness (`language/passes/recurrences.py`).
 * A bound can hide an endless run, which uses ever more ballots or timeouts. `scope.py` decides whether this is
   possible. `endless/` looks for steps that repeat up to a shift of the orders. It is a heuristic, so it can find a run
   but never excludes one.

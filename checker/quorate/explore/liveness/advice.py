@@ -7,7 +7,7 @@ from quorate.explore.liveness.towards_goal import FAULTS, nearest_first
 from quorate.interpret.display import to_value
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language import ir
-from quorate.language.recurrences import is_added
+from quorate.language.passes.recurrences import is_added
 from quorate.verdict import show
 
 _MOST = 3  # steps that a text names

@@ -22,14 +22,16 @@ from quorate.explore.liveness.results import known, of_fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import place, text
-from quorate.language import fair_loss, ir, observers
+from quorate.language import ir
+from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import endless_orders
-from quorate.language.liveness import checked_liveness, with_fair_copies
-from quorate.language.recurrences import as_stated
-from quorate.language.specialise import with_limits
-from quorate.language.step_tests import without_outcomes
+from quorate.language.passes import fair_loss, observers
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
+from quorate.language.passes.limits import with_limits
+from quorate.language.passes.pipelines import for_fair_runs
+from quorate.language.passes.recurrences import as_stated
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
@@ -104,9 +106,9 @@ def unsupported(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, .
 
 def graphs_of(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[ir.Spec], list[PropertyResult]]:
     """The spec of the fair runs, the specs that have its clauses between them, and results for the other clauses."""
-    unlimited = without_outcomes(with_fair_copies(fair_loss.for_fair_runs(spec, decl)))
+    unlimited = without_outcomes(with_fair_copies(for_fair_runs(spec, decl)))
     observable, refused = _observable(unlimited, decl)
-    return unlimited, list(observers.by_graphs(observable)), refused
+    return unlimited, list(observers.split_liveness(observable)), refused
 
 
 def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
@@ -125,7 +127,7 @@ def _observable(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[Pro
 
     if not any(is_open(clause) for property_ in spec.liveness for clause in property_.clauses):
         return spec, []
-    interpreter = Interpreter(instantiate(with_limits(spec, dict(decl.limits), changes_only=True), decl))
+    interpreter = Interpreter(instantiate(with_limits(spec, decl, changes_only=True), decl))
     kept, refused = [], []
     for property_ in spec.liveness:
         clauses = [with_exact_ranges(interpreter, each) if is_open(each) else each for each in property_.clauses]
@@ -162,7 +164,7 @@ def _on_graph(
     runs_of: Callable[[FairSteps], FairRuns],
     budget: Budget,
 ) -> LivenessResults:
-    """Decide the properties of a spec from `by_graphs`. `without_end` has the endless orders of the spec as written."""
+    """Decide the properties of a spec from `split_liveness`. `without_end` has the endless orders as written."""
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
     cut: Cut = ""

@@ -24,7 +24,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.specialise import with_limits
+from quorate.language.passes.limits import with_limits
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
@@ -40,8 +40,8 @@ class Confirmation:
 
     @staticmethod
     def of(unlimited: ir.Spec, decl: ir.InstanceDecl, without_end: frozenset[str], budget: Budget) -> Confirmation:
-        """For a spec from `by_graphs`. `without_end` has the endless orders of the spec as written."""
-        small = with_limits(unlimited, dict(decl.limits), changes_only=True)
+        """For a spec from `split_liveness`. `without_end` has the endless orders of the spec as written."""
+        small = with_limits(unlimited, decl, changes_only=True)
         steps = FairSteps(Interpreter(instantiate(small, decl)))
         endless = EndlessRuns(steps.interpreter, unlimited, without_end, budget)
         return Confirmation(steps, endless, scope.bounds_only_stop_steps(small, decl))

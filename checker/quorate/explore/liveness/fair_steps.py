@@ -10,8 +10,8 @@ from quorate.bounds import EndOf
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
-from quorate.language.endless import node_orders
-from quorate.language.liveness import fair_leaders
+from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.liveness import fair_leaders
 from quorate.support.frozen import frozen
 
 Group: TypeAlias = tuple[int, tuple[Value, ...]]

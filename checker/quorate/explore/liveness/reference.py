@@ -16,7 +16,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.support.budget import Budget
 
 

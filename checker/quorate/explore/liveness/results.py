@@ -14,10 +14,10 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.liveness import originals
-from quorate.language.observers import CHOSEN
-from quorate.language.recurrences import is_added
-from quorate.language.specialise import LIMITED
+from quorate.language.analyses.liveness import originals
+from quorate.language.passes.limits import LIMITED
+from quorate.language.passes.observers import CHOSEN
+from quorate.language.passes.recurrences import is_added
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
 from quorate.verdict.check import ERROR_NAMES
 
@@ -62,7 +62,7 @@ def violated(
 
 
 def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
-    """The steps without the probes of `language.recurrences`, and without the parameters that it adds."""
+    """The steps without the probes of `language.passes.recurrences`, and without the parameters that it adds."""
     first, found = originals(spec), []
     for step in steps:
         action = spec.actions[step.action]

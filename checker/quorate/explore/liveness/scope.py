@@ -11,9 +11,9 @@ from __future__ import annotations
 from quorate.explore.liveness.questions import FairRuns
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import in_use, node_types, stepped_orders, whole_types
 
 ALLOWED = Allowlist(
     "the test for bounds that do not matter",

@@ -17,7 +17,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.state_packing import Layout, lay_out

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.preconditions import Preconditions
 from quorate.language.ir import build
-from quorate.language.preconditions import Preconditions
 
 
 class Definedness(Preconditions):

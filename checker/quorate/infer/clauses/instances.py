@@ -21,8 +21,8 @@ from quorate.infer.clauses.worlds import random_worlds
 from quorate.interpret.instance import Instance, World, default_instance, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import names_nodes
-from quorate.language.liveness import without_liveness
+from quorate.language.analyses.endless import names_nodes
+from quorate.language.passes.claims import without_liveness
 from quorate.language.traverse import everything
 from quorate.source import SpecError
 from quorate.support.frozen import frozen

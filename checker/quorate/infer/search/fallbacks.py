@@ -9,8 +9,8 @@ from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import Strengthening
 from quorate.infer.text.patch import Premises
-from quorate.prove.obligations import Obligation
-from quorate.prove.transitions import ObligationKind
+from quorate.prove.planning.obligations import Obligation
+from quorate.prove.planning.transitions import ObligationKind
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Status
 

@@ -13,7 +13,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.support.frozen import frozen_by_identity
 
 Premise: TypeAlias = Conjecture | str

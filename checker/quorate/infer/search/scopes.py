@@ -12,6 +12,7 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
+from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, Uninterpreted
 from quorate.prove.logic.terms import subterms
 from quorate.prove.logic.values import NotInLogic
@@ -19,7 +20,6 @@ from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.slots import with_slots
-from quorate.prove.structure import Decoder, Structure
 from quorate.source import SpecError
 
 _SECONDS = 2.0  # of work for one query; the prover decides the goals that need more

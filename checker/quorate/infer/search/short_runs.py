@@ -19,9 +19,9 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Stored
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue
+from quorate.prove.planning.transitions import transition
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.profile import Profile
-from quorate.prove.transitions import transition
 from quorate.source import SpecError
 
 _STEPS = 4  # so that each element of a sort can take part in a step of its own

@@ -10,7 +10,7 @@ from itertools import combinations, islice, starmap
 from quorate.language import types as ty
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, scope
 from quorate.prove.solver.grounding import FiniteScope, instances
 

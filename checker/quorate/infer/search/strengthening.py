@@ -21,7 +21,7 @@ from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicSt
 from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.short_runs import ShortRuns
-from quorate.prove.obligations import Obligation
+from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile

@@ -13,7 +13,7 @@ from dataclasses import replace
 from quorate.infer.text.naming_style import NamingStyle
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import conjuncts, has_range
+from quorate.language.analyses.expressions import conjuncts, has_range
 from quorate.language.formula_printer import ASCENDING, FormulaPrinter, plain
 from quorate.language.ir import build
 from quorate.language.traverse import children, free, rebuild, substitute, subterms

@@ -11,7 +11,7 @@ from string import ascii_lowercase
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import (
     binders,
     children,

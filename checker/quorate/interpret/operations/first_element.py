@@ -12,7 +12,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.defaults import default
+from quorate.language.analyses.defaults import default
 from quorate.source import Span
 
 

@@ -11,9 +11,9 @@ from __future__ import annotations
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.elaborate.context import Symbols
 from quorate.language.ir import build
-from quorate.language.order_bounds import passed_orders
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import statements
 from quorate.source import Span

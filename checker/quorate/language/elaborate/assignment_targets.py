@@ -55,7 +55,7 @@ def rebuilt(ex: Expressions, where: AssignmentTarget, value: ir.Expr) -> ir.Expr
     """The value of the whole variable with this part replaced."""
     for position, (span, whole, part) in reversed([*enumerate(where.steps)]):
         # after the first step, `whole` contains keys of earlier steps, whose bound names must stay unique
-        operand = ex.symbols.another(whole) if position else whole
+        operand = ex.symbols.fresh_copy(whole) if position else whole
         if isinstance(part, str):
             value = ir.WithField(type=whole.type, span=span, operand=operand, field=part, value=value)
         else:

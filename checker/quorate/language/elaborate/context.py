@@ -291,7 +291,7 @@ class Symbols:
             return False
         return self.sees(name.span, as_single(name.text)) or not self.sees(name.span, name.text)
 
-    def another(self, expr: ir.Expr) -> ir.Expr:
+    def fresh_copy(self, expr: ir.Expr) -> ir.Expr:
         """A copy of the expression with new uids for its bound names, to use both in one expression."""
         return freshened(expr, self.uids)
 
@@ -350,7 +350,7 @@ class Symbols:
         if role is None or role.byzantine is None:
             return None
         binder, condition = role.byzantine
-        return self.another(substitute(condition, {binder.uid: node}))
+        return self.fresh_copy(substitute(condition, {binder.uid: node}))
 
     def has_failed(self, node: ir.Expr) -> list[ir.Expr]:
         """The conditions under which a node does not follow the protocol: it has stopped, or is Byzantine."""

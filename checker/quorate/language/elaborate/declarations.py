@@ -273,9 +273,6 @@ class Declarations:
         options = ((text, of if isinstance(of, t.Option) else t.Option(of)) for text, (of, _) in first.items())
         return ir.UnionDecl(name.text, name.span, ((t.CASE, _cases(name)), *options), cases)
 
-    def _known_fields(self, name: s.Word) -> tuple[tuple[str, t.Type], ...]:
-        return self.symbols.records[name.text].fields if name.text in self.symbols.records else ()
-
     def _fields(self, parameters: tuple[s.Parameter, ...], what: str) -> tuple[tuple[str, t.Type], ...]:
         """The names and types of fields. All are checked before Failed is raised."""
         fields: dict[str, tuple[t.Type, Span]] = {}

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import ir
+from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.elaborate.context import Reads, Scope, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.liveness import is_about_steps
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen

@@ -60,7 +60,7 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
         exists = build.compare(build.at(whole, key), "==", build.at(whole, key))  # undefined for a wrong key
         checked = ir.Quantified("forall", binders, where, exists, type=t.Bool(), span=tree.span)
         value = ir.If(checked, value, target.steps[0][1], type=value.type, span=tree.span)
-    return ir.Assign(target.variable.name, ex.symbols.another(value), tree.span)
+    return ir.Assign(target.variable.name, ex.symbols.fresh_copy(value), tree.span)
 
 
 def _if_chosen(
@@ -81,7 +81,7 @@ def _if_chosen(
         return changed
     chosen = build.quantified("exists", later, build.all_of(tests) if tests else build.truth(True, span))
     same = whole.operand if isinstance(whole, ir.Unwrap) else whole
-    return ir.If(ex.symbols.another(chosen), changed, ex.symbols.another(same), type=changed.type, span=span)
+    return ir.If(ex.symbols.fresh_copy(chosen), changed, ex.symbols.fresh_copy(same), type=changed.type, span=span)
 
 
 def _keys(
@@ -137,7 +137,7 @@ def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope:
     for statement in statements:
         assert isinstance(statement, ir.Assign)
         value = _for_all(ex, names, *_where_first(ex, where, statement), line)
-        found.append(ir.Assign(statement.variable, ex.symbols.another(value), tree.span))
+        found.append(ir.Assign(statement.variable, ex.symbols.fresh_copy(value), tree.span))
     return found
 
 

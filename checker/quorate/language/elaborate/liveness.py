@@ -9,6 +9,7 @@ from typing import Literal, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.liveness import any_step, is_about_steps
 from quorate.language.elaborate.context import Failed, Reads, Scope, Symbols
 from quorate.language.elaborate.formulas.binders import bind_all, item_type
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -17,7 +18,6 @@ from quorate.language.elaborate.steps import Steps, full_name, parameter_scope
 from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.ir import build
-from quorate.language.liveness import any_step, is_about_steps
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -120,7 +120,7 @@ class LivenessProperties:
         return replace(clause, taken=taken, trigger=trigger), scope
 
     def _steps(self, formula: ir.Expr, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
-        return (any_step(build.all_of([*map(self.symbols.another, conditions), formula])),)
+        return (any_step(build.all_of([*map(self.symbols.fresh_copy, conditions), formula])),)
 
     def _goal(self, tree: s.TemporalClause, scope: Scope, conditions: Sequence[ir.Expr]) -> ir.Expr:
         if not isinstance(tree.goal, s.Taken):

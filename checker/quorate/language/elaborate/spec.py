@@ -52,7 +52,7 @@ from quorate.language.elaborate.system.taken_formulas import Draft, TakenFormula
 from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
-from quorate.language.peeks import with_sent_for_flying
+from quorate.language.passes.peeks import with_sent_for_flying
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import unused_uids

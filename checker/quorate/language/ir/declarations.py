@@ -137,7 +137,7 @@ class VariableDecl(Declared, HasOrigin):
     * `synced`: for each node of a role, the value on its disk of the buffered field `copy_of`
     * `queued`: for each node of a role, its messages that wait for a sync; without a role, the queues of those that
       wait for new connections
-    * `observer`: a name that a liveness clause binds, or what it remembers about steps (`language.observers`)
+    * `observer`: a name that a liveness clause binds, or what it remembers about steps (`language.passes.observers`)
     """
 
     type: Type
@@ -193,7 +193,7 @@ class Fairness:
     `also_weak`: in addition, the action is weakly fair without `where`, because a synchronous round waits for it.
 
     `more` has further conditions on the action, each of a choice. In a choice, only the steps that satisfy `outcome`
-    count, which is a formula with `Old`. `of_recurrence` marks the actions that `language.recurrences` adds.
+    count, which is a formula with `Old`. `of_recurrence` marks the actions that `language.passes.recurrences` adds.
     """
 
     strength: Literal["weak", "strong"]

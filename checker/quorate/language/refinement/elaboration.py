@@ -12,15 +12,15 @@ from dataclasses import dataclass, field, replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.ranges import within
 from quorate.language.elaborate import assertions
 from quorate.language.elaborate.context import Failed, Scope, Symbols
 from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
-from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.ir import build
-from quorate.language.liveness import watched_steps
-from quorate.language.ranges import within
+from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
 from quorate.language.refinement.mapping import RefinementMapping, target
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.refinement.steps import abstract_steps, afterwards, formula
@@ -111,8 +111,8 @@ def _at_first(start: ir.Property, spec: ir.Spec, symbols: Symbols) -> ir.Propert
         for v in spec.variables:
             if v.name in reads and v.initial is not None:
                 now = ir.Read(v.name, type=t.erased(v.type), span=v.span)
-                yield build.compare(now, "==", symbols.another(v.initial))
-        yield from (symbols.another(formula) for formula in spec.initially if analysis.reads(formula) <= reads)
+                yield build.compare(now, "==", symbols.fresh_copy(v.initial))
+        yield from (symbols.fresh_copy(formula) for formula in spec.initially if analysis.reads(formula) <= reads)
 
     def conditional(clause: ir.Expr) -> ir.Expr:
         given = [*premise(clause)] if analysis.reads(clause) else []
@@ -187,7 +187,7 @@ class _Refinement:
     def _step_property(self, steps: Sequence[ir.AbstractStep]) -> ir.Property:
         same = [build.compare(image, "==", _before(image)) for image in self.now.values()]
         stutters = build.all_of(same or [build.truth(True, self.head)])
-        moves = self.symbols.another(build.any_of([stutters, *map(formula, steps)]))
+        moves = self.symbols.fresh_copy(build.any_of([stutters, *map(formula, steps)]))
         fits = (clause for variable in self.abstract.variables for clause in self._fits(variable))
         return ir.Property(self.name, self.item.name.span, "step", (replace(moves, span=self.head), *fits))
 

@@ -9,7 +9,7 @@ from typing import NoReturn, TypeAlias, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, Symbol, Symbols, TypeName
 from quorate.language.elaborate.formulas.coercions import plain
 from quorate.language.elaborate.formulas.expressions import Expressions

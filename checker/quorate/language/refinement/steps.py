@@ -13,12 +13,12 @@ from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis, has_range
+from quorate.language.analyses.expressions import Analysis, has_range
+from quorate.language.analyses.failures import probe
+from quorate.language.analyses.order_bounds import LAST, OrderBounds, has_elements_after
+from quorate.language.analyses.ranges import is_some, within
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
-from quorate.language.failures import probe
 from quorate.language.ir import build
-from quorate.language.order_bounds import LAST, OrderBounds, has_elements_after
-from quorate.language.ranges import is_some, within
 from quorate.language.traverse import bottom_up, free, substitute
 from quorate.source import Span
 

@@ -8,7 +8,7 @@ from typing import Any, TypeVar, cast
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.refinement.names import within_refinement
 from quorate.source import Source, Span

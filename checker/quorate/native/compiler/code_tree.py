@@ -53,9 +53,9 @@ class Node:
 
 @frozen_by_identity
 class Name(Node):
-    """A constant or variable of a C function. Two objects are always different names, even if `wish` is the same."""
+    """A constant or variable of a C function. Two objects are always different names, even with one `name_hint`."""
 
-    wish: str
+    name_hint: str
     type: str
 
 
@@ -69,7 +69,7 @@ class Constant(Node):
 class Table(Node):
     """A constant row of `width` bits, given as a number."""
 
-    wish: str
+    name_hint: str
     bits: int
     width: int
 
@@ -325,12 +325,12 @@ def either(*conditions: Term) -> Term:
     return reduce(lambda left, right: Select(left, TRUE, right), conditions or (FALSE,))
 
 
-def entry(wish: str, entries: Sequence[int], index: Term, width: int) -> Bits:
+def entry(name_hint: str, entries: Sequence[int], index: Term, width: int) -> Bits:
     """An entry of a constant table of numbers, each of at most `width` bits."""
     if len(entries) * width > 62:
         step = 1 << (width - 1).bit_length()  # so that no entry crosses a word boundary
         table = sum(number << step * i for i, number in enumerate(entries))
-        return Bits(Table(wish, table, len(entries) * step), index * step, width)
+        return Bits(Table(name_hint, table, len(entries) * step), index * step, width)
     return Bits(Constant(sum(number << width * i for i, number in enumerate(entries))), index * width, width)
 
 

@@ -17,9 +17,9 @@ from quorate.explore.problem import Goal
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.first_elements import ordered_sorts
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.first_elements import ordered_sorts
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.shapes import Finite, Shape, parts
 from quorate.support.frozen import frozen

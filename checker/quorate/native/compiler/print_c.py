@@ -98,19 +98,21 @@ class _Printer:
 
     def function(self, function: c.Function) -> Iterator[str]:
         """The lines of a function."""
-        parameters = ", ".join(f"{p.type}{'' if p.type.endswith('*') else ' '}{p.wish}" for p in function.parameters)
+        parameters = ", ".join(
+            f"{p.type}{'' if p.type.endswith('*') else ' '}{p.name_hint}" for p in function.parameters
+        )
         if function.comment:
             yield f"// {function.comment}"
         yield f"static inline {function.type} {function.name}({parameters})"
         yield "{"
-        writer = _Writer(self, {name: name.wish for name in function.parameters})
+        writer = _Writer(self, {name: name.name_hint for name in function.parameters})
         yield from _indented(writer.inside(lambda: writer.body(function.body)))
         yield "}"
         yield ""
 
     def table(self, table: c.Table) -> str:
         """The name of the constant array for a table."""
-        return self.tables.setdefault(table, f"table_{len(self.tables) + 1}_{c.identifier(table.wish)}")
+        return self.tables.setdefault(table, f"table_{len(self.tables) + 1}_{c.identifier(table.name_hint)}")
 
     def bound(self, bound: Bound) -> int:
         """The index of a bound."""
@@ -182,9 +184,9 @@ class _Writer:
     lines: list[str] = field(default_factory=list)
     exits: list[str] = field(default_factory=list)
 
-    def fresh(self, wish: str) -> str:
+    def fresh(self, name_hint: str) -> str:
         """A new identifier. It ends with an underscore, so it cannot be a name of C or of model.h."""
-        base = c.identifier(wish)
+        base = c.identifier(name_hint)
         base = base if base[:1].isalpha() else f"x{base}"
         name, count = f"{base}_", 1
         while name in self.taken:
@@ -194,7 +196,7 @@ class _Writer:
         return name
 
     def declare(self, name: c.Name) -> str:
-        self.names[name] = self.fresh(name.wish)
+        self.names[name] = self.fresh(name.name_hint)
         return self.names[name]
 
     def inside(self, write: Callable[[], object]) -> list[str]:
@@ -218,7 +220,7 @@ class _Writer:
             case c.Let(name, value) if c.is_row(value):
                 base, at = self.place(value)
                 if not at.isdigit():
-                    offset = self.fresh(f"{name.wish} at")
+                    offset = self.fresh(f"{name.name_hint} at")
                     self.lines.append(f"const unsigned {offset} = {at};")
                     at = offset
                 self.rows[name] = (base, at)
@@ -230,13 +232,13 @@ class _Writer:
                 self.lines.append(f"{name.type} {self.declare(name)} = {text};")
             case c.Declare(name, start, width):
                 source = None if start == c.ZERO else self.arguments(start)
-                row = self.fresh(name.wish)
+                row = self.fresh(name.name_hint)
                 self.rows[name] = (row, "0")
                 self.lines.append(f"uint64_t {row}[{(width + 63) // 64}] = {{0}};")
                 if source is not None:
                     self.lines.append(f"copy_row({row}, 0, {source}, {width});")
             case c.Next(name, start):
-                state = self.fresh(name.wish)
+                state = self.fresh(name.name_hint)
                 if c.type_of(start) == c.STATE:
                     self.lines.append(f"State {state} = *{self.text(start)};")
                 else:

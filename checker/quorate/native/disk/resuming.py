@@ -12,8 +12,8 @@ from itertools import islice
 
 from quorate.explore.problem import Options, Problem
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.endless import node_orders, stepped_orders
+from quorate.language.analyses.endless import node_orders, stepped_orders
+from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program

@@ -8,9 +8,9 @@ from dataclasses import replace
 from quorate.explore.answer import Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Unavailable
+from quorate.explore.interpreted.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
-from quorate.explore.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY, nothing
 from quorate.native.library import SearchEnd, in_thread

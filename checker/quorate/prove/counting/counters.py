@@ -9,8 +9,8 @@ from quorate.prove.counting.linear import ONE
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BuiltIn, Stored, Uninterpreted
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import ProofPlan
-from quorate.prove.transitions import range_of
+from quorate.prove.planning.obligations import ProofPlan
+from quorate.prove.planning.transitions import range_of
 
 
 def counter_advice(plan: ProofPlan, unproved: Collection[str]) -> Iterator[str]:

@@ -9,7 +9,6 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
-from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.counting.counters import counter_advice
 from quorate.prove.counting.facts import CountingFact, FactSearch, premises
 from quorate.prove.counting.first_order import SizeRemover, has_count
@@ -21,15 +20,16 @@ from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.symbols import Vocabulary, show_sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.refusals import Part, translating
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.refusals import Part, translating
+from quorate.prove.planning.transitions import placed
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.requests import Prove
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS
-from quorate.prove.transitions import placed
 from quorate.source import Span
 
 _SECONDS = 0.05  # of work for a candidate
@@ -50,7 +50,7 @@ def with_counting(plan: ProofPlan) -> ProofPlan:
         return arithmetic(t.implies(t.and_(*known), fact.in_sizes), plan.vocabulary)
 
     found: list[CountingFact] = []
-    with closing(Child()) as child:
+    with closing(SolverProcess()) as child:
         for sort in sizes.sorts:
             sets = [member(x, element(sort)) for x in sizes.constant_sets if x.bound[0].sort == sort]
             whole = size_of(sort, plan.vocabulary)
@@ -121,7 +121,7 @@ def _formulas(plan: ProofPlan) -> Iterator[tuple[Part | None, Term]]:
         yield from ((claims[f.source] if f.source in assertions else part, f.formula) for f in facts)
 
 
-def _is_valid(child: Child, vocabulary: Vocabulary, formula: Term) -> bool:
+def _is_valid(child: SolverProcess, vocabulary: Vocabulary, formula: Term) -> bool:
     script, limit = Writer(vocabulary, Style(marks=False)).script((), formula), steps(_SECONDS)
     request = Prove(
         op="prove",

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import leading, subterms
-from quorate.prove.assumptions import Assumption
-from quorate.prove.obligations import Obligation
-from quorate.prove.transitions import clause_name
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import Obligation
+from quorate.prove.planning.transitions import clause_name
 
 _MOST_CALLS = 3
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.logic.choices import axioms, firsts, with_axioms
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import ObligationWork, QuerySession

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.results import Discharged
 
 

@@ -14,16 +14,16 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment
 from quorate.prove.logic.symbols import Element, Objects, Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SetV
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import range_of
 from quorate.prove.solver.grounding import FiniteScope
-from quorate.prove.transitions import range_of
 
 _MOST_ELEMENTS = 4  # of a sort whose subsets are all in a scope
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Protocol
 
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import CachedProofs, seal
 from quorate.prove.solver.results import Discharged, result

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.finite_scope import (
     Core,
@@ -84,7 +84,7 @@ class Refuter:
 
     def refuted(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
         """The refuted obligation with its counterexample, if the structure represents one."""
-        from quorate.prove.counterexample import failure  # most proofs do not need it
+        from quorate.prove.failures.counterexample import failure  # most proofs do not need it
 
         o = work.obligation
         broken = failure(self.plan, _plain(o), model, check, self.budget)

@@ -20,7 +20,7 @@ from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.instance.validation import is_sampled, validate_run
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
-from quorate.prove.transitions import placed
+from quorate.prove.planning.transitions import placed
 from quorate.support.budget import STOPS, Budget, Stopwatch
 from quorate.support.work import TooCostly
 

@@ -13,7 +13,7 @@ from itertools import count
 
 from quorate.explore.check import undefined
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.unchecked import with_unchecked_liveness
+from quorate.explore.reporting.unchecked import with_unchecked_liveness
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
@@ -21,20 +21,20 @@ from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
-from quorate.language.analysis import Analysis
-from quorate.language.history import HistoryErrors
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reloaded
-from quorate.language.peeks import peeked
-from quorate.language.specialise import for_instance
+from quorate.language.passes.history import HistoryErrors
+from quorate.language.passes.peeks import peeked
+from quorate.language.passes.pipelines import for_instance
 from quorate.language.traverse import reached, subterms
 from quorate.prove.instance.queries import RunQuery, Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.instance.validation import is_sampled, together, validate_run
 from quorate.prove.kernel import Accepted, accept_instance
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import stated
+from quorate.prove.planning.obligations import stated
+from quorate.prove.planning.transitions import DEFINEDNESS_IN_VERDICTS, clause_name, placed
 from quorate.prove.prove import ProofProgress, with_validation
-from quorate.prove.transitions import DEFINEDNESS_IN_VERDICTS, clause_name, placed
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.situations import ClauseKey
 from quorate.source import Diagnostic, SpecError

@@ -22,6 +22,7 @@ from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, item_type
+from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import (
     Element,
     FieldName,
@@ -34,10 +35,9 @@ from quorate.prove.logic.symbols import (
 )
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import NotInLogic, Options, SymbolicValue
+from quorate.prove.planning.transitions import Transition, placed, transition
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder, MeteredCircuit
-from quorate.prove.structure import Decoder, Structure
-from quorate.prove.transitions import Transition, placed, transition
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 
 _SUBFORMULA = 3  # units of work

@@ -17,9 +17,9 @@ from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.logic.terms import Name
+from quorate.prove.planning.transitions import clause_name
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import NO
-from quorate.prove.transitions import clause_name
 from quorate.prove.validation.directed import Seed
 from quorate.prove.validation.interpretation import Interpretation
 from quorate.prove.validation.reference import Choices, Reference

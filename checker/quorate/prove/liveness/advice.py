@@ -11,8 +11,8 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about
-from quorate.language.observers import is_observed
-from quorate.language.specialise import with_bounds
+from quorate.language.passes.observers import is_observed
+from quorate.language.passes.pipelines import for_stepping
 from quorate.prove.liveness.candidates import Candidates, one_line
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.samples import Measured, Sample
@@ -52,7 +52,7 @@ def _on_instances(
         if seconds > 0 and (decl.only is None or claim.liveness.name in decl.only):
             with suppress(SpecError, Fault), budget.optional():
                 budget.check()
-                limited = with_bounds(spec, decl)
+                limited = for_stepping(spec, decl)
                 sample = Sample(claim, Interpreter(instantiate(limited, decl)), most, budget)
                 if sample.points:
                     yield examine(sample)

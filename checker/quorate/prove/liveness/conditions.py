@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
-from quorate.language.endless import endless_orders
-from quorate.language.liveness import watched_steps
+from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.liveness import watched_steps
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.models import unknown_counts
 from quorate.prove.liveness.orders import missing_maxima, missing_sizes
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 
 
 def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> str:

@@ -16,12 +16,12 @@ from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Stat
 from quorate.interpret.replay import place, text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import paths
-from quorate.language.endless import node_orders
-from quorate.prove.known_start import is_start_known
 from quorate.prove.liveness.claim import Claim
-from quorate.prove.obligations import Obligation
+from quorate.prove.planning.known_start import is_start_known
+from quorate.prove.planning.obligations import Obligation
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause
 

@@ -14,7 +14,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import everything, free
 

@@ -9,9 +9,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.language import ir
+from quorate.language.analyses.endless import node_types
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, paths
-from quorate.language.endless import node_types
-from quorate.language.order_bounds import passed_orders
 from quorate.prove.liveness.ranking import FiniteSets
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t

@@ -9,15 +9,15 @@ from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 
 from quorate.language import types as ty
-from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.first_order import SizeRemover
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
-from quorate.prove.obligations import AssumedEnd, ProofPlan
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import AssumedEnd, ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.requests import Prove, SolverAnswer
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS
 
@@ -25,7 +25,7 @@ _SECONDS = 0.2  # of work for a structure
 _BRIEFLY = 0.02  # for a contradiction with the invariants, which are too many to look for a structure
 
 
-def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: Child) -> AssumedEnd | None:
+def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: SolverProcess) -> AssumedEnd | None:
     """Whether the spec's assumptions, its initial states or the `assumed` formulas need a last element."""
     groups = ((*plan.axioms, *plan.initial), (*plan.axioms, *plan.ranges, *assumed))
     doubtful = (facts for facts in groups if any(_sees_all(plan, fact) for fact in facts))
@@ -40,7 +40,7 @@ def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: Child) ->
     return "possibly" if is_open else None
 
 
-def needs_an_end(plan: ProofPlan, facts: Sequence[Assumption], child: Child) -> bool:
+def needs_an_end(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess) -> bool:
     """Whether the solver shows that the facts are never true without a last element."""
     return any(_sees_all(plan, fact) for fact in facts) and assumed_end(plan, facts, child) == "certainly"
 
@@ -62,7 +62,7 @@ def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
     return any(v.sort in plan.vocabulary.endless for x in t.subterms(with_axioms(fact.formula)) for v in x.bound)
 
 
-def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: Child, seconds: float) -> SolverAnswer:
+def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess, seconds: float) -> SolverAnswer:
     style, limit = Style("naturals", marks=False, witnesses=False), steps(seconds)
     script = Writer(plan.vocabulary, style).script([(f.name, f.formula) for f in facts], t.FALSE)
     request = Prove(

@@ -14,7 +14,6 @@ from functools import cached_property
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path
-from quorate.prove.assumptions import Assumption
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps, fair_step
 from quorate.prove.liveness.ranking import FiniteSets, unrestricted
@@ -25,8 +24,9 @@ from quorate.prove.logic.evaluate import Environment
 from quorate.prove.logic.symbols import FairParameter, Parameter, Quantified, SampleElement
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, ValuePattern
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.transitions import ObligationKind, Transition, placed
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import ObligationKind, Transition, placed
 from quorate.source import Span
 
 Facts = tuple[Assumption, ...]

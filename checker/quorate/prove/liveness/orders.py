@@ -19,12 +19,12 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import endless_orders
+from quorate.language.analyses.endless import endless_orders
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
 from quorate.language.traverse import everything, reached, subterms
 from quorate.prove.liveness.finiteness import Finiteness
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 
 
 def without_ends(plan: ProofPlan, orders: AbstractSet[str]) -> ProofPlan:

@@ -5,15 +5,15 @@ from __future__ import annotations
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.language.endless import endless_orders
+from quorate.language.analyses.endless import endless_orders
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.liveness.models import assumed_end, needs_an_end
 from quorate.prove.liveness.obligations import RankingObligations
 from quorate.prove.liveness.orders import without_ends
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.refusals import translating
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.refusals import translating
+from quorate.prove.solver.process.worker_pool import SolverProcess
 
 
 def with_liveness(plan: ProofPlan) -> ProofPlan:
@@ -30,7 +30,7 @@ def with_liveness(plan: ProofPlan) -> ProofPlan:
     plan = without_ends(plan, endless_orders(plan.spec))
     found: list[Obligation] = []
     assumed, ends, never_start = [], {}, set()
-    with closing(Child()) as child:
+    with closing(SolverProcess()) as child:
         for claim in usable:
             with translating(claim.liveness):
                 proof = RankingObligations(plan, claim, known)

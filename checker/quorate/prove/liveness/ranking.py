@@ -9,7 +9,7 @@ from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import conjuncts
+from quorate.language.analyses.expressions import conjuncts
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator

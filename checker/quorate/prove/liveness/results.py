@@ -8,14 +8,14 @@ from quorate.explore.liveness.assumptions import assumptions, fair_actions
 from quorate.interpret.replay import place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import endless_orders
+from quorate.language.analyses.endless import endless_orders
 from quorate.language.traverse import everything
 from quorate.prove.kernel import Accepted
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.results import Discharged
 from quorate.verdict import PropertyResult, Status
 

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import Path, paths
 from quorate.prove.liveness.claim import Claim, claims
-from quorate.prove.transitions import ObligationKind
+from quorate.prove.planning.transitions import ObligationKind
 
 
 class Demand(NamedTuple):

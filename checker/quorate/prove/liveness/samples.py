@@ -12,7 +12,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.counterexample import RankingInState, writes
 from quorate.support.budget import Budget

@@ -14,10 +14,9 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language.liveness import with_fair_copies
-from quorate.language.specialise import for_instance
-from quorate.language.step_tests import without_outcomes
-from quorate.prove.cross_check import small_instance
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
+from quorate.language.passes.pipelines import for_instance
+from quorate.prove.validation.cross_check import small_instance
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status, Verdict

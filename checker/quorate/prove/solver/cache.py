@@ -11,7 +11,7 @@ from pathlib import Path
 
 from quorate.language.syntax.parser import parse_head
 from quorate.prove.logic.terms import FALSE
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import Proof, QueryWriter
 from quorate.prove.solver.strategies import ENCODINGS, Premises

@@ -15,17 +15,17 @@ from queue import LifoQueue
 from typing import assert_never
 
 from quorate.explore.engine import Engine
-from quorate.explore.reference import INTERPRETER
+from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.prove.failures.recall import EarlierFailures, Effort, FailureStore
 from quorate.prove.failures.refutation import Refuter
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
 from quorate.prove.solver.budget import Budget, steps
 from quorate.prove.solver.cache import CachedProofs, HintCache
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import instances
 from quorate.prove.solver.phases import Action, Phase, Query
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
 from quorate.prove.solver.results import Discharged
@@ -82,7 +82,7 @@ class Discharger:
         self.earlier = EarlierFailures(plan, effort, self.cache, options.failures)
         self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
         self.checks = self.refuter.checks
-        self.children = [Child(options.profile) for _ in range(options.jobs)]
+        self.children = [SolverProcess(options.profile) for _ in range(options.jobs)]
         self.cut: Cut = ""
         self.stopped = False
         self.doubt: Callable[[], None] = lambda: None
@@ -208,7 +208,7 @@ class _Schedule:
     ) -> None:
         self.discharger, self.options, self.report, self.waiting = discharger, discharger.options, report, waiting
         self.results: dict[Obligation, Discharged] = {}
-        self.idle: LifoQueue[Child] = LifoQueue()
+        self.idle: LifoQueue[SolverProcess] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
         self.pool: Threads[list[ObligationWork], list[Discharged | None]] = Threads(self.idle.qsize())

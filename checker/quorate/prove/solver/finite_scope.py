@@ -14,17 +14,17 @@ from itertools import islice, product
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
-from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.symbols import BuiltIn, Sort
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.grounding import YES, FiniteScope, Grounder, instances
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.slots import SlotGrounder
 from quorate.support.frozen import frozen
@@ -77,7 +77,7 @@ class FiniteCheck:
         self.steps = steps(seconds)
         self.grounder = SlotGrounder(scope) if scope.slots else Grounder(scope)
         self.profile = profile or Profile()
-        self.child = Child(self.profile)
+        self.child = SolverProcess(self.profile)
         self.given = 0
         self.losses = 0
         self.spent = 0

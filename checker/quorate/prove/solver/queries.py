@@ -11,16 +11,16 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import assert_never
 
-from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.differences import counted
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.premise_selection import Relevance
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.phases import Query
+from quorate.prove.solver.premise_selection import Relevance
 from quorate.prove.solver.process.requests import Instantiate, Prove, SolverAnswer
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS, Premises
@@ -121,7 +121,7 @@ class QuerySession:
     """A sequence of queries in one solver process. `fresh`: the next one starts a new context there."""
 
     writer: QueryWriter
-    child: Child
+    child: SolverProcess
     seed: int = 0
     fresh: bool = False
 

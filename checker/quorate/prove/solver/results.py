@@ -6,7 +6,7 @@ from dataclasses import field
 from typing import Literal
 
 from quorate.interpret.replay import place
-from quorate.prove.obligations import Obligation
+from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.smtlib import Script
 from quorate.support.frozen import frozen
 from quorate.verdict import Diagnosis, InductionFailure, ObligationResult, Status

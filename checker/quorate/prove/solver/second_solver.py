@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from functools import partial
 
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
@@ -56,6 +56,6 @@ def rechecked(results: Sequence[Discharged], seconds: float, jobs: int) -> tuple
 
 def _ask(seconds: float, r: Discharged) -> Opinion:
     assert r.script is not None
-    with closing(Child()) as child:
+    with closing(SolverProcess()) as child:
         answer = child.ask({"op": "recheck", "text": r.script.text, "ms": int(seconds * 1000)}, seconds + 1.0)
     return Opinion(r.obligation.name, str(answer["answer"]))

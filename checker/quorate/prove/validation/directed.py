@@ -9,15 +9,15 @@ from dataclasses import replace
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import instance_sorts
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import NotInLogic
-from quorate.prove.obligations import ProofPlan
-from quorate.prove.quorums import compared_quorums, extensionality
+from quorate.prove.planning.obligations import ProofPlan
+from quorate.prove.planning.quorums import compared_quorums, extensionality
 from quorate.prove.solver import budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, FiniteUnknown, scope
 from quorate.prove.solver.grounding import FiniteScope, MeteredCircuit
-from quorate.prove.structure import Decoder, Structure
 from quorate.prove.validation.reference import Choices
 from quorate.prove.validation.samples import MOST_ELEMENTS, Sampler
 from quorate.prove.validation.situations import Situation

@@ -15,7 +15,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import negation_normal
 from quorate.prove.logic.symbols import Counting, LogicVariable, Quantified, Uninterpreted
 from quorate.prove.logic.terms import Choice, Term
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.validation.evaluator import TermEvaluator
 from quorate.prove.validation.interpretation import Interpretation
 from quorate.prove.validation.pinned import PinnedSolver

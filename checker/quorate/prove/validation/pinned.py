@@ -25,10 +25,10 @@ from quorate.prove.logic.symbols import (
     instance_sorts,
 )
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver import budget
 from quorate.prove.solver.process.requests import Prove
-from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.prove.solver.strategies import ENCODINGS
@@ -44,7 +44,7 @@ class PinnedSolver:
     """A solver process, which starts with the first query. `answers` counts the queries that it has decided."""
 
     def __init__(self, plan: ProofPlan, interpretation: Interpretation) -> None:
-        self.plan, self.interpretation, self.child, self.answers = plan, interpretation, Child(), 0
+        self.plan, self.interpretation, self.child, self.answers = plan, interpretation, SolverProcess(), 0
         self._writers: dict[Style, Writer] = {}
 
     def excludes(self, formula: Term) -> bool:

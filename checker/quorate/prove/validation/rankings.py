@@ -19,13 +19,13 @@ from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.interpreter import Taken
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.assumptions import Basis
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import FairParameter, Owner, Quantified, SampleElement
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.transitions import ObligationKind, Transition
+from quorate.prove.planning.assumptions import Basis
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import ObligationKind, Transition
 from quorate.prove.validation.progress import Help, RankingValues
 from quorate.prove.validation.rules import Rules
 from quorate.prove.validation.samples import NoValue, Sampler

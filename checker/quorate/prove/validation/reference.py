@@ -20,8 +20,8 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, State, Taken, defined, reads
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import node_orders
-from quorate.prove.known_start import is_step_known, with_known_start
+from quorate.language.analyses.endless import node_orders
+from quorate.prove.planning.known_start import is_step_known, with_known_start
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
 

@@ -19,16 +19,16 @@ from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.language import types as ty
-from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.counting.first_order import has_count
-from quorate.prove.cross_check import FalseProof
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Parameter, Stored
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic
-from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import DEFINEDNESS, range_of
 from quorate.prove.solver.strategies import ENCODINGS
-from quorate.prove.transitions import DEFINEDNESS, range_of
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.formulas import Formulas, with_arbitrary_values
 from quorate.prove.validation.reference import Choices, Reference
 from quorate.prove.validation.samples import Sampler

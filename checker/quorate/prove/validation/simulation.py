@@ -18,8 +18,8 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.language import ir
-from quorate.prove.cross_check import FalseProof
-from quorate.prove.known_start import counts_copies, is_start_known, is_step_known
+from quorate.prove.planning.known_start import counts_copies, is_start_known, is_step_known
+from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.images import Images
 from quorate.prove.validation.reference import Choices, Reference, is_alike
 from quorate.prove.validation.rules import alarm

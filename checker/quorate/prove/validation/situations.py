@@ -8,10 +8,10 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.control_paths import Choose
-from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.transitions import Transition
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import Transition
 
 ClauseKey: TypeAlias = tuple[str, int]
 """The name of a property, and the position of a clause in it."""

@@ -11,7 +11,7 @@ from contextlib import closing, suppress
 from itertools import chain, count
 from random import Random
 
-from quorate.prove.obligations import ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.validation.directed import seeds
 from quorate.prove.validation.rankings import RankingRules
 from quorate.prove.validation.reference import Reference

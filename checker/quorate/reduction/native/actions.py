@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import expressions, statements
 from quorate.source import Span

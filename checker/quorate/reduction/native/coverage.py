@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from quorate.explore.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.native.compiler.lower.encoding import WORLD

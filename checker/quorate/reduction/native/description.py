@@ -10,7 +10,7 @@ from typing import TypeVar
 from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.state_packing import Field

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from quorate.explore.engine import GOALS
 from quorate.explore.problem import Problem
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build

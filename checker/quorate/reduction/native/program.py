@@ -10,7 +10,7 @@ from quorate.bounds import Bound
 from quorate.explore.problem import Goal, Problem
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
@@ -199,5 +199,5 @@ def _dispatch(name: str, states: tuple[c.Name, ...], functions: dict[int, c.Func
 
 def _arguments(function: c.Function) -> Iterator[c.Name]:
     """The parameters of `_dispatch` with the same names as those of the function."""
-    known = {name.wish: name for name in (THE_WORKER, ACTION, STATE_BEFORE, STATE_AFTER)}
-    return (known[parameter.wish] for parameter in function.parameters)
+    known = {name.name_hint: name for name in (THE_WORKER, ACTION, STATE_BEFORE, STATE_AFTER)}
+    return (known[parameter.name_hint] for parameter in function.parameters)

@@ -18,7 +18,7 @@ from typing import TypeAlias, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import named
 from quorate.language.ir import build

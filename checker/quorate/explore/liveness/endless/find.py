@@ -22,9 +22,9 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.endless import counted_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import counted_types
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 

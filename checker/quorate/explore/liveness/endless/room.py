@@ -17,7 +17,7 @@ from quorate.explore.liveness.endless.start import Start
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import in_use
+from quorate.language.analyses.endless import in_use
 from quorate.language.traverse import binders, children, reached
 
 _MOST = 128

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import whole_types
+from quorate.language.analyses.endless import whole_types
 from quorate.language.traverse import children, subterms
 from quorate.support.frozen import frozen
 

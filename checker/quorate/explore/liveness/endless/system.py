@@ -14,8 +14,8 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import counted_types, stepped_orders
-from quorate.language.specialise import LIMITED, message_count
+from quorate.language.analyses.endless import counted_types, stepped_orders
+from quorate.language.passes.limits import LIMITED, message_count
 from quorate.support.frozen import frozen
 
 

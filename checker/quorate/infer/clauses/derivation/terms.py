@@ -11,7 +11,7 @@ from typing import TypeAlias
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, rebuild
 

@@ -13,7 +13,7 @@ from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis, conjuncts
+from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, children, everything, free, rebuild, substitute, subterms
 from quorate.support.frozen import frozen

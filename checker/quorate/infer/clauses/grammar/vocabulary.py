@@ -19,7 +19,7 @@ from quorate.infer.clauses.tables import Untabulated, is_scalar
 from quorate.infer.clauses.wiring import Wiring
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, substitute, subterms

@@ -8,7 +8,7 @@ from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.defaults import has_default
+from quorate.language.analyses.defaults import has_default
 from quorate.language.elaborate.context import RESERVED, Definition, Failed, Role, Scope, TypeName
 from quorate.language.elaborate.formulas import members, positions
 from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
@@ -133,7 +133,7 @@ def _bind(
     except Failed:
         return scope if word.text in scope.names else scope.bind(word.text, None, word.span)
     if over is not None and binders and over is binders[-1].domain:
-        over = ex.symbols.another(over)
+        over = ex.symbols.fresh_copy(over)
     binder = ex.symbols.fresh(word.text, type_, word.span, over)
     binders.append(binder)
     return ex.symbols.bind(word, local(binder, word.span), scope, type_)

@@ -9,7 +9,7 @@ from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.defaults import has_default
+from quorate.language.analyses.defaults import has_default
 from quorate.language.elaborate.context import Intended, NeedsType, Scope
 from quorate.language.elaborate.formulas import maps, members, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
@@ -293,7 +293,7 @@ def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
         operators.unordered(ex, first.type, use.span)
     operator: ir.BinaryOperator = ">=" if use.name == "max" else "<="
     test = ir.Binary(type=t.Bool(), span=use.span, operator=operator, left=first, right=second)
-    then, otherwise = ex.symbols.another(first), ex.symbols.another(second)
+    then, otherwise = ex.symbols.fresh_copy(first), ex.symbols.fresh_copy(second)
     return ir.If(type=first.type, span=use.span, condition=test, then=then, otherwise=otherwise)
 
 

@@ -6,10 +6,10 @@ from collections.abc import Iterable
 from itertools import islice
 
 from quorate.language import ir
+from quorate.language.analyses.expanded_size import MOST_OPERATIONS
 from quorate.language.elaborate import generated
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.totality import total
-from quorate.language.expanded_size import MOST_OPERATIONS
 from quorate.language.ir import build
 from quorate.language.traverse import subterms
 
@@ -19,7 +19,7 @@ def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
     if any(islice(subterms(expr), MOST_OPERATIONS, None)):
         message = f"this expression expands to more than {MOST_OPERATIONS:,} operations"
         ex.report.error("Q0417", message, expr.span, "name its operands with `let`")
-    return ex.symbols.another(expr)
+    return ex.symbols.fresh_copy(expr)
 
 
 def after(ex: Expressions, earlier: Iterable[ir.Expr], value: ir.Expr) -> ir.Expr:

@@ -124,5 +124,5 @@ def _single(ex: Expressions, value: ir.Expr, type_: t.Set) -> ir.Expr:
     if lifted(value, t.Option(type_.item)) is None:
         ex.mismatch(value, t.show(type_))
     absent = build.compare(value, "==", ir.NoneValue(type=value.type, span=span))
-    content = ir.Unwrap(ex.symbols.another(value), type=value_of(type_.item), span=span)
+    content = ir.Unwrap(ex.symbols.fresh_copy(value), type=value_of(type_.item), span=span)
     return ir.If(absent, build.set_of(type_, [], span), build.set_of(type_, [content], span), type=type_, span=span)

@@ -1,7 +1,7 @@
 """Elaboration of maps with some of their keys: `[]`, `[k in s -> e]`, `keys`, `merge` and `updated`.
 
 A map is total, and has the default value at all other keys. So each of these is a comprehension over the whole key
-type. `language.sparse_maps` recognises them.
+type. `language.passes.sparse_maps` recognises them.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.defaults import default, has_default
+from quorate.language.analyses.defaults import default, has_default
 from quorate.language.elaborate.context import NeedsType
 from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.coercions import fits, value_of

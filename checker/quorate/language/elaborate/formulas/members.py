@@ -52,7 +52,7 @@ def _tag(symbols: Symbols, union: t.Type, case: str, at: ir.Expr) -> ir.Expr:
 
 
 def _is_present(symbols: Symbols, option: ir.Expr) -> ir.Expr:
-    return build.compare(symbols.another(option), "!=", ir.NoneValue(type=option.type, span=option.span))
+    return build.compare(symbols.fresh_copy(option), "!=", ir.NoneValue(type=option.type, span=option.span))
 
 
 def test(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
@@ -60,7 +60,7 @@ def test(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
     if isinstance(value.type, t.Option):
         return build.all_of([_is_present(symbols, value), test(symbols, build.unwrapped(value), case)])
     tag = _tag(symbols, value.type, case, value)
-    return build.compare(ir.FieldOf(symbols.another(value), t.CASE, type=tag.type, span=value.span), "==", tag)
+    return build.compare(ir.FieldOf(symbols.fresh_copy(value), t.CASE, type=tag.type, span=value.span), "==", tag)
 
 
 def content(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:

@@ -514,7 +514,7 @@ def call(
         ex.arity(definition.item.name.text, [p.name for p in parameters], len(arguments), span, note)
     values = ex.checks([(a, p.type) for a, p in zip(arguments, parameters, strict=True)], scope, note)
     if again is not None:
-        return ir.Recur((*first, *values), ex.symbols.another(again.body), type=decl.type, span=span)
+        return ir.Recur((*first, *values), ex.symbols.fresh_copy(again.body), type=decl.type, span=span)
     return ir.Call(type=decl.type, span=span, name=decl.name, arguments=(*first, *values))
 
 

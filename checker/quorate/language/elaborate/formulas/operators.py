@@ -271,7 +271,7 @@ def _union_in_range(ex: Expressions, tree: s.Comparison, value: ir.Expr, scope: 
     case = members.of_kind(ex.symbols, plain(value.type), members.NUMBERS) or ex.mismatch(value, "Int")
     number = members.content(ex.symbols, build.unwrapped(value) if isinstance(value.type, t.Option) else value, case)
     low, high = ex.checks([(bound, number.type) for bound in tree.operands[::2]], scope)
-    within = build.compare(low, "<=", number), build.compare(ex.symbols.another(number), "<=", high)
+    within = build.compare(low, "<=", number), build.compare(ex.symbols.fresh_copy(number), "<=", high)
     return ir.And((members.test(ex.symbols, value, case), *within), type=t.Bool(), span=tree.span)
 
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.defaults import has_default
+from quorate.language.analyses.defaults import has_default
 from quorate.language.elaborate.context import EnumValue, NeedsType, Scope, TypeName
 from quorate.language.elaborate.formulas import maps, operators, unions
 from quorate.language.elaborate.formulas.binders import local
@@ -63,13 +63,13 @@ def _with_valid_keys(ex: Expressions, whole: ir.Expr, keys: Sequence[ir.Expr]) -
     if not has_integers(ex.symbols, whole.type.key):
         return whole
     key = ex.symbols.fresh("key", keys[0].type, whole.span, _set_of(ex, keys))
-    one, other = (build.at(ex.symbols.another(whole), build.use(key)) for _ in range(2))
+    one, other = (build.at(ex.symbols.fresh_copy(whole), build.use(key)) for _ in range(2))
     checked = build.quantified("forall", [key], build.compare(one, "==", other))
-    return ir.If(checked, whole, ex.symbols.another(whole), type=whole.type, span=whole.span)
+    return ir.If(checked, whole, ex.symbols.fresh_copy(whole), type=whole.type, span=whole.span)
 
 
 def _set_of(ex: Expressions, items: Sequence[ir.Expr]) -> ir.Expr:
-    return build.set_of(t.Set(items[0].type), [*map(ex.symbols.another, items)], items[0].span)
+    return build.set_of(t.Set(items[0].type), [*map(ex.symbols.fresh_copy, items)], items[0].span)
 
 
 def _among(ex: Expressions, key: ir.Binder, keys: Sequence[ir.Expr]) -> ir.Expr:

@@ -45,7 +45,7 @@ def starts_with_any(symbols: Symbols, role: Role, name: str) -> bool:
 
 def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, scope: Scope) -> ir.Expr:
     """The condition that a value of this type agrees with an initial value, in which `any` matches everything."""
-    value, span = replace(ex.symbols.another(value), type=value_of(type_)), tree.span
+    value, span = replace(ex.symbols.fresh_copy(value), type=value_of(type_)), tree.span
     match tree, type_:
         case _ if not has_any(ex.symbols, scope.role, tree):
             return ir.Binary("==", value, ex.check(tree, type_, scope), type=t.Bool(), span=span)
@@ -125,15 +125,15 @@ class InitialStates:
 
         def inserted(part: ir.Expr) -> ir.Expr:
             if isinstance(part, ir.Read):
-                return symbols.another(values.get(part.name, part))
+                return symbols.fresh_copy(values.get(part.name, part))
             if not isinstance(part, ir.Call) or symbols.reads(symbols.definition(part.name).body).isdisjoint(values):
                 return part
             called = symbols.definition(part.name)
             arguments = {binder.uid: each for binder, each in zip(called.parameters, part.arguments, strict=True)}
-            body = symbols.another(substitute(self._inserted(called.body, values), arguments))
+            body = symbols.fresh_copy(substitute(self._inserted(called.body, values), arguments))
             tests = [generated.evaluated(symbols, x) for x in part.arguments]
             # The arguments must be defined even if the body does not use them.
-            branches = body, symbols.another(body)
+            branches = body, symbols.fresh_copy(body)
             return ir.If(build.all_of(tests), *branches, type=part.type, span=part.span) if tests else body
 
         return bottom_up(expr, inserted)

@@ -20,7 +20,7 @@ from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
-from quorate.language.peeks import peeks_at_repeated_lies
+from quorate.language.passes.peeks import peeks_at_repeated_lies
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.idioms import unused_names
 from quorate.language.traverse import reached
@@ -85,8 +85,8 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
             decl = declared(ex, word)
             fields = (None,) * len(decl.layout)
         case (argument,) if isinstance((one := ex.value(argument, scope)).type, t.Message):
-            decl, another = ex.symbols.messages[one.type.name], ex.symbols.another
-            fields = tuple(ir.FieldOf(another(one), f, type=value_of(of), span=one.span) for f, of in decl.layout)
+            decl, fresh_copy = ex.symbols.messages[one.type.name], ex.symbols.fresh_copy
+            fields = tuple(ir.FieldOf(fresh_copy(one), f, type=value_of(of), span=one.span) for f, of in decl.layout)
         case _:
             hint = "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"
             ex.report.error("Q0422", "`copies` counts messages in transit", tree.span, hint)

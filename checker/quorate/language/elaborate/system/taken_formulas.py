@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import paths
 from quorate.language.elaborate.context import Failed, Scope
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -87,7 +87,7 @@ class TakenFormulas:
                     rest = [build.quantified("exists", (replace(line.binder, domain=domain),), build.all_of(rest))]
             stay = [build.compare(read, "==", _old(read)) for name, read in now.items() if name not in assigned]
             change = [build.compare(read, "!=", _old(read)) for name, read in now.items() if name in assigned]
-            yield self.ex.symbols.another(build.all_of([*stay, build.any_of(change), *rest]))
+            yield self.ex.symbols.fresh_copy(build.all_of([*stay, build.any_of(change), *rest]))
 
     def _refusal(self, what: str, span: Span) -> Failed:
         hint = "use a range of integers in place of the order"

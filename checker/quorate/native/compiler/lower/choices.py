@@ -80,17 +80,17 @@ def all_choices(lower: Lowering, binders: Iterable[ir.Binder], where: ir.Expr | 
     return openings if where is None else [*openings, c.When(lower.condition(where), ())]
 
 
-def all_values(shape: sh.Shape, wish: str) -> tuple[list[Opening], Lowered]:
+def all_values(shape: sh.Shape, name_hint: str) -> tuple[list[Opening], Lowered]:
     """A loop over all values of a shape, and the current value."""
     count = sh.codes(shape)
     if count is None or count > MOST_CHOICES:
-        raise sh.Unsupported(f"`{wish}` ranges over more than {MOST_CHOICES:,} values")
+        raise sh.Unsupported(f"`{name_hint}` ranges over more than {MOST_CHOICES:,} values")
     if isinstance(shape, sh.Integer):
-        name = c.Name(wish, c.SIGNED)
+        name = c.Name(name_hint, c.SIGNED)
         return [
             c.Loop(name, c.Range(c.Constant(shape.low, c.SIGNED), c.Constant(shape.high + 1, c.SIGNED)), ())
         ], Lowered(shape, name)
-    name = c.Name(wish, c.WORD)
+    name = c.Name(name_hint, c.WORD)
     loop, value = c.Loop(name, c.Range(c.ZERO, c.Constant(count)), ()), Lowered(shape, name)
     return [loop] if sh.is_dense(shape) else [loop, c.When(is_valid(value), ())], value
 
@@ -127,7 +127,7 @@ def elements(lower: Lowering, domain: ir.Expr, binder: ir.Binder) -> tuple[list[
             return items(lower.set_value(domain), binder.name, lower.encoding.shape_of(binder.type))
 
 
-def items(whole: Lowered, wish: str, expected: sh.Shape | None = None) -> tuple[list[Opening], Lowered]:
+def items(whole: Lowered, name_hint: str, expected: sh.Shape | None = None) -> tuple[list[Opening], Lowered]:
     """A loop over the items of a set, bag or queue, and the current item.
 
     `expected`: the shape of the items if the set is always empty.
@@ -135,20 +135,20 @@ def items(whole: Lowered, wish: str, expected: sh.Shape | None = None) -> tuple[
     let_whole, whole = named(whole, "items")
     if isinstance(whole.shape, sh.Collection) and isinstance(whole.shape.item, sh.Nothing) and expected is not None:
         whole = Lowered(sh.Collection(expected, None), c.ZERO)
-    source, name, item = items_of(whole, wish)
-    let, value = named(item, wish)
+    source, name, item = items_of(whole, name_hint)
+    let, value = named(item, name_hint)
     return [*let_whole, c.Loop(name, source, ()), *let], value
 
 
-def _interval(low: Lowered, high: Lowered, wish: str) -> tuple[list[Opening], Lowered]:
+def _interval(low: Lowered, high: Lowered, name_hint: str) -> tuple[list[Opening], Lowered]:
     """A loop over the integers between two values."""
     (let_low, low), (let_high, high) = named(low, "low"), named(high, "high")
-    name, least = c.Name(wish, c.SIGNED), limits(low).low
+    name, least = c.Name(name_hint, c.SIGNED), limits(low).low
     loop = c.Loop(name, c.Range(signed(low), signed(high) + 1), ())
     return [*let_low, *let_high, loop], Lowered(sh.Integer(least, max(least, limits(high).high)), name)
 
 
-def _subsets(lower: Lowering, whole: Lowered, wish: str) -> tuple[list[Opening], Lowered]:
+def _subsets(lower: Lowering, whole: Lowered, name_hint: str) -> tuple[list[Opening], Lowered]:
     """A loop over the subsets of a set. Bit i of the counter says whether the subset has element i of the set."""
     shape = whole.shape
     assert isinstance(shape, sh.Collection)
@@ -163,22 +163,22 @@ def _subsets(lower: Lowering, whole: Lowered, wish: str) -> tuple[list[Opening],
 
         return c.Declare(rest, chosen), *each_item(whole, take)
 
-    let, value = named(built(shape, wish, fill), wish)
+    let, value = named(built(shape, name_hint, fill), name_hint)
     loop = c.Loop(chosen, c.Range(c.ZERO, end), ())
     return [*let_whole, *let_count, c.Let(end, c.TRUE << few.term), loop, *let], value
 
 
-def _messages(bag: Lowered, wish: str) -> tuple[list[Opening], Lowered]:
+def _messages(bag: Lowered, name_hint: str) -> tuple[list[Opening], Lowered]:
     """A loop over the different messages of a bag. The items are sorted, so equal messages are adjacent."""
     let_bag, bag = named(bag, "bag")
-    source, index, item = items_of(bag, wish)
+    source, index, item = items_of(bag, name_hint)
     before = bag.item(index - 1, item.shape)
-    let, value = named(item, wish)
+    let, value = named(item, name_hint)
     first = c.either(c.operation("==", index, 0), c.negated(equal(item, before)))
     return [*let_bag, c.Loop(index, source, ()), c.When(first, ()), *let], value
 
 
-def _heads(lower: Lowering, heads: ir.Heads, wish: str) -> tuple[list[Opening], Lowered]:
+def _heads(lower: Lowering, heads: ir.Heads, name_hint: str) -> tuple[list[Opening], Lowered]:
     """A loop over the queues to the receiver whose first message has the right kind, and this message."""
     channels, receiver = lower.value(heads.channels), lower.code(heads.receiver)
     rows = channels.shape
@@ -190,5 +190,5 @@ def _heads(lower: Lowering, heads: ir.Heads, wish: str) -> tuple[list[Opening], 
     head = queue.item(c.ZERO, line.item)
     tag = head.part(c.Constant(line.item.payload), sh.Integer(0, len(line.kinds) - 1))
     here = c.both(c.operation(">", queue.length.term, 0), equal(tag, number(kind)))
-    let, value = named(head.part(0, line.kinds[kind]), wish)
+    let, value = named(head.part(0, line.kinds[kind]), name_hint)
     return [c.Loop(sender, c.Range(c.ZERO, c.Constant(sh.size(rows.key))), ()), c.When(here, ()), *let], value

@@ -10,9 +10,9 @@ from functools import cached_property
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
-from quorate.language.protection import Protection
-from quorate.language.sparse_maps.selection import why_not_sparse
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.protection import Protection
+from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.language.traverse import everything
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh

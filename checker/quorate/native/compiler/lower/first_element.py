@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.first_elements import ValueOrder
+from quorate.language.analyses.first_elements import ValueOrder
 from quorate.language.ir import build
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.context import Lowering

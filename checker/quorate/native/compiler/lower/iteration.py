@@ -40,8 +40,8 @@ def _declared(name: c.Name, value: Lowered) -> c.Declare:
     return c.Declare(name, value.term, max(1, sh.bits(value.shape)) if value.is_wide else 0)
 
 
-def _variable(wish: str, shape: sh.Shape) -> c.Name:
-    return c.Name(wish, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
+def _variable(name_hint: str, shape: sh.Shape) -> c.Name:
+    return c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
 
 
 def _assigned(name: c.Name, value: Lowered) -> c.Statement:
@@ -125,7 +125,7 @@ def closure(lower: Lowering, expr: ir.Closure, *, skipping: bool = False) -> Low
     start = lower.value(expr.binder.domain)
     shape = _reached(lower, expr, sh.join(start.shape, lower.encoding.least_shape(expr.type)))
     let, start = named(convert(start, shape), "start")
-    found, new, level = (_variable(wish, shape) for wish in ("reached", "new", "level"))
+    found, new, level = (_variable(name_hint, shape) for name_hint in ("reached", "new", "level"))
     openings, lower.names[expr.binder.uid] = items(Lowered(shape, level), expr.binder.name)
 
     def visit(item: Lowered) -> c.Body:

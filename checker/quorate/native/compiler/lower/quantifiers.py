@@ -12,7 +12,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import has_range
+from quorate.language.analyses.expressions import has_range
 from quorate.language.traverse import free, subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
@@ -204,8 +204,8 @@ class _Plan:
             case _:
                 self.openings.append(c.When(equal(value, self.lower.value(pattern)), ()))
 
-    def named(self, value: Lowered, wish: str) -> Lowered:
-        let, value = named(value, wish)
+    def named(self, value: Lowered, name_hint: str) -> Lowered:
+        let, value = named(value, name_hint)
         self.openings += let
         return value
 

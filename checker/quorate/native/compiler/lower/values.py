@@ -125,17 +125,17 @@ def on_list(function: str, row: c.Term, shape: sh.List, *arguments: c.Term | int
     return c.operation(function, row, sh.length_bits(shape), sh.bits(shape.item), *arguments)
 
 
-def named(value: Lowered, wish: str) -> tuple[tuple[c.Let, ...], Lowered]:
+def named(value: Lowered, name_hint: str) -> tuple[tuple[c.Let, ...], Lowered]:
     """The declaration of a name for the value, if it needs one, and the value under this name."""
     if c.is_short(value.term):
         return (), value
-    name = c.Name(wish, name_type(value.term))
+    name = c.Name(name_hint, name_type(value.term))
     return (c.Let(name, value.term),), Lowered(value.shape, name)
 
 
-def all_named(values: Several[Lowered], wish: str) -> tuple[c.Body, list[Lowered]]:
+def all_named(values: Several[Lowered], name_hint: str) -> tuple[c.Body, list[Lowered]]:
     """The declarations of names for several values, and the values under these names."""
-    pairs = [named(value, wish) for value in values]
+    pairs = [named(value, name_hint) for value in values]
     return tuple(let for lets, _ in pairs for let in lets), [value for _, value in pairs]
 
 
@@ -165,15 +165,15 @@ def after(body: Several[c.Statement], value: Lowered) -> Lowered:
     return Lowered(value.shape, c.Block(tuple(body), value.term)) if body else value
 
 
-def lookup(wish: str, shape: sh.Shape, values: Several[int], index: c.Term) -> Lowered:
+def lookup(name_hint: str, shape: sh.Shape, values: Several[int], index: c.Term) -> Lowered:
     """One of several constant values, which are given as numbers."""
     if len(set(values)) == 1 and index is not c.ZERO:
-        return after(evaluated(index), lookup(wish, shape, values[:1], c.ZERO))
+        return after(evaluated(index), lookup(name_hint, shape, values[:1], c.ZERO))
     if not sh.is_wide(shape):
-        return of_code(shape, c.entry(wish, values, index, sh.bits(shape)) if sh.bits(shape) else c.ZERO)
+        return of_code(shape, c.entry(name_hint, values, index, sh.bits(shape)) if sh.bits(shape) else c.ZERO)
     step = 64 * sh.words(shape)
     table = sum(number << step * i for i, number in enumerate(values))
-    return Lowered(shape, c.Part(c.Table(wish, table, step * len(values)), index * step))
+    return Lowered(shape, c.Part(c.Table(name_hint, table, step * len(values)), index * step))
 
 
 def count_of(whole: Lowered) -> Lowered:
@@ -191,13 +191,13 @@ def count_of(whole: Lowered) -> Lowered:
 
 
 def built(
-    shape: sh.Shape, wish: str, fill: Callable[[c.Name], Several[c.Statement]], start: Lowered | None = None
+    shape: sh.Shape, name_hint: str, fill: Callable[[c.Name], Several[c.Statement]], start: Lowered | None = None
 ) -> Lowered:
     """A variable of this shape, after the statements that `fill` returns.
 
     Its initial value is `start`, or zero in all bits.
     """
-    name = c.Name(wish, c.ROW if sh.is_wide(shape) else c.WORD)
+    name = c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.WORD)
     begin = c.ZERO if start is None else start.term if sh.is_wide(shape) else start.code
     declaration = c.Declare(name, begin, max(1, sh.bits(shape)) if sh.is_wide(shape) else 0)
     return Lowered(shape, c.Block((declaration, *fill(name)), name))
@@ -269,7 +269,7 @@ def every_item(whole: Lowered, test: Callable[[Lowered], c.Term]) -> c.Term:
     return c.negated(some_item(whole, lambda item: c.negated(test(item))))
 
 
-def items_of(whole: Lowered, wish: str) -> tuple[c.Range | c.Members, c.Name, Lowered]:
+def items_of(whole: Lowered, name_hint: str) -> tuple[c.Range | c.Members, c.Name, Lowered]:
     """The parts of a loop over a collection, map or sequence: the numbers to loop over, the variable, and the item."""
     shape = whole.shape
     index = c.Name("i", c.WORD)
@@ -277,7 +277,7 @@ def items_of(whole: Lowered, wish: str) -> tuple[c.Range | c.Members, c.Name, Lo
         case sh.Collection(sh.Nothing()):
             return c.Range(c.ZERO, c.ZERO), index, Lowered(sh.Nothing(), c.ZERO)
         case sh.Collection(item, None):
-            name = c.Name(wish, c.WORD)
+            name = c.Name(name_hint, c.WORD)
             return c.Members(whole.term, sh.bits(shape)), name, of_code(item, name)
         case sh.Collection(item) | sh.Multiset(item):
             return c.Range(c.ZERO, whole.length.code), index, whole.item(index, item)

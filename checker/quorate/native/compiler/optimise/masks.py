@@ -149,7 +149,9 @@ def _without_names(lets: c.Body, value: c.Term, guarded: bool) -> c.Term:
             return values.get(node, node)
         changed = c.rebuilt(node, change)
         if isinstance(node, c.Kept) and changed is not node:  # it is a different value now, so it gets another name
-            return replace(changed, name=c.Name(node.name.wish, node.name.type), movable=node.movable and not guarded)
+            return replace(
+                changed, name=c.Name(node.name.name_hint, node.name.type), movable=node.movable and not guarded
+            )
         return changed
 
     for let in lets:

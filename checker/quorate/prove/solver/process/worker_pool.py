@@ -60,7 +60,7 @@ class CannotStart(Exception):
         return f"the solver cannot be started: {super().__str__()}"
 
 
-class Child:
+class SolverProcess:
     """A solver process, which starts with the first request. Another thread may close it at any time."""
 
     def __init__(self, profile: Profile | None = None) -> None:

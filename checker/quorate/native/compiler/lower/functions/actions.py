@@ -8,7 +8,7 @@ from typing import assert_never
 
 from quorate.language import control_paths as cp
 from quorate.language import ir
-from quorate.language.liveness import fair_leaders
+from quorate.language.analyses.liveness import fair_leaders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import MOST_NODES, NODE_AT, Touch
 from quorate.native.compiler.lower.choices import all_choices, choices, nested

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.problem import Problem
-from quorate.language.constraints import constraints_of
+from quorate.language.passes.constraints import constraints_of
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import Touch
 from quorate.native.compiler.lower.encoding import Encoding

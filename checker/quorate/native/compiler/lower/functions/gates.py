@@ -8,8 +8,8 @@ from dataclasses import replace
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
-from quorate.language.specialise import LIMITED
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.limits import LIMITED
 from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh

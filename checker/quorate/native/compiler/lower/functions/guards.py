@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import assert_never
 
 from quorate.language import ir
-from quorate.language.analysis import Analysis, has_range
+from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.language.traverse import free, substitute
 from quorate.support.frozen import frozen

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.analysis import has_range
+from quorate.language.analyses.expressions import has_range
 from quorate.language.traverse import free
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.language.views import AppliedView
+from quorate.language.passes.views import AppliedView
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.context import Escape

@@ -1,0 +1,91 @@
+"""Vacuity: implications whose premise is never true.
+
+Each implication gets a probe, a condition that is true where the premise is. If no reachable state satisfies the probe,
+the property holds vacuously, and the report warns about it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from typing import TypeAlias
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.ir.build import all_of
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Probe:
+    """A test of whether an implication is vacuous.
+
+    `condition` is true in the states in which the premise of the implication at `span` is true.
+    """
+
+    property: str
+    condition: ir.Expr
+    span: Span
+
+
+# Puts a condition into the context of an implication: the quantifiers and premises around it.
+_Around: TypeAlias = Callable[[ir.Expr], ir.Expr]
+
+
+def probes(spec: ir.Spec) -> tuple[Probe, ...]:
+    """The probes of all invariants and lemmas, in source order."""
+    analysis = Analysis(spec)
+    return tuple(
+        probe
+        for property_ in spec.properties
+        if property_.kind in ("invariant", "lemma")
+        for probe in _of_items(property_.name, property_.clauses, lambda e: e, analysis)
+    )
+
+
+def _of_items(name: str, items: Sequence[ir.Expr], around: _Around, analysis: Analysis) -> Iterator[Probe]:
+    """The probes of a conjunction. An item that is only defined if those before it hold has these in its probes."""
+    for i, item in enumerate(items):
+        if i == 0 or analysis.total(item):
+            yield from _probes(name, item, around, analysis)
+        else:
+            yield from _probes(name, item, lambda e, before=items[:i]: around(all_of((*before, e))), analysis)  # type: ignore[misc]
+
+
+def _probes(name: str, expr: ir.Expr, around: _Around, analysis: Analysis) -> Iterator[Probe]:
+    match expr:
+        case ir.And(items=items):
+            yield from _of_items(name, items, around, analysis)
+        case ir.Binary(operator="=>", left=left, right=right):
+            yield Probe(name, around(left), expr.span)
+            yield from _probes(name, right, lambda e: around(all_of((left, e))), analysis)
+        case ir.Quantified(kind="forall", where=where, body=body):
+            if where is not None:
+                yield Probe(name, around(_exists(expr, where)), expr.span)
+            yield from _probes(
+                name, body, lambda e: around(_exists(expr, e if where is None else all_of((where, e)))), analysis
+            )
+        case ir.Call(name=called, arguments=arguments):
+            definition = analysis.definitions[called]
+            yield from _probes(name, definition.body, lambda e: around(_bound(definition, arguments, e)), analysis)
+        case _:
+            pass
+
+
+def _exists(forall: ir.Quantified, body: ir.Expr) -> ir.Expr:
+    return replace(forall, kind="exists", where=None, body=body)
+
+
+def _bound(definition: ir.DefinitionDecl, arguments: tuple[ir.Expr, ...], body: ir.Expr) -> ir.Expr:
+    """The body with each parameter of the definition bound by a quantifier over one value, its argument."""
+    if not arguments:
+        return body
+    binders = []
+    for parameter, argument in zip(definition.parameters, arguments, strict=True):
+        only = ir.SetLiteral(type=ty.Set(argument.type), span=argument.span, items=(argument,))
+        binders.append(replace(parameter, domain=only))
+    return ir.Quantified(
+        type=ty.Bool(), span=definition.span, kind="exists", binders=tuple(binders), where=None, body=body
+    )

@@ -1,0 +1,150 @@
+"""How an assignment can fail, for code that removes it: its partial operations, and its integers out of range.
+
+Both analyses list the forms that cannot fail. All others count as failing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis, has_range
+from quorate.language.traverse import children, everything
+
+_STRICT = (ir.Lift, ir.FieldOf, ir.WithField, ir.Construct, ir.SetLiteral, ir.BagWith, ir.BagWithAll, ir.Enqueue)
+"""Operations that evaluate all their operands from left to right, and are always defined."""
+
+
+def probe(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
+    """A condition that is undefined or passes a bound exactly where the expression does, and is true elsewhere.
+
+    It reads as little as possible. None if the expression is total.
+    """
+    if analysis.total(expr):
+        return None
+    span, true = expr.span, ir.Const(True, type=t.Bool(), span=expr.span)
+
+    def inner(part: ir.Expr) -> ir.Expr:
+        return probe(analysis, part) or true
+
+    match expr:
+        case ir.If(condition, then, otherwise) if not analysis.total(then) or not analysis.total(otherwise):
+            return ir.If(condition, inner(then), inner(otherwise), type=t.Bool(), span=span)
+        case ir.If(condition):
+            return inner(condition)
+        case ir.MapOf(binder, body):
+            return ir.Quantified("forall", (binder,), None, inner(body), type=t.Bool(), span=span)
+        case ir.SetOf(binders, where, item):
+            return ir.Quantified("forall", binders, where, inner(item), type=t.Bool(), span=span)
+        case _ if _is_strict(analysis, expr):
+            parts = tuple(filter(None, (probe(analysis, child) for child in children(expr))))
+            return parts[0] if len(parts) == 1 else ir.And(parts, type=t.Bool(), span=span)
+        case _:
+            return ir.Binary("==", expr, expr, type=t.Bool(), span=span)
+
+
+def _is_strict(analysis: Analysis, expr: ir.Expr) -> bool:
+    match expr:
+        case ir.Binary(operator="union" | "intersect" | "minus" | "+" | "-"):
+            return True
+        case ir.At(operand) | ir.WithAt(operand):
+            return isinstance(operand.type, t.Map) and not has_range(operand.type.key, analysis.spec)
+        case _:
+            return isinstance(expr, _STRICT)
+
+
+class Ranges:
+    """Decides by the form of an expression that all its integers are in the ranges of a type.
+
+    `initially`: the expressions are initial values, so that no ghost variable is known to have a value yet.
+    """
+
+    def __init__(self, spec: ir.Spec, *, initially: bool = False) -> None:
+        self._spec = spec
+        self._types = {v.name: v.type for v in spec.variables} | {c.name: c.type for c in spec.constants}
+        unknown = {v.name for v in spec.variables if initially and v.kind == "ghost"}
+        known = (type_ for name, type_ in self._types.items() if name not in unknown)
+        self._inhabited = [part for type_ in known for part in _always_there(type_, spec)]
+        self._binders: dict[int, ir.Binder] = {}
+        self._values: dict[int, list[ir.Expr]] = {}  # all that a `let` or a call can give to a name
+        parameters = {procedure.name: procedure.parameters for procedure in spec.procedures}
+        for part in everything((spec.actions, spec.procedures, spec.variables)):
+            if isinstance(part, ir.Binder):
+                self._binders[part.uid] = part
+            elif isinstance(part, ir.Let):
+                self._values.setdefault(part.binder.uid, []).append(part.value)
+            elif isinstance(part, ir.Invoke):
+                for binder, argument in zip(parameters[part.procedure], part.arguments, strict=True):
+                    self._values.setdefault(binder.uid, []).append(argument)
+
+    def fits(self, expr: ir.Expr, type_: t.Type) -> bool:
+        if not has_range(type_, self._spec):
+            return True
+        match expr, type_:
+            case ir.NoneValue() | ir.Empty(), _:
+                return True
+            case ir.Const(value), t.Range(ir.Const(low), ir.Const(high)):
+                return low <= value <= high
+            case _, t.Range(low_bound, high_bound) if expr in (low_bound, high_bound) and type_ in self._inhabited:
+                return True
+            case ir.Local(uid=uid), _ if uid in self._values:
+                return all(self.fits(value, type_) for value in self._values[uid])
+            case ir.Old(operand) | ir.Binary("minus" | "intersect", operand), _:
+                return self.fits(operand, type_)
+            case ir.If(_, first, second) | ir.Binary("union", first, second), _:
+                return self.fits(first, type_) and self.fits(second, type_)
+            case (ir.Lift(part), t.Option(item)) | (ir.MapOf(_, part), t.Map(_, item)):
+                return self.fits(part, item)
+            case ir.SetOf(item=part), t.Set(item):
+                return self.fits(part, item)
+            case ir.SetLiteral(parts) | ir.SeqLiteral(parts), t.Set(item) | t.Seq(_, item):
+                return all(self.fits(part, item) for part in parts)
+            case ir.WithAt(whole, _, part) | ir.Append(whole, part), t.Map(_, item) | t.Seq(_, item):
+                return self.fits(whole, type_) and self.fits(part, item)
+            case ir.Construct(parts), t.Record() | t.Message() as record:
+                return all(map(self.fits, parts, dict(t.fields(self._spec, record)).values()))
+            case ir.WithField(whole, name, part), t.Record() as record:
+                return self.fits(whole, type_) and self.fits(part, dict(t.fields(self._spec, record))[name])
+            case _:
+                return self._declared(expr) == type_
+
+    def _declared(self, expr: ir.Expr) -> t.Type | None:
+        """The type of the place that the expression reads, whose value was checked when it was assigned."""
+        match expr:
+            case ir.Read(name):
+                return self._types[name]
+            case ir.Local(uid=uid) if uid in self._values:
+                first, *others = map(self._declared, self._values[uid])
+                return first if all(other == first for other in others) else None
+            case ir.Local(uid=uid) if uid in self._binders:
+                binder = self._binders[uid]
+                return binder.type if binder.domain is None else _item(self._declared(binder.domain))
+            case ir.Old(operand) | ir.BagItems(operand):
+                return self._declared(operand)
+            case ir.Heads():
+                return expr.type
+            case ir.At(operand) | ir.Unwrap(operand):
+                return _item(self._declared(operand))
+            case ir.FieldOf(operand, name) if isinstance(whole := self._declared(operand), t.Record | t.Message):
+                return dict(t.fields(self._spec, whole))[name]
+            case _:
+                return None
+
+
+def _item(type_: t.Type | None) -> t.Type | None:
+    match type_:
+        case t.Option(item) | t.Set(item) | t.Bag(item) | t.Map(_, item) | t.Seq(_, item):
+            return item
+        case _:
+            return None
+
+
+def _always_there(type_: t.Type, spec: ir.Spec) -> Iterator[t.Type]:
+    """Types of which each value of this type has a value. So no such range is empty."""
+    yield type_
+    match type_:
+        case t.Map(t.Sort() | t.Order(), value):
+            yield from _always_there(value, spec)
+        case t.Record():
+            yield from (part for _, field in t.fields(spec, type_) for part in _always_there(field, spec))

@@ -1,0 +1,123 @@
+"""The conditions under which the ghost variables that start with `any` have a value in each initial state.
+
+Ghost state must not restrict the runs. It would if its type were empty, or if `initially` had no solution for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis, conjuncts
+from quorate.language.analyses.ranges import inhabited, within
+from quorate.language.ir import build
+from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms, unused_uids
+from quorate.support.frozen import frozen
+
+
+@frozen
+class GhostStart:
+    """The `conditions` must be true in each initial state of the `protocol`, which lacks these ghost variables."""
+
+    protocol: ir.Spec
+    conditions: tuple[tuple[ir.VariableDecl, ir.Expr], ...] = ()
+
+
+def ghost_start(spec: ir.Spec) -> GhostStart:
+    """The conditions of a spec. Ghost variables that a formula connects have one condition, with the first of them."""
+    ghosts = {v.name: v for v in spec.variables if v.kind == "ghost" and v.initial is None}
+    if not ghosts:
+        return GhostStart(spec)
+    analysis, uids = Analysis(spec), unused_uids(spec)
+    formulas = [part for formula in spec.initially for part in conjuncts(formula)]
+    groups = [{name} for name in ghosts]
+    for names in map(analysis.reads, formulas):
+        joined = set[str]().union(*(group for group in groups if group & names))
+        groups = [group for group in (*(group for group in groups if not group & names), joined) if group]
+    conditions = []
+    for group in groups:
+        chosen = [ghost for name, ghost in ghosts.items() if name in group]
+        about = [part for f in formulas if analysis.reads(f) & group for part in conjuncts(analysis.inlined(f, uids))]
+        unknowns = [ir.Binder(v.short_name, next(uids), v.type, None, v.span) for v in chosen]
+        for ghost, unknown in zip(chosen, unknowns, strict=True):
+            about = [
+                _with(formula, ir.Read(ghost.name, type=ghost.type, span=ghost.span), unknown) for formula in about
+            ]
+        if needed := _solvable(unknowns, about, spec, uids):
+            conditions.append((chosen[0], build.all_of(needed)))
+    protocol = replace(
+        spec,
+        variables=tuple(v for v in spec.variables if v.name not in ghosts),
+        definitions=tuple(d for d in spec.definitions if analysis.definition_reads(d.name).isdisjoint(ghosts)),
+        initially=tuple(formula for formula in formulas if analysis.reads(formula).isdisjoint(ghosts)),
+    )
+    return GhostStart(protocol, tuple(conditions))
+
+
+def _solvable(
+    unknowns: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec, uids: Iterator[int]
+) -> list[ir.Expr]:
+    """Formulas that are all true if and only if some values of the unknowns satisfy the given ones.
+
+    They avoid quantifiers over maps and sets where they can, because proofs for every size have none.
+    """
+    formulas = [part for formula in formulas for part in conjuncts(formula)]
+    for x in unknowns:
+        others = [other for other in unknowns if other is not x]
+        if not any(x.uid in free(formula) for formula in formulas):
+            return [*inhabited(x.type, spec, uids, x.span), *_solvable(others, formulas, spec, uids)]
+        for formula in formulas:
+            if (value := _solution(formula, x)) is not None:
+                rest = [freshened(substitute(f, {x.uid: value}), uids) for f in formulas if f is not formula]
+                return _solvable(others, [*within(value, x.type, spec, uids), *rest], spec, uids)
+    if not unknowns:
+        return list(formulas)
+    by_key = _by_key(unknowns, formulas, spec, uids)
+    return by_key if by_key is not None else [build.quantified("exists", unknowns, build.all_of(formulas))]
+
+
+def _solution(formula: ir.Expr, x: ir.Binder) -> ir.Expr | None:
+    """The value of the unknown, if the formula is an equation for it."""
+    if isinstance(formula, ir.Binary) and formula.operator == "==":
+        for one, other in (formula.left, formula.right), (formula.right, formula.left):
+            if isinstance(one, ir.Local) and one.uid == x.uid and x.uid not in free(other):
+                return other
+    return None
+
+
+def _by_key(
+    maps: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec, uids: Iterator[int]
+) -> list[ir.Expr] | None:
+    """Like `_solvable`, if each formula is `forall k`, and reads the maps only at k."""
+    if not isinstance(first := maps[0].type, t.Map):
+        return None
+    key, bodies, entries = ir.Binder("key", next(uids), first.key, None, maps[0].span), [], []
+    for formula in formulas:
+        match formula:
+            case ir.Quantified("forall", (k,), None, body) if k.domain is None and k.type == key.type:
+                bodies.append(substitute(body, {k.uid: replace(build.use(key), type=t.erased(key.type))}))
+            case _:
+                return None
+    for x in maps:
+        if not isinstance(x.type, t.Map) or x.type.key != key.type:
+            return None
+        entries.append(entry := replace(x, uid=next(uids), type=x.type.value))
+        bodies = [_with(body, build.at(build.use(x), build.use(key)), entry) for body in bodies]
+        if any(x.uid in free(body) for body in bodies):
+            return None
+    return [build.quantified("forall", (key,), each) for each in _solvable(entries, bodies, spec, uids)]
+
+
+def _with(formula: ir.Expr, old: ir.Expr, new: ir.Binder) -> ir.Expr:
+    """The formula with a bound name in place of a variable or of an entry."""
+
+    def shape(expr: ir.Expr) -> list[object]:
+        return [(type(part), getattr(part, "uid", getattr(part, "name", None))) for part in subterms(expr)]
+
+    def changed(part: ir.Expr) -> ir.Expr:
+        is_old = type(part) is type(old) and shape(part) == shape(old)
+        return ir.Local(new.name, new.uid, type=part.type, span=part.span) if is_old else part
+
+    return bottom_up(formula, changed)

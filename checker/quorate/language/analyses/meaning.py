@@ -1,0 +1,124 @@
+"""What a spec says about its protocol, as values that two specs can be compared by.
+
+The meaning is the whole typed form, apart from a list of parts that only serve proofs and instances. Definitions,
+types and ghost variables are part of it as far as the rest uses them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
+from dataclasses import fields, is_dataclass, replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.traverse import everything, expressions, free, is_position
+from quorate.source import Source, Span
+
+_FOR_PROOFS = {"name", "span", "source", "bases", "proofs", "step_proofs", "rankings", "folded", "instances"}
+_IF_USED = {"definitions", "records", "enums"}
+_BY_EFFECT = {"roles"}  # a role means its variables and steps, and that its order has an end
+
+
+def differences(spec: ir.Spec, other: ir.Spec) -> Iterator[tuple[str, list[Span]]]:
+    """The parts whose meaning differs in the specs, each with all places in it. What a part uses comes before it."""
+    here, there = _parts(spec), _parts(other)
+    for name in reversed(there | here):
+        if _form(here.get(name)) != _form(there.get(name)):
+            spans = (getattr(part, "span", None) for part in everything((here.get(name), there.get(name))))
+            yield name, [span for span in spans if span is not None]
+    for name in sorted(endless_orders(spec) ^ endless_orders(other) if spec.liveness else ()):
+        yield f"whether `{name}` has an end", [role.span for role in spec.roles if role.name == name]
+
+
+def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
+    """The parts of the meaning by their descriptions."""
+    ghosts, reads = {v.name for v in spec.variables if v.kind == "ghost"}, Analysis(spec).reads
+    chosen = {v.name for v in spec.variables if v.name in ghosts and v.initial is None}
+    initially = [formula for formula in spec.initially if not _is_true(formula)]
+    of_ghosts = [f for f in initially if reads(f) and reads(f) <= chosen]  # they restrict nothing else: `ghost_start`
+    protocol = replace(
+        spec,
+        variables=tuple(v for v in spec.variables if v.name not in ghosts),
+        actions=tuple(replace(action, history=()) for action in spec.actions),
+        properties=tuple(p for p in spec.properties if p.kind != "lemma"),
+        initially=tuple(formula for formula in initially if formula not in of_ghosts),
+    )
+    found: dict[str, tuple[object, ...]] = {}
+    for kind in (f.name for f in fields(spec) if f.name not in _FOR_PROOFS | _IF_USED | _BY_EFFECT):
+        value = getattr(protocol, kind)
+        for part in value if isinstance(value, tuple) else (value,):
+            name = f"`{getattr(part, 'qualified', part.name) if isinstance(part, ir.Declared) else kind}`"
+            found[name] = (*found.get(name, ()), part)
+    unused: dict[tuple[type, str], object] = {(ir.Call, d.name): d for d in spec.definitions}
+    unused |= {(ty.Record, r.name): r for r in spec.records} | {(ty.Enum, e.name): e for e in spec.enums}
+    unused |= {(ir.Read, v.name): v for v in spec.variables if v.name in ghosts}
+    todo: list[object] = [*found.values(), *(_updates(action.history, set(), set()) for action in spec.actions)]
+    while todo:
+        for part in everything(todo.pop()):
+            if (key := (type(part), getattr(part, "name", ""))) in unused:
+                todo.append(used := unused.pop(key))
+                found[f"`{key[1]}`"] = (*found.get(f"`{key[1]}`", ()), used)
+                if isinstance(used, ir.VariableDecl):
+                    todo.append(start := tuple(formula for formula in of_ghosts if used.name in reads(formula)))
+                    found[f"`{used.name}`"] += start
+                    todo += [_updates(action.history, {used.name}, set()) for action in spec.actions]
+    needed = {name for name in ghosts if (ir.Read, name) not in unused}
+    return found | {
+        f"`after {action.qualified}`": (action.parameters, updates)
+        for action in spec.actions
+        if (updates := _updates(action.history, needed, set()))
+    }
+
+
+def _is_true(formula: ir.Expr) -> bool:
+    """Whether the formula is the one for an initial value in which all entries are `any`."""
+    match formula:
+        case ir.Quantified("forall", binders, None, body):
+            return all(binder.domain is None for binder in binders) and _is_true(body)
+        case ir.And(items):
+            return all(map(_is_true, items))
+        case _:
+            return isinstance(formula, ir.Const) and formula.value is True
+
+
+def _updates(body: tuple[ir.Statement, ...], ghosts: AbstractSet[str], used: set[int]) -> tuple[ir.Statement, ...]:
+    """The unnamed assertions, and the statements that compute these ghosts. `used` collects the names they need."""
+    kept: list[ir.Statement] = []
+    for statement in reversed(body):
+        match statement:
+            case ir.Assign(variable) if variable not in ghosts:
+                continue
+            case ir.Let(binder, value) if binder.uid not in used and not ir.is_assertion(value):
+                continue
+            case ir.Choice(branches, otherwise, span):
+                inner = tuple((test, _updates(part, ghosts, used)) for test, part in branches)
+                statement = ir.Choice(inner, _updates(otherwise, ghosts, used), span)
+                if not statement.otherwise and not any(part for _, part in inner):
+                    continue
+        used.update(*map(free, expressions(statement)))
+        kept.append(statement)
+    return tuple(reversed(kept))
+
+
+def _form(root: object) -> list[object]:
+    """The content of a part, without places, and with its bound names numbered in order."""
+    found: list[object] = []
+    numbers: dict[int, int] = {}
+    todo = [root]
+    while todo:
+        part = todo.pop()
+        if isinstance(part, tuple):
+            found.append(len(part))
+            todo += part
+        elif isinstance(part, ir.Binder | ir.Local):
+            found += [type(part), numbers.setdefault(part.uid, len(numbers))]
+            todo += [part.type, getattr(part, "domain", None)]
+        elif not is_dataclass(part):
+            found.append(part)
+        elif not isinstance(part, Span | Source):
+            found.append(type(part))
+            todo += [getattr(part, each.name) for each in fields(part) if not is_position(each)]
+    return found

@@ -1,0 +1,149 @@
+"""The conditions under which a step stays within the orders of an instance.
+
+The step is disabled after the last element of an order, see `ir.Next`. TLA+ has no such rule, so the exported action
+has these conditions as guards.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import assert_never
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.failures import probe
+from quorate.language.analyses.preconditions import Preconditions, given
+from quorate.language.ir import build
+from quorate.language.traverse import bottom_up, free, freshened, reached
+from quorate.source import Span
+
+LAST = "last "
+"""`Read(LAST + name)` is the greatest element of the order `name`."""
+
+
+class OrderBounds(Preconditions):
+    """The conditions under which an expression does not reach the end of an order.
+
+    `refusal` makes the error for an expression that has no such conditions, from its description and its position.
+    """
+
+    def __init__(self, analysis: Analysis, uids: Iterator[int], refusal: Callable[[str, Span], Exception]) -> None:
+        super().__init__(analysis, uids)
+        self.refusal = refusal
+
+    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+        return () if (condition := _last(operation)) is None else (condition,)
+
+    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        repeats = "repeats an operation that " if isinstance(expr, ir.Closure | ir.Recursive) else ""
+        raise self.refusal(f"`{expr.span.text}`, which {repeats}can reach the end of an order,", expr.span)
+
+
+class _NoConditions(Exception):
+    """The expression repeats an operation that can reach the end of an order."""
+
+
+class _Evaluated(OrderBounds):
+    """Conditions that an engine evaluates. In loops, they hide no undefined element, and never pass the end."""
+
+    def _for_each(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> tuple[ir.Expr, ...]:
+        first, rest = binders[0], binders[1:]
+        domain = () if first.domain is None else self.conditions(first.domain)
+        if rest:
+            inner = self._for_each(rest, where, body)
+        else:
+            inner = (*self.conditions(body), probe(self.analysis, body) or build.truth(True, body.span))
+            inner = inner if where is None else (*self.conditions(where), *given(where, [build.all_of(inner)]))
+        return (*domain, build.quantified("forall", (first,), build.all_of(inner)))
+
+    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+        """A condition that needs the accumulator is evaluated only up to the first element for which it is false."""
+        *first, last = super()._folded(expr)
+        if expr.binders[1].uid not in free(self._for_each(expr.binders[:1], expr.where, expr.body)[-1]):
+            return (*first, last)
+        assert isinstance(last, ir.Quantified)
+        inside = ir.Binder("inside", next(self.uids), last.type, None, last.span)
+        binders, both = (last.binders[0], inside), build.all_of([build.use(inside), last.body])
+        start = build.truth(True, last.span)
+        return (*first, ir.Fold("fold", binders, start, None, both, True, type=last.type, span=last.span))
+
+
+def false_past_the_end(formula: ir.Expr, analysis: Analysis, uids: Iterator[int]) -> ir.Expr:
+    """The formula, but false where it needs an element past the end of an order.
+
+    It is unchanged if a recursion or a closure can need one. There are no conditions for that; see `ir.Within`.
+    """
+
+    def with_last(expr: ir.Expr) -> ir.Expr:
+        if not (isinstance(expr, ir.Binary) and isinstance(expr.right, ir.Read) and expr.right.name.startswith(LAST)):
+            return expr
+        if expr.operator == "<=" and isinstance(expr.left, ir.Const):  # this position may not be an element
+            return has_elements_after(replace(expr.left, value=0), int(expr.left.value), uids)
+        each = ir.Binder("element", next(uids), expr.right.type, None, expr.span)
+        return replace(expr, right=ir.Extreme("max", each, None, build.use(each), type=each.type, span=expr.span))
+
+    try:
+        conditions = _Evaluated(analysis, uids, _NoConditions).conditions(formula)
+    except _NoConditions:
+        return formula
+    guards = [freshened(bottom_up(condition, with_last), uids) for condition in conditions]
+    return ir.And((*guards, formula), type=ty.Bool(), span=formula.span) if guards else formula
+
+
+def has_elements_after(element: ir.Expr, count: int, uids: Iterator[int]) -> ir.Expr:
+    """The condition that an order has at least `count` elements after this one."""
+    later = ir.Binder("later", next(uids), element.type, None, element.span)
+    is_later = ir.Binary("<", element, build.use(later), type=ty.Bool(), span=element.span)
+    more = [has_elements_after(build.use(later), count - 1, uids)] if count > 1 else []
+    return build.quantified("exists", (later,), build.all_of([is_later, *more]))
+
+
+def can_pass_the_end(expr: ir.Expr) -> bool:
+    """Whether the outermost operation can need an element after the last one of an order."""
+    return _last(expr) is not None
+
+
+def passed_order(expr: ir.Expr) -> ty.Order | None:
+    """The order whose end the outermost operation can pass."""
+    order = expr.type.index if isinstance(expr.type, ty.Seq) else expr.type
+    return order if isinstance(order, ty.Order) and can_pass_the_end(expr) else None
+
+
+def passed_orders(spec: ir.Spec, root: object) -> frozenset[ty.Order]:
+    """The orders whose end a part of the spec can pass."""
+    return frozenset(filter(None, (passed_order(part) for part in reached(spec, root) if isinstance(part, ir.Expr))))
+
+
+def _last(expr: ir.Expr) -> ir.Expr | None:
+    """The condition under which an operation itself does not pass the end of an order, or None if it cannot."""
+    match expr := ir.every_case(expr):
+        case ir.Next(operand=operand, type=ty.Order(name)):
+            return _compare(operand, "<", name, expr.span)
+        case ir.Append(operand=operand, type=ty.Seq(ty.Order(name) as index)):
+            return _compare(ir.Length(operand, type=index, span=expr.span), "<", name, expr.span)
+        case ir.Concat(left=left, right=right, type=ty.Seq(ty.Order(name) as index)):
+            first, second = (ir.Length(each, type=ty.Int(), span=expr.span) for each in (left, right))
+            return _compare(ir.Binary("+", first, second, type=index, span=expr.span), "<=", name, expr.span)
+        case ir.SeqLiteral(items=items, type=ty.Seq(ty.Order(name) as index)) if items:
+            return _compare(ir.Const(len(items), type=index, span=expr.span), "<=", name, expr.span)
+        case ir.Next() | ir.Append() | ir.Concat() | ir.SeqLiteral():
+            return None  # no items, or positions in a range
+        case (
+            ir.Const() | ir.NoneValue() | ir.Local() | ir.Read() | ir.Old() | ir.Lift() | ir.Unwrap() | ir.FieldOf()
+            | ir.Construct() | ir.WithField() | ir.At() | ir.WithAt() | ir.Call() | ir.Not() | ir.And() | ir.Or()
+            | ir.Binary() | ir.If() | ir.Quantified() | ir.SetOf() | ir.MapOf() | ir.SetLiteral() | ir.Extreme()
+            | ir.Previous() | ir.Size() | ir.SizeOf() | ir.Length() | ir.Prefix() | ir.Suffix() | ir.SentMatch()
+            | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur()
+            | ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.InTransit() | ir.Heads()
+            | ir.Enqueue() | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.First()
+        ):  # fmt: skip
+            return None
+        case _:
+            assert_never(expr)
+
+
+def _compare(left: ir.Expr, operator: ir.BinaryOperator, order: str, span: Span) -> ir.Expr:
+    last = ir.Read(LAST + order, type=ty.Order(order), span=span)
+    return ir.Binary(operator, left, last, type=ty.Bool(), span=span)

@@ -1,0 +1,114 @@
+"""The conditions under which no operation of an expression fails. A guard protects what follows it.
+
+The prover has its own version of this rule, for formulas (`prove.logic.definedness`).
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.constructs import groups
+from quorate.language.ir import build
+from quorate.language.traverse import children, free, freshened, substitute, subterms
+
+_STRICT = groups.TOTAL | groups.PARTIAL | groups.CHOOSE | groups.SENT | groups.IN_TRANSIT
+"""The operations that evaluate all their operands."""
+
+
+class Preconditions(ABC):
+    """A subclass says what a single operation `needs`. Operands that are not evaluated need nothing."""
+
+    def __init__(self, analysis: Analysis, uids: Iterator[int]) -> None:
+        self.analysis, self.uids = analysis, uids
+
+    @abstractmethod
+    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+        """The conditions of the outermost operation alone."""
+
+    @abstractmethod
+    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        """The conditions of an expression that may fail and has no rule here, such as a recursion or a closure."""
+
+    def may_fail(self, expr: ir.Expr) -> bool:
+        """Whether an operation needs a condition, in the expression or in a definition that it uses."""
+        return any(
+            self.needs(e) or (isinstance(e, ir.Call) and self.may_fail(self.analysis.definitions[e.name].body))
+            for e in subterms(expr)
+        )
+
+    def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        """Conditions that are all true if no operation fails in the evaluation of the expression."""
+        if not self.may_fail(expr):
+            return ()
+        match expr:
+            case ir.And(items=items):
+                return self._in_turn(items, items)
+            case ir.Or(items=items):
+                return self._in_turn(items, [build.not_(item) for item in items])
+            case ir.Binary(operator="=>", left=left, right=right):
+                return (*self.conditions(left), *given(left, self.conditions(right)))
+            case ir.If(condition=test, then=then, otherwise=other):
+                branches = (*given(test, self.conditions(then)), *given(build.not_(test), self.conditions(other)))
+                return (*self.conditions(test), *branches)
+            case ir.Quantified(binders=binders, where=where, body=body):
+                return self._for_each(binders, where, body)
+            case ir.SetOf(binders=binders, where=where, item=item):
+                return self._for_each(binders, where, item)
+            case ir.MapOf(binder=binder, body=body):
+                return self._for_each((binder,), None, body)
+            case ir.Extreme(binder=binder, where=where, key=key):
+                return self._for_each((binder,), where, key)
+            case ir.Old(operand=operand):
+                return tuple(ir.Old(c, type=c.type, span=c.span) for c in self.conditions(operand))
+            case ir.Fold():
+                return self._folded(expr)
+            case ir.Call(arguments=arguments):
+                passed = tuple(c for argument in arguments for c in self.conditions(argument))
+                return (*passed, *self.conditions(self.analysis.unfolded(expr, self.uids)))
+            case _ if _STRICT.has_root(expr):
+                return (*(c for child in children(expr) for c in self.conditions(child)), *self.needs(expr))
+            case _:
+                return self.unhandled(expr)
+
+    def _in_turn(self, items: Sequence[ir.Expr], passed: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
+        """The conditions of items that are evaluated in order, each only if those before it have `passed`."""
+        found: list[ir.Expr] = []
+        for i, item in enumerate(items):
+            conditions = self.conditions(item)
+            found += given(build.all_of(passed[:i]), conditions) if i else conditions
+        return tuple(found)
+
+    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+        """The conditions for each element. There, the accumulator is the fold over the smaller elements."""
+        element, accumulator = expr.binders
+        conditions = self._for_each((element,), expr.where, expr.body)
+        if any(isinstance(e, ir.Old) and accumulator.uid in free(e) for c in conditions for e in subterms(c)):
+            return self.unhandled(expr)  # the smaller fold would read the wrong state
+        if any(accumulator.uid in free(condition) for condition in conditions):
+            copy = freshened(expr, self.uids)
+            assert isinstance(copy, ir.Fold)
+            smaller = ir.Binary("<", build.use(copy.binders[0]), build.use(element), type=ty.Bool(), span=expr.span)
+            so_far = replace(copy, where=build.all_of([smaller, *filter(None, [copy.where])]))
+            conditions = tuple(substitute(condition, {accumulator.uid: so_far}) for condition in conditions)
+        return (*self.conditions(expr.initial), *conditions)
+
+    def _for_each(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> tuple[ir.Expr, ...]:
+        first, rest = binders[0], binders[1:]
+        domain = () if first.domain is None else self.conditions(first.domain)
+        if rest:
+            inner = self._for_each(rest, where, body)
+        elif where is None:
+            inner = self.conditions(body)
+        else:
+            inner = (*self.conditions(where), *given(where, self.conditions(body)))
+        return (*domain, *(build.quantified("forall", (first,), condition) for condition in inner))
+
+
+def given(premise: ir.Expr, conditions: Iterable[ir.Expr]) -> tuple[ir.Expr, ...]:
+    """The conditions of something that is evaluated only if the premise is true."""
+    return tuple(ir.Binary("=>", premise, c, type=ty.Bool(), span=c.span) for c in conditions)

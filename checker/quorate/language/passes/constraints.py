@@ -1,0 +1,92 @@
+"""The constraints of an instance. As in TLC, what they cut off is checked, but neither counted nor explored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from quorate.bounds import Constraint
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.liveness import is_about_steps
+from quorate.language.analyses.order_bounds import false_past_the_end
+from quorate.language.ir import build
+from quorate.language.traverse import freshened, unused_uids, written
+
+
+def with_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec without the initial states in which a constraint is false. Steps that violate one are cut."""
+    if not (constraints := decl.constraints):
+        return spec
+    analysis, uids = Analysis(spec), unused_uids((spec, constraints))
+
+    def within(constraint: ir.Expr) -> ir.Within:
+        bound = Constraint(" ".join(constraint.span.text.split()))
+        return ir.Within(false_past_the_end(freshened(constraint, uids), analysis, uids), bound, constraint.span)
+
+    def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
+        changed = written(spec, action)
+        tests = [each for each in on_states(constraints) if analysis.reads(each) & changed]
+        tests += [
+            or_unchanged(each, (v for v in spec.variables if v.name in changed)) for each in on_steps(constraints)
+        ]
+        return replace(action, body=(*action.body, *map(within, tests)))
+
+    return replace(
+        spec, actions=tuple(map(constrained, spec.actions)), initially=(*spec.initially, *on_states(constraints))
+    )
+
+
+def on_states(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
+    return tuple(each for each in constraints if not is_about_steps(each))
+
+
+def on_steps(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
+    return tuple(filter(is_about_steps, constraints))
+
+
+def or_unchanged(constraint: ir.Expr, variables: Iterable[ir.VariableDecl]) -> ir.Expr:
+    """A constraint on steps does not cut one that changes nothing, which would then count as enabled for fairness."""
+    span = constraint.span
+    reads = (ir.Read(v.name, type=t.erased(v.type), span=span) for v in variables if v.is_of_system)
+    same = [build.compare(now, "==", ir.Old(now, type=now.type, span=span)) for now in reads]
+    return ir.Or((build.all_of(same or [build.truth(True, span)]), constraint), type=t.Bool(), span=span)
+
+
+def step_conditions(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Expr, ...]:
+    """The constraints on steps as they are applied: they also depend on variables that they do not name."""
+    return tuple(or_unchanged(each, spec.variables) for each in on_steps(decl.constraints))
+
+
+def with_only_cut_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
+    """The spec with only the initial states and steps that the constraints remove from a result of `for_instance`.
+
+    It has the same variables and actions, and the other bounds still apply. None if there are no constraints.
+    """
+    if not decl.constraints:
+        return None
+    declared = (formula for formula in spec.initially if all(formula is not each for each in decl.constraints))
+    initially = (*declared, _not_all(on_states(decl.constraints) or (build.truth(True, decl.span),)))
+    return replace(spec, actions=tuple(map(_leaving, spec.actions)), initially=initially)
+
+
+def constraints_of(action: ir.ActionDecl) -> list[ir.Within]:
+    """The statements with which constraints cut the steps of an action. They are consecutive."""
+    bounds = (each for each in action.body if isinstance(each, ir.Within))
+    return [each for each in bounds if isinstance(each.bound, Constraint) and each.origin is not ir.Origin.EVALUATION]
+
+
+def _leaving(action: ir.ActionDecl) -> ir.ActionDecl:
+    """The action with only the steps that lead out of a constraint."""
+    if not (tests := constraints_of(action)):
+        never = ir.Require(ir.Const(False, type=t.Bool(), span=action.span), action.span)
+        return replace(action, parameters=(), body=(never,), history=(), fairness=None)
+    first = action.body.index(tests[0])
+    leaves = ir.Require(_not_all(tuple(test.condition for test in tests)), tests[0].span)
+    return replace(action, body=(*action.body[:first], leaves, *action.body[first + len(tests) :]))
+
+
+def _not_all(formulas: tuple[ir.Expr, ...]) -> ir.Expr:
+    span = formulas[0].span
+    return ir.Not(ir.And(formulas, type=t.Bool(), span=span), type=t.Bool(), span=span)

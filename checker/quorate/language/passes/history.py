@@ -1,0 +1,321 @@
+"""The removal of history variables that nothing reads: ghost state, and sets of sent messages."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator
+from dataclasses import replace
+from enum import Enum, auto
+from functools import cached_property
+from typing import assert_never
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.failures import Ranges, probe
+from quorate.language.analyses.liveness import formulas, watched_steps
+from quorate.language.analyses.ranges import inhabited
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.traverse import expressions, free, reached, statements, unused_uids
+
+
+class HistoryErrors(Enum):
+    """The undefined operations and values out of range that remain when a history variable is removed."""
+
+    OF_SENDS = auto()  # only undefined operations in messages, and no variable stays for an assertion
+    UNSTORED = auto()  # also those in ghost updates, unless they depend on a removed variable
+    ALL = auto()  # a variable is removed only if no error can depend on it
+
+
+ALLOWED = Allowlist(
+    "the removal of unused ghost state",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
+
+
+def without_history(
+    spec: ir.Spec,
+    constraints: tuple[ir.Expr, ...] = (),
+    errors: HistoryErrors = HistoryErrors.UNSTORED,
+    *,
+    fair_runs: bool = False,
+) -> ir.Spec:
+    """The spec without ghost state and sets of sent messages on which no property, step or constraint depends.
+
+    The same steps are enabled or pass a bound, because what can fail in a message is still evaluated. For
+    `fair_runs`, the same fair steps also change the state.
+    """
+    if why_history_is_kept(spec, constraints):
+        return spec
+    names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
+    history = _History(spec, names, constraints, errors, fair_runs)
+    return _without_variables(spec, history, history.names - history.needed())
+
+
+def influential(spec: ir.Spec, names: frozenset[str], watched: tuple[ir.Expr, ...]) -> frozenset[str]:
+    """Those of these variables on which a step, an error, a property, a `watched` value or any other variable may
+    depend after the initial state."""
+    return _History(replace(spec, initially=()), names, watched, HistoryErrors.ALL, fair_runs=False).needed()
+
+
+def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str | None:
+    """The reason why `without_history` removes nothing, if the spec has such state and a construct is not `ALLOWED`."""
+    return ALLOWED.obstacle(spec, constraints) if any(_is_history(spec, v) for v in spec.variables) else None
+
+
+def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
+    """The spec without the named `assert`s in its ghost updates, except for those with these names."""
+    dropped = frozenset(p.asserted for p in spec.properties if p.asserted and p.name not in but)
+    if not dropped:
+        return spec
+    total = Analysis(spec).total
+
+    def kept(updates: tuple[ir.Statement, ...]) -> Iterator[ir.Statement]:
+        for update in updates:
+            if isinstance(update, ir.Choice):
+                branches = tuple((test, tuple(kept(body))) for test, body in update.branches)
+                yield ir.Choice(branches, tuple(kept(update.otherwise)), update.span)
+            elif not (isinstance(update, ir.Assign) and update.variable in dropped):
+                yield update
+
+    def without(action: ir.ActionDecl) -> ir.ActionDecl:
+        rest = tuple(kept(action.history))
+        if rest == action.history:
+            return action
+        return replace(action, history=_needed(rest, set(), lambda value: not total(value)))
+
+    return replace(
+        spec,
+        properties=tuple(p for p in spec.properties if p.asserted not in dropped),
+        variables=tuple(v for v in spec.variables if v.name not in dropped),
+        actions=tuple(map(without, spec.actions)),
+    )
+
+
+def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]) -> ir.Spec:
+    if not dropped:
+        return spec
+    analysis = Analysis(spec)
+
+    def without(action: ir.ActionDecl) -> ir.ActionDecl:
+        checked = history.errors is not HistoryErrors.OF_SENDS
+        updates = history.without(action.history, dropped, checked)
+        updates = _needed(updates, set(), lambda value: history.stays(value, checked))
+        return replace(action, body=history.without(action.body, dropped, True), history=updates)
+
+    open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
+    uids = unused_uids(spec if open_ else ())
+    possible = (formula for v in open_ for formula in inhabited(v.type, spec, uids, v.span))
+    return replace(
+        spec,
+        variables=tuple(v for v in spec.variables if v.name not in dropped),
+        initially=(*spec.initially, *possible),  # without a value for a variable, there is no initial state
+        actions=tuple(map(without, spec.actions)),
+        procedures=tuple(replace(p, body=history.without(p.body, dropped, True)) for p in spec.procedures),
+        definitions=tuple(d for d in spec.definitions if not analysis.definition_reads(d.name) & dropped),
+    )
+
+
+class _History:
+    """History variables (ghost state and sets of sent messages) and their dependencies.
+
+    `sources` maps each history variable to the variables from which it is computed, and `locals` does so for names
+    bound by `let`. `read` has all variables that other parts of the spec read. In statements that
+    are `checked`, these parts include all that can fail.
+    """
+
+    def __init__(
+        self,
+        spec: ir.Spec,
+        names: frozenset[str],
+        constraints: Iterable[ir.Expr],
+        errors: HistoryErrors,
+        fair_runs: bool,
+    ) -> None:
+        self.errors = errors
+        self.names = names
+        self.sources: dict[str, set[str]] = {name: set() for name in self.names}
+        self.locals: dict[int, frozenset[str]] = {}
+        self.read: set[str] = set()
+        self._spec, self._analysis = spec, Analysis(spec)
+        self._types = {v.name: v.type for v in spec.variables}
+        self._copies = _copies(spec)
+        for variable in (v for v in spec.variables if v.name in self.names and errors is HistoryErrors.ALL):
+            if not self._is_safe(variable):
+                self.read.add(variable.name)
+        for property_ in spec.properties:
+            for clause in property_.clauses:
+                self.read |= self._reads(clause)
+        for formula in (*formulas(spec), *spec.initially, *constraints):
+            self.read |= self._reads(formula)
+        watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
+        for action in spec.actions:
+            if any(step.is_of(action) for step in watched) or (fair_runs and action.fairness is not None):
+                # it counts only if it changes something, which may be just the sent messages
+                self.read |= {p.variable for p in reached(spec, action.body) if isinstance(p, ir.Assign)} - self._copies
+            for binder in action.parameters:
+                self._choose(binder)
+            self._collect(action.body, frozenset(), True)
+            self._collect(action.history, frozenset(), errors is HistoryErrors.ALL)
+        for procedure in spec.procedures:
+            self._collect(procedure.body, frozenset(), True)
+
+    @cached_property
+    def _ranges(self) -> Ranges:
+        return Ranges(self._spec)
+
+    @cached_property
+    def _initial_ranges(self) -> Ranges:
+        return Ranges(self._spec, initially=True)
+
+    @cached_property
+    def _uids(self) -> Iterator[int]:
+        return unused_uids(self._spec)
+
+    def _is_safe(self, variable: ir.VariableDecl) -> bool:
+        """Whether the bounds in the type are certainly defined, and the initial value is defined and in range."""
+        ranges = (part for part in t.types_in(variable.type, self._spec) if isinstance(part, t.Range))
+        if not all(self._analysis.total(bound) for part in ranges for bound in (part.low, part.high)):
+            return False
+        match variable.initial, variable.type:
+            case None, _:
+                return True
+            case ir.SeqLiteral(items=()), t.Seq(t.Range(zero) as positions):  # its length must be a position
+                return self._initial_ranges.fits(zero, positions)
+            case ir.SeqLiteral(items=()), _:
+                return True
+            case initial, type_:
+                return self._analysis.total(initial) and self._initial_ranges.fits(initial, type_)
+
+    def needed(self) -> frozenset[str]:
+        """The history variables on which other parts of the spec depend, directly or indirectly."""
+        needed = set[str]()
+        todo = [name for name in self.read if name in self.names]
+        while todo:
+            name = todo.pop()
+            if name not in needed:
+                needed.add(name)
+                todo += self.sources[name] & self.names
+        return frozenset(needed)
+
+    def _reads(self, expr: ir.Expr) -> frozenset[str]:
+        bound = (self.locals.get(uid, frozenset()) for uid in free(expr))
+        return self._analysis.reads(expr).union(*bound)
+
+    def _choose(self, binder: ir.Binder) -> None:
+        if binder.domain is not None:
+            self.read |= self._reads(binder.domain)
+
+    def _collect(self, body: Iterable[ir.Statement], conditions: frozenset[str], checked: bool) -> None:
+        """Add the dependencies of a body. `conditions` has the variables in the conditions of enclosing branches."""
+        for statement in body:
+            match statement:
+                case ir.Assign(variable, value):
+                    target = self.sources[variable] if variable in self.names else self.read
+                    target |= self._reads(value) | conditions
+                    if checked and variable in self.names - self._copies:
+                        self._evaluate(probe(self._analysis, value), conditions)
+                        if self.errors is HistoryErrors.ALL and not self._ranges.fits(value, self._types[variable]):
+                            self.read.add(variable)
+                case ir.Choice(branches, otherwise):
+                    tests = conditions.union(*(self._reads(test) for test, _ in branches))
+                    for test, inner in branches:
+                        self._evaluate(test if checked else None, tests)
+                        self._collect(inner, tests, checked)
+                    self._collect(otherwise, tests, checked)
+                case ir.Require(condition) | ir.Within(condition, _):
+                    self.read |= self._reads(condition) | conditions
+                case ir.Let(binder, value):
+                    self.locals[binder.uid] = self._reads(value)
+                    is_claim = ir.is_assertion(value) and self.errors is not HistoryErrors.OF_SENDS
+                    self._evaluate(value if checked or is_claim else None, conditions)
+                case ir.Pick(binder, where):
+                    self._choose(binder)
+                    self.read |= conditions
+                    if where is not None:
+                        self.read |= self._reads(where)
+                case ir.Invoke(_, arguments):
+                    self.read |= conditions.union(*map(self._reads, arguments))
+                case _:
+                    assert_never(statement)
+
+    def _evaluate(self, expr: ir.Expr | None, conditions: frozenset[str]) -> None:
+        """Keep what it takes to evaluate an expression, if it can fail."""
+        if expr is not None and not self._analysis.total(expr):
+            self.read |= self._reads(expr) | conditions
+
+    def stays(self, value: ir.Expr, checked: bool) -> bool:
+        """Whether a value is evaluated even if nothing uses it."""
+        return not self._analysis.total(value) if checked else ir.is_assertion(value)
+
+    def _is_idle(self, choice: ir.Choice, checked: bool) -> bool:
+        """Whether the branches only bind names, and nothing in them can fail."""
+        return all(
+            isinstance(part, ir.Choice | ir.Let) and not any(self.stays(each, checked) for each in expressions(part))
+            for part in statements((choice,))
+        )
+
+    def without(
+        self, body: tuple[ir.Statement, ...], dropped: frozenset[str], checked: bool
+    ) -> tuple[ir.Statement, ...]:
+        """The body without assignments to dropped variables, names that depend on them, and empty choices."""
+        kept: list[ir.Statement] = []
+        for statement in body:
+            match statement:
+                case ir.Assign(variable, value, span) if variable in dropped:
+                    test = probe(self._analysis, value) if checked and variable not in self._copies else None
+                    if test is not None and not self._reads(test) & dropped:
+                        kept.append(ir.Let(ir.Binder("defined", next(self._uids), t.Bool(), None, span), test, span))
+                case ir.Let(binder, _) if self.locals[binder.uid] & dropped:
+                    pass
+                case ir.Choice(branches, otherwise, span):
+                    tests = frozenset[str]().union(*(self._reads(test) for test, _ in branches))
+                    inner = tuple((test, self.without(part, dropped, checked)) for test, part in branches)
+                    rest = self.without(otherwise, dropped, checked)
+                    choice = ir.Choice(inner, rest, span)
+                    if not tests & dropped and (choice == statement or not self._is_idle(choice, checked)):
+                        kept.append(choice)
+                case _:
+                    kept.append(statement)
+        return tuple(kept)
+
+
+def _needed(
+    updates: tuple[ir.Statement, ...], used: set[int], stays: Callable[[ir.Expr], bool]
+) -> tuple[ir.Statement, ...]:
+    """Ghost updates without the names that no later one uses, unless their value `stays`.
+
+    `used` collects the names that these updates use.
+    """
+    kept: list[ir.Statement] = []
+    for update in reversed(updates):
+        match update:
+            case ir.Let(binder, value) if binder.uid in used or stays(value):
+                used |= free(value)
+                kept.append(update)
+            case ir.Assign(_, value):
+                used |= free(value)
+                kept.append(update)
+            case ir.Choice(branches, otherwise, span):
+                rest = _needed(otherwise, used, stays)
+                inner = tuple((test, _needed(body, used, stays)) for test, body in branches)
+                if rest or any(body or stays(test) for test, body in inner):
+                    used.update(*(free(test) for test, _ in branches))
+                    kept.append(ir.Choice(inner, rest, span))
+            case ir.Let():
+                pass
+            case _:
+                raise TypeError(f"`{type(update).__name__}` is not a ghost update")
+    return tuple(reversed(kept))
+
+
+def _copies(spec: ir.Spec) -> frozenset[str]:
+    """The sets of sent messages of kinds that are also in transit. A `send` evaluates its message for that first."""
+    stores = (v.type for v in spec.variables if v.kind in ("flying", "channels"))
+    carried = {part.name for store in stores for part in t.types_in(store) if isinstance(part, t.Message)}
+    return frozenset(v.name for v in spec.variables if v.kind == "sent" and v.message in carried)
+
+
+def _is_history(spec: ir.Spec, variable: ir.VariableDecl) -> bool:
+    remembered = variable.kind == "sent" and spec.network_of(variable.message).kind != "set"
+    return variable.kind in ("ghost", "queued") or remembered

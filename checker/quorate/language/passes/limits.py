@@ -1,0 +1,125 @@
+"""The limits of an instance, such as `crashes <= 1` and `messages <= 4`, as counters and bounds of the actions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import reduce
+
+from quorate.bounds import Limit
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.passes.step_tests import if_changed
+from quorate.language.traverse import reached, statements, subterms
+from quorate.source import Span
+
+LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions": ("partition",)}
+"""For each limit of an instance on steps, the kinds of actions that it counts."""
+
+
+def with_limits(spec: ir.Spec, decl: ir.InstanceDecl, *, changes_only: bool = False) -> ir.Spec:
+    """The spec with counters for limited steps, and with a bounded number of messages.
+
+    With `changes_only`, a limit does not apply to a fair step that changes nothing, which must not count as enabled.
+    """
+    limits = dict(decl.limits)
+    for name, kinds in LIMITED.items():
+        if name in limits:
+            spec = _counted(spec, name, kinds, limits[name], changes_only)
+    if "messages" in limits:
+        spec = _few_messages(spec, limits["messages"], changes_only)
+    return spec
+
+
+def _integer(value: int, span: Span) -> ir.Expr:
+    return ir.Const(type=t.Int(), span=span, value=value)
+
+
+def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, changes_only: bool) -> ir.Spec:
+    """The spec with a counter of steps of these kinds, which cannot exceed `most`."""
+    if not any(a.kind in kinds for a in spec.actions):
+        return spec
+    span = spec.span
+    type_ = t.Range(_integer(0, span), _integer(most, span))
+    counter = ir.VariableDecl(name, span, type_, _integer(0, span), "limit")
+
+    def counting(action: ir.ActionDecl) -> ir.ActionDecl:
+        if action.kind not in kinds and action.interrupts not in kinds:
+            return action
+        now = ir.Read(type=t.Int(), span=action.span, name=name)
+        few = ir.Binary(type=t.Bool(), span=action.span, operator="<", left=now, right=_integer(most, action.span))
+        more = ir.Binary(type=t.Int(), span=action.span, operator="+", left=now, right=_integer(1, action.span))
+        bound = ir.Within(few, Limit(name, most), action.span)
+        count = (bound, ir.Assign(name, more, action.span))
+        if changes_only and action.fairness is not None:
+            return replace(action, body=if_changed(spec, action, count))
+        return replace(action, body=(*action.body, *count))
+
+    return replace(spec, variables=(*spec.variables, counter), actions=tuple(map(counting, spec.actions)))
+
+
+def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
+    """The spec without steps that lead to more than `most` messages.
+
+    Counts messages that are in transit or wait for a sync, or messages sent if the network does not distinguish them.
+    """
+    counted = _counted_messages(spec)
+    names = {v.name for v in counted}
+    # Only initial messages can exceed the limit in a state from which a step changes nothing.
+    may_exceed = any(v.initial is None or ir.Construct in map(type, reached(spec, v.initial)) for v in counted)
+
+    def bounded(action: ir.ActionDecl) -> ir.ActionDecl:
+        total = message_count(spec, action.span)
+        if total is None or not names & _adds(action.body, spec):
+            return action
+        few = ir.Binary(type=t.Bool(), span=action.span, operator="<=", left=total, right=_integer(most, action.span))
+        bound = ir.Within(few, Limit("messages", most), action.span)
+        if changes_only and may_exceed and action.fairness is not None:
+            return replace(action, body=if_changed(spec, action, (bound,)))
+        return replace(action, body=(*action.body, bound))
+
+    return replace(spec, actions=tuple(map(bounded, spec.actions)))
+
+
+def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
+    def is_counted(variable: ir.VariableDecl) -> bool:
+        if variable.message is None:
+            return variable.holds_messages
+        return (variable.kind == "sent") is (spec.network_of(variable.message).kind == "set")
+
+    def is_store(type_: t.Type) -> bool:
+        """A message that waits for a `fifo` network is in a bag and in a queue."""
+        if isinstance(type_, t.Bag):
+            return spec.network_of(t.show(type_.item)).kind != "fifo"
+        return isinstance(type_, t.Queue)
+
+    queued = (v for v in spec.variables if v.kind == "queued" and any(map(is_store, t.types_in(v.type))))
+    return [*filter(is_counted, spec.variables), *queued]
+
+
+def message_count(spec: ir.Spec, span: Span) -> ir.Expr | None:
+    """The number that `messages <= n` limits. None if the spec has no messages."""
+    counts = [_count(variable, span) for variable in _counted_messages(spec)]
+    return reduce(lambda a, b: ir.Binary("+", a, b, type=t.Int(), span=span), counts) if counts else None
+
+
+def _count(variable: ir.VariableDecl, span: Span) -> ir.Expr:
+    read = ir.Read(type=variable.type, span=span, name=variable.name)
+    if isinstance(variable.type, t.Set):
+        return ir.Size(type=t.Int(), span=span, operand=read)
+    return ir.QueueLength(type=t.Int(), span=span, operand=read)
+
+
+def _adds(body: Iterable[ir.Statement], spec: ir.Spec) -> set[str]:
+    """The network variables to which the body may add messages."""
+    found: set[str] = set()
+    for statement in statements(body):
+        match statement:
+            case ir.Assign(variable, ir.Binary(operator="union")):
+                found.add(variable)
+            case ir.Assign(variable, value):
+                if any(isinstance(e, ir.BagWith | ir.BagWithAll | ir.Enqueue) for e in subterms(value)):
+                    found.add(variable)
+            case ir.Invoke(name, _):
+                found |= _adds(next(p.body for p in spec.procedures if p.name == name), spec)
+    return found

@@ -1,0 +1,99 @@
+"""Steps that read the messages in transit without taking one, and their form for the set of all sent messages.
+
+Each message in transit was sent. So a step that only needs some message to be in transit is also possible with `sent`
+in place of `flying`, and has the same effect. Only the uses that are listed here are replaced. The others remain, and
+proofs and the reduced search refuse them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.traverse import reached, unused_uids
+
+
+def peeked(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
+    """The bags and queues that a step reads with `flying` or `copies`."""
+    return frozenset(peek.store.name for peek in _peeks(spec, action) if isinstance(peek.store, ir.Read))
+
+
+def _peeks(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.InTransit]:
+    if action.role is None:
+        yield from (part for part in reached(spec, (action.parameters, action.body)) if isinstance(part, ir.InTransit))
+
+
+def peeks_at_repeated_lies(spec: ir.Spec, kind: str) -> Iterator[ir.InTransit]:
+    """The reads of a kind of lies by which a step may notice that no two equal ones are in transit.
+
+    In a bag, the second lie can be sent as soon as the first is gone. A step that only needs some message to be in
+    transit is then enabled as before, and the moment between them enables no further step. In a queue, the second lie
+    would get behind other messages.
+    """
+    rest = spec if spec.network_of(kind).kind == "fifo" else with_sent_for_flying(spec)
+    return (peek for action in rest.actions for peek in _peeks(rest, action) if peek.type == t.Bag(t.Message(kind)))
+
+
+def with_sent_for_flying(spec: ir.Spec) -> ir.Spec:
+    """The spec whose steps read `sent` wherever this allows all steps that `flying` allows."""
+    if not any(peeked(spec, action) for action in spec.actions):
+        return spec
+    weaker = _Weakening(spec)
+    actions = (replace(a, parameters=weaker.binders(a.parameters), body=weaker.body(a.body)) for a in spec.actions)
+    procedures = (replace(p, body=weaker.body(p.body)) for p in spec.procedures)
+    return replace(spec, actions=tuple(actions), procedures=tuple(procedures))
+
+
+class _Weakening:
+    """Makes guards weaker and domains larger.
+
+    A disjunction and a loop must be total, because the change decides which of their parts are evaluated.
+    """
+
+    def __init__(self, spec: ir.Spec) -> None:
+        self.analysis, self.uids = Analysis(spec), unused_uids(spec)
+
+    def body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
+        return tuple(map(self._statement, body))
+
+    def binders(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
+        return tuple(replace(each, domain=each.domain and self._weaker(each.domain)) for each in binders)
+
+    def _statement(self, statement: ir.Statement) -> ir.Statement:
+        match statement:
+            case ir.Require(condition):
+                return replace(statement, condition=self._weaker(condition))
+            case ir.Pick(binder, where) if where is None or self.analysis.total(where):
+                return replace(statement, binder=self.binders((binder,))[0], where=where and self._weaker(where))
+            case ir.Choice(branches, otherwise, span):
+                return ir.Choice(tuple((test, self.body(part)) for test, part in branches), self.body(otherwise), span)
+            case _:
+                return statement
+
+    def _weaker(self, expr: ir.Expr) -> ir.Expr:
+        """A consequence of a formula, or a superset of a set."""
+        if not any(isinstance(part, ir.InTransit) for part in reached(self.analysis.spec, expr)):
+            return expr
+        match expr:
+            case ir.BagItems(ir.InTransit(_, fields), type=t.Set(t.Message(kind))) if not any(fields):
+                return ir.Read(f"sent {kind}", type=expr.type, span=expr.span)
+            case ir.And(items):
+                return replace(expr, items=tuple(map(self._weaker, items)))
+            case ir.Binary("in" | "=>", _, right):
+                return replace(expr, right=self._weaker(right))
+            case _ if not self.analysis.total(expr):
+                return expr
+            case ir.Or(items):
+                return replace(expr, items=tuple(map(self._weaker, items)))
+            case ir.Quantified("exists", binders, where, body):
+                where = where and self._weaker(where)
+                return replace(expr, binders=self.binders(binders), where=where, body=self._weaker(body))
+            case ir.Quantified("forall", _, _, body):
+                return replace(expr, body=self._weaker(body))
+            case ir.Call():
+                return self._weaker(self.analysis.inlined(expr, self.uids))
+            case _:
+                return expr

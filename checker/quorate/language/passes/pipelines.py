@@ -1,0 +1,79 @@
+"""What happens to a loaded spec before an engine gets it, and in which order.
+
+The result is a spec again, so all engines share these passes. Three kinds of work come before or after them:
+
+* `load` makes maps with large key types sparse (`sparse_maps/`).
+* A proof loads the spec again on the set of all sent messages, with total maps (`prove.for_proof`, `peeks`).
+* The check of liveness splits the result of `for_fair_runs` by its clauses (`fair_copies`, `observers`, `recurrences`).
+  The limits come last, because the search for livelocks beyond them needs each part without them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import TypeAlias
+
+from quorate.language import ir
+from quorate.language.passes.claims import select_claims, without_liveness, without_safety
+from quorate.language.passes.constraints import with_constraints
+from quorate.language.passes.fair_loss import with_arrivals, with_losses
+from quorate.language.passes.history import HistoryErrors, without_history
+from quorate.language.passes.lies import with_observable_lies
+from quorate.language.passes.limits import with_limits
+from quorate.language.passes.one_crash import without_old_connections
+from quorate.language.passes.round_ends import with_round_ends
+from quorate.language.passes.views import without_unread_history
+
+Pass: TypeAlias = Callable[[ir.Spec], ir.Spec]
+
+
+def for_instance(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = HistoryErrors.UNSTORED) -> ir.Spec:
+    """The spec with the properties and bounds of the instance, and without state that does not affect them."""
+    return apply_passes(
+        spec,
+        partial(select_claims, decl=decl),
+        partial(without_old_connections, decl=decl),
+        partial(without_unread_history, decl=decl, errors=errors),
+        *_bounds(decl),
+    )
+
+
+def for_safety(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = HistoryErrors.UNSTORED) -> ir.Spec:
+    """The spec whose states a search counts: `for_instance`, also without the state that only liveness needs."""
+    return for_instance(without_liveness(spec), decl, errors)
+
+
+def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec whose runs decide the liveness properties of an instance. It has no other claims, and no limits yet."""
+    return apply_passes(
+        spec,
+        without_safety,
+        partial(select_claims, decl=decl),
+        partial(without_unread_history, decl=decl, errors=HistoryErrors.OF_SENDS, fair_runs=True),
+        partial(with_observable_lies, decl=decl),
+        partial(with_constraints, decl=decl),
+        with_round_ends,
+        partial(with_losses, decl=decl),
+        with_arrivals,
+    )
+
+
+def for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec with the bounds of the instance, and with all of its properties and variables."""
+    return apply_passes(spec, *_bounds(decl))
+
+
+def for_traces(spec: ir.Spec) -> ir.Spec:
+    """The spec that recorded runs must match: without properties, and without the ghost state that only they read."""
+    return apply_passes(spec, without_safety, without_liveness, partial(without_history, errors=HistoryErrors.OF_SENDS))
+
+
+def _bounds(decl: ir.InstanceDecl) -> list[Pass]:
+    return [partial(each, decl=decl) for each in (with_observable_lies, with_constraints, with_limits)]
+
+
+def apply_passes(spec: ir.Spec, *passes: Pass) -> ir.Spec:
+    for each in passes:
+        spec = each(spec)
+    return spec

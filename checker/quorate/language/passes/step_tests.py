@@ -1,0 +1,84 @@
+"""Statements for the end of a body, which test the step that the body has taken."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.bounds import Constraint
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.order_bounds import false_past_the_end, passed_orders
+from quorate.language.ir import build
+from quorate.language.traverse import freshened, unused_uids, written
+
+
+class StepTests:
+    """Adds tests for some `steps` to the actions of a spec. A step that changes nothing is not tested."""
+
+    def __init__(self, spec: ir.Spec, steps: Sequence[ir.StepMatch]) -> None:
+        self._spec, self._steps = spec, steps
+        self._analysis, self._uids = Analysis(spec), unused_uids((spec, steps))
+
+    def concern(self, action: ir.ActionDecl) -> bool:
+        """Whether a step of the action can be one of the steps."""
+        return any(step.is_of(action) for step in self._steps)
+
+    def restricted(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        """The action with only these steps."""
+        guard = ir.Require(self._matches(action), action.span)
+        changes = ir.Require(self._changes(action), action.span)
+        return replace(action, body=(*action.body, changes, *self._defined(action), guard))
+
+    def recording(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
+        """The action that stores whether its step is one of these."""
+        return self._assigning(action, flag, self._matches(action))
+
+    def toggling(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
+        """The action that negates the flag in each of these steps."""
+        if not self.concern(action):
+            return action
+        return self._assigning(action, flag, build.compare(flag, "!=", self._matches(action)))
+
+    def _assigning(self, action: ir.ActionDecl, flag: ir.Read, value: ir.Expr) -> ir.ActionDecl:
+        then = (*self._defined(action), ir.Assign(flag.name, value, flag.span))
+        return replace(action, body=(*action.body, ir.Choice(((self._changes(action), then),), (), flag.span)))
+
+    def _changes(self, action: ir.ActionDecl) -> ir.Expr:
+        assigned = written(self._spec, action)
+        variables = (v for v in self._spec.variables if v.name in assigned and v.is_of_system)
+        reads = (ir.Read(v.name, type=t.erased(v.type), span=action.span) for v in variables)
+        differences = [build.compare(ir.Old(now, type=now.type, span=now.span), "!=", now) for now in reads]
+        return build.any_of(differences or [build.truth(False, action.span)])
+
+    def _matches(self, action: ir.ActionDecl) -> ir.Expr:
+        """No step has an argument past the end of an order. Such an argument must not disable the step."""
+        cases = [
+            build.all_of([false_past_the_end(step.where, self._analysis, self._uids), *filter(None, [step.condition])])
+            for step in self._steps
+            if step.is_of(action)
+        ]
+        return freshened(build.any_of(cases or [build.truth(False, action.span)]), self._uids)
+
+    def _defined(self, action: ir.ActionDecl) -> tuple[ir.Statement, ...]:
+        """A condition that passes the end of an order must be undefined, as in a property, and not disable the step.
+        So a bound that is always true evaluates it first."""
+        if not passed_orders(self._spec, [step.condition for step in self._steps if step.is_of(action)]):
+            return ()
+        same = build.compare(self._matches(action), "==", self._matches(action))
+        return (ir.Within(same, Constraint("true"), action.span, origin=ir.Origin.EVALUATION),)
+
+
+def if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
+    """The body of the action, followed by more statements if it has changed a variable."""
+    span, assigned, uids = action.span, written(spec, action), unused_uids(spec)
+    before, differences = [], []
+    for variable in (v for v in spec.variables if v.name in assigned and v.is_of_system):
+        now = ir.Read(variable.name, type=t.erased(variable.type), span=span)
+        binder = ir.Binder("before", next(uids), now.type, None, span)
+        old = ir.Local(binder.name, binder.uid, type=now.type, span=span)
+        before.append(ir.Let(binder, now, span))
+        differences.append(ir.Binary("!=", old, now, type=t.Bool(), span=span))
+    changed = ir.Or((*differences, ir.Const(False, type=t.Bool(), span=span)), type=t.Bool(), span=span)
+    return (*before, *action.body, ir.Choice(((changed, then),), (), span))

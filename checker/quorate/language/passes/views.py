@@ -1,0 +1,74 @@
+"""The view of an instance as a search applies it, and the argument that it hides no behaviour.
+
+Suppose that hidden variables are read only to compute other hidden variables, by updates that cannot fail. Then two
+states with one view have the same steps, to states with the same views, and agree on every checked formula. So equality
+of views is a bisimulation, and one state of each view is enough. This is also why unused ghost state can be removed.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.passes.constraints import on_steps, step_conditions, with_constraints
+from quorate.language.passes.history import HistoryErrors, influential, without_history
+from quorate.language.types import erased
+from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the analysis of views",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS,
+)
+
+
+@frozen
+class AppliedView:
+    """States of one world count as one if they agree on the variables at the positions `visible`, and on `values`.
+
+    `doubt` says why the view may hide behaviour. It is None if the view is shown to hide none.
+    """
+
+    text: str
+    visible: tuple[int, ...]
+    values: tuple[ir.Expr, ...]
+    doubt: str | None
+
+
+def hidden_variables(spec: ir.Spec, view: ir.View | None) -> frozenset[str]:
+    """The variables of a result of `for_instance` that a view hides. The copy of a field on disk goes with it."""
+    named = () if view is None else view.hidden
+    return frozenset(v.name for v in spec.variables if (v.copy_of or v.name) in named)
+
+
+def _visible_ghosts(spec: ir.Spec, view: ir.View | None) -> tuple[ir.Expr, ...]:
+    """The other ghost variables. An assumed view must store them, since one may stand in for a hidden variable."""
+    hidden = hidden_variables(spec, view)
+    ghosts = (v for v in spec.variables if v.kind == "ghost" and v.name not in hidden)
+    return tuple(ir.Read(v.name, type=erased(v.type), span=v.span) for v in ghosts)
+
+
+def applied_view(spec: ir.Spec, decl: ir.InstanceDecl) -> AppliedView | None:
+    """The view for a result of `for_instance`. None if it hides no variable that is stored."""
+    if decl.view is None or not (hidden := hidden_variables(spec, decl.view)):
+        return None
+    formulas = (*decl.constraints, *decl.view.values)
+    doubt = ALLOWED.obstacle(spec, formulas)
+    if doubt is None and (names := influential(spec, hidden, formulas)):
+        listed = ", ".join(f"`{v.name}`" for v in spec.variables if v.name in names)
+        doubt = f"{listed} may affect a step, a formula, or an error such as a value out of range"
+    visible = tuple(i for i, v in enumerate(spec.variables) if v.name not in hidden)
+    return AppliedView(" ".join(decl.view.span.text.split()), visible, decl.view.values, doubt)
+
+
+def without_unread_history(
+    spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors, *, fair_runs: bool = False
+) -> ir.Spec:
+    """The result of `without_history` for the formulas of an instance. An assumed view keeps its visible ghosts."""
+    formulas = (*decl.formulas, *step_conditions(spec, decl))
+    small = without_history(spec, formulas, errors, fair_runs=fair_runs)
+    view = applied_view(with_constraints(small, replace(decl, constraints=on_steps(decl.constraints))), decl)
+    if view is None or view.doubt is None:
+        return small
+    return without_history(spec, (*formulas, *_visible_ghosts(spec, decl.view)), errors, fair_runs=fair_runs)

@@ -1,0 +1,377 @@
+"""Counterexamples to induction: states that satisfy the properties and from which a step violates one.
+
+A finite structure that refutes an obligation is decoded to a state. The interpreter must confirm that this state
+satisfies the premises, and that a step from it violates the property. The explorer then checks whether a run from an
+initial state reaches a violation.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import closing, suppress
+from dataclasses import replace
+
+from quorate.explore.answer import End
+from quorate.explore.interpreted.search import Limits, Watch, search
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import Instance, instantiate
+from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.replay import NotARun, place, trace_from_states
+from quorate.interpret.witness import why_false
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.ghost_start import ghost_start
+from quorate.language.ir import build
+from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
+from quorate.prove.liveness.claim import claims
+from quorate.prove.liveness.counterexample import RankingInState
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import is_representative
+from quorate.prove.logic.state_facts import FactWriter
+from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.logic.symbols import Sort, instance_sorts
+from quorate.prove.logic.terms import Choice, Term
+from quorate.prove.logic.values import NotInLogic
+from quorate.prove.planning.known_start import is_start_known, with_known_steps
+from quorate.prove.planning.obligations import Obligation, ProofPlan, stated
+from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
+from quorate.prove.solver.grounding import YES, FiniteScope
+from quorate.source import SpecError
+from quorate.support.frozen import frozen
+from quorate.verdict import Clause, InductionFailure, Trace, show
+
+Sizes = tuple[tuple[str, str], ...]
+
+_SECOND_TRY = 2.0  # seconds of work for a structure that satisfies the premises, after one that does not
+_MORE_ELEMENTS = 3  # the most that are added to each sort in the search for a run
+_MOST_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
+
+
+@frozen
+class Counterexample:
+    """A counterexample that the interpreter confirmed. `after` is None if the goal fails in `before` itself."""
+
+    instance: Instance
+    interpreter: Interpreter
+    before: State
+    after: State | None
+    clause: Clause | None
+
+
+def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> Counterexample | None:
+    """The counterexample that a structure represents, if the interpreter confirms it."""
+    decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+    try:
+        instance = decoder.instance()
+        interpreter = Interpreter(replace(instance, spec=with_known_steps(instance.spec)))
+        assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
+        state = decoder.state(instance, plan.start if o.initial else plan.state)
+        if o.initial and _clauses(plan, o):
+            if not is_start_known(plan.spec):
+                return None
+            state, assumed = _with_initial_values(interpreter, state), [*assumed, *plan.spec.initially]
+        if not interpreter.holds(assumed, state):
+            return None
+        if not satisfies_premises(plan, o, interpreter, state):
+            return None
+        claim = claims(plan.spec).get(o.about)
+        if claim is not None:
+            names = {b.uid: decoder.decode(instance.worlds[0].domains, b.type, value) for b, value in o.names}
+            broken = RankingInState(claim, interpreter, names).refutes(o, state)
+            return None if broken is None else Counterexample(instance, interpreter, state, *broken)
+        return _confirm(plan, o, instance, interpreter, state)
+    except (SpecError, NotInLogic, NotARun, Fault, IndexError, KeyError, ValueError):
+        return None  # the structure does not represent a state; a number may be outside its range, for example
+
+
+def _with_initial_values(interpreter: Interpreter, state: State) -> State:
+    """The state with the declared initial values. A structure lacks those that the proof has left out."""
+    values = zip(interpreter.spec.variables, state, strict=False)
+    return (*(x if v.initial is None else interpreter.evaluate(v.initial, state) for v, x in values), state[-1])
+
+
+def _confirm(
+    plan: ProofPlan, o: Obligation, instance: Instance, interpreter: Interpreter, state: State
+) -> Counterexample | None:
+    clauses = _clauses(plan, o)
+    if o.kind in ("initially", "derived"):
+        why = _why(interpreter, clauses, state)
+        return Counterexample(instance, interpreter, state, None, why) if why else None
+    if o.kind in ("defined", "range"):
+        fault = _no_ghost_value(interpreter, state, o) or _fault(interpreter, state, o, clauses)
+        return Counterexample(instance, interpreter, state, None, fault) if fault else None
+    for taken in _steps(interpreter, state, o.action):
+        old = state if o.kind == "step" else None
+        why = _why(interpreter, clauses, taken.state, old)
+        if why:
+            return Counterexample(instance, interpreter, state, taken.state, why)
+    return None
+
+
+def _why(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None = None) -> Clause | None:
+    """Why a clause is false or undefined in a state."""
+    try:
+        found = why_false(interpreter, clauses, state, old)
+    except Fault as fault:
+        return Clause(fault.message, (), place(fault.span))
+    if len(found) < 2:
+        return next(iter(found), None)
+    image, closest = found[:2]  # of a step that breaks a refinement
+    changes = ((f"{change.text} {when}", value) for change in image.because for when, value in change.witnesses)
+    return replace(closest, witnesses=(*changes, *closest.witnesses))
+
+
+def _clauses(plan: ProofPlan, o: Obligation) -> tuple[ir.Expr, ...]:
+    """The clause that the obligation is about."""
+    for p in plan.spec.properties:
+        if p.name == o.about:
+            return (p.clauses[o.clause],)
+    return ()
+
+
+def _steps(interpreter: Interpreter, state: State, action: str) -> Iterator[Taken]:
+    for taken in interpreter.steps(state):
+        if isinstance(taken, Taken) and interpreter.spec.actions[taken.action].qualified == action:
+            yield taken
+
+
+def _fault(interpreter: Interpreter, state: State, o: Obligation, clauses: Sequence[ir.Expr]) -> Clause | None:
+    """The undefined operation or value out of range that the state leads to."""
+    if clauses and o.kind == "defined":
+        if not o.action:
+            return _undefined(interpreter, clauses, state, None)
+        after = (_undefined(interpreter, clauses, each.state, state) for each in _steps(interpreter, state, o.action))
+        return next((found for found in after if found), None)
+    for stop in interpreter.steps(state):
+        if isinstance(stop, FailedStep):
+            return Clause(stop.fault.message, (), place(stop.fault.span))
+    return None
+
+
+def _no_ghost_value(interpreter: Interpreter, state: State, o: Obligation) -> Clause | None:
+    """The ghost variable of the obligation, if it has no possible value in this initial state of the protocol."""
+    start = ghost_start(interpreter.spec)
+    for ghost, condition in start.conditions if o.initial else ():
+        if ghost.span == o.place and interpreter.holds((*start.protocol.initially, build.not_(condition)), state):
+            text = f"`{ghost.name}` has no possible initial value, but ghost state must not restrict the runs"
+            return Clause(text, (), place(ghost.span))
+    return None
+
+
+def _undefined(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None) -> Clause | None:
+    try:
+        interpreter.holds(clauses, state, old)
+    except Fault as fault:
+        return Clause(fault.message, (), place(fault.span))
+    return None
+
+
+# --- shrinking --------------------------------------------------------------------------------------
+
+
+def failure(
+    plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck, budget: Budget
+) -> InductionFailure | None:
+    """A small counterexample, derived from a structure; None if the interpreter confirms none in its scope."""
+    scope = with_all_sets(plan, replace(model.scope, slots={}))
+    found = confirmed(plan, o, model, check) or _another(plan, o, scope)
+    if found is None:
+        return None
+    spent = 0.0
+    relevant: tuple[str, ...] = ()
+    first, names = scope, list(scope.sizes)
+    while names and spent < budget.shrink:
+        smaller = with_all_sets(plan, _reduced(scope, names[0]))
+        reduced, seconds = (None, 0.0) if smaller == scope else _fewest(plan, o, smaller, budget.shrink)
+        spent += seconds
+        if reduced is None:
+            names.pop(0)
+        else:
+            found, scope = reduced[0], smaller
+            relevant = reduced[1]
+    if scope == first and budget.shrink > 0:
+        again, _ = _fewest(plan, o, scope, budget.shrink)
+        if again is not None:
+            found, relevant = again
+    states = [found.before] if found.after is None else [found.before, found.after]
+    trace = trace_from_states(found.interpreter, states, _clauses(plan, o), from_anywhere=True)
+    reachable, run = classify(plan, o, found, budget.explore)
+    larger: Sizes = ()
+    if reachable is False:
+        run, larger = _at_larger_sizes(plan, o, found.instance, budget.explore)
+        reachable = run is not None
+    sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
+    restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas
+    excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if restricted else ""
+    return InductionFailure(
+        trace=trace,
+        sizes=sizes,
+        relevant=relevant,
+        clause=found.clause,
+        reachable=reachable,
+        run=run,
+        excluded_by=excluded,
+        larger=larger,
+    )
+
+
+def _another(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> Counterexample | None:
+    """A confirmed counterexample from a structure with exact premises; None if there is none, or nothing to add."""
+    if not (exact := exact_premises(plan, o, scope)):
+        return None
+    with closing(FiniteCheck(scope, _SECOND_TRY)) as check:
+        model = check.decide((*o.facts, *exact), o.goal, smallest=False)
+        return confirmed(plan, o, model, check) if isinstance(model, FiniteModel) else None
+
+
+def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[str]:
+    """The properties that are not among the named premises, but are false in `before` and would exclude it."""
+    named = {fact.source for fact in o.hypotheses}
+    below = {proof.name: proof.premises for proof in plan.spec.proofs}
+
+    def rests_on_it(name: str) -> bool:
+        return name == o.about or any(map(rests_on_it, below.get(name, ())))
+
+    for p in stated(plan.spec):
+        if p.name not in named and p.name not in plan.refused and not (o.kind == "derived" and rests_on_it(p.name)):
+            with suppress(Fault):
+                if not found.interpreter.holds(p.clauses, found.before):
+                    yield p.name
+
+
+def _reduced(scope: FiniteScope, sort: Sort) -> FiniteScope:
+    """The scope with one element of a sort less."""
+    return replace(scope, sizes={**scope.sizes, sort: scope.sizes[sort] - 1})
+
+
+def _fewest(
+    plan: ProofPlan, o: Obligation, scope: FiniteScope, seconds: float
+) -> tuple[tuple[Counterexample, tuple[str, ...]] | None, float]:
+    """A confirmed counterexample in the scope with few true facts, and its relevant facts; None if none was found.
+
+    The second result is the seconds of work that this took.
+    """
+    if any(size < 1 for size in scope.sizes.values()):
+        return None, 0.0
+    with closing(FiniteCheck(scope, seconds)) as check:
+        model = check.smallest((*o.facts, *exact_premises(plan, o, scope)), o.goal)
+        found = None if model is None else confirmed(plan, o, model, check)
+        smallest = None if model is None or found is None else (found, _relevant(plan, o, model, check))
+        return smallest, check.grounder.circuit.count / LITERALS_PER_SECOND + check.spent / PER_SECOND
+
+
+# --- classification ---------------------------------------------------------------------------------
+
+
+def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: float) -> tuple[bool | None, Trace | None]:
+    """Whether a run of this size violates the property: True with the run, False after a complete search, else None."""
+    if o.kind == "initially":
+        return True, trace_from_states(found.interpreter, [found.before])
+    if not _clauses(plan, o) or o.kind == "defined":
+        return None, None
+    try:
+        return _violation(plan, o, found.interpreter, seconds)
+    except SpecError:  # there are too many values to search
+        return None, None
+
+
+def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[Trace | None, Sizes]:
+    """A run with more elements that violates the property, and its sizes; or the largest sizes that have no such run.
+
+    The smallest counterexample to induction often has too few elements for a run that leads to it.
+    """
+    spec, complete = plan.spec, Sizes()
+    numbers = tuple(
+        (c.name, ir.Const(small.worlds[0].constants[c.name], type=c.type, span=c.span))
+        for c in spec.constants
+        if isinstance(c.type, ty.Int)
+    )
+    for more in range(1, _MORE_ELEMENTS + 1) if small.decl.sizes else ():
+        sizes = {name: n + more for name, n in small.decl.sizes} | spec.fixed_sizes
+        decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
+        try:
+            violated, run = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
+        except (SpecError, Fault):
+            continue  # majorities may not satisfy the assumptions at this size, for example
+        if violated is None:
+            break
+        complete = tuple((name, str(n)) for name, n in decl.sizes)
+        if violated:
+            return run, complete
+    return None, complete
+
+
+def _violation(
+    plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
+) -> tuple[bool | None, Trace | None]:
+    """Like `classify`, for the instance of an interpreter."""
+    if not is_start_known(plan.spec) or with_known_steps(plan.spec) is not plan.spec:
+        return None, None
+    clauses = _clauses(plan, o)
+
+    def fails(state: State) -> bool:
+        return not interpreter.holds(clauses, state)
+
+    def breaks(before: State, after: State) -> bool:
+        return not interpreter.holds(clauses, after, before)
+
+    watch = Watch(on_step=breaks) if o.kind == "step" else Watch(on_state=fails)
+    limits = Limits(work=seconds, states=states, stop_on=frozenset((0,)), deadlock=False)
+    answer = search(interpreter, len(interpreter.spec.actions), [watch], limits)
+    if answer.end is End.INTERRUPTED:
+        raise KeyboardInterrupt
+    for hit in answer.found:
+        if hit.subject == 0:  # with an abstract network, the run may not exist in the declared one
+            return (None, None) if plan.spec.has_abstract_network else (True, trace_from_states(interpreter, hit.run))
+    return (False if answer.end is End.COMPLETE and not answer.found else None), None  # an undefined state ends a run
+
+
+def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[Sort, int], str]:
+    """The text of the sets, maps and sequences that are represented by elements, by sort and element."""
+    decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+    domains = decoder.instance().worlds[0].domains
+    found: dict[tuple[Sort, int], str] = {}
+    for sort in plan.evaluator.signature.reified:
+        type_ = sort.type
+        (shape,) = plan.evaluator.signature.shapes(type_)
+        for value in check.scope.elements(sort):
+            concrete = decoder.decode(domains, type_, shape.value, {shape.variables[0].name: value})
+            found[sort, value] = show(to_value(domains, type_, concrete))
+    return found
+
+
+def _is_extreme(x: Term) -> bool:
+    """Whether the term is a part of the value of a `max` or `min` outside of all quantifiers."""
+    return isinstance(x.name, Choice) and x.name.variable is not None and not is_representative(x) and not x.free
+
+
+def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[str, ...]:
+    """The facts about the state that enable the step and make the goal false."""
+    words = FactWriter(plan.spec, objects=_objects(plan, model, check))
+    grounder = check.grounder
+    names: dict[int, str] = {}
+    fixed: list[int] = []
+    for (name, values), literal in grounder.truths.items():
+        held = literal if literal in model.literals else -literal
+        sorts = grounder.sorts.get(name, ())
+        fixed.append(held)
+        names[held] = words.fact(name, sorts, values, t.BOOL, held > 0)
+    for (name, values, sort), cases in grounder.scalars.items():
+        sorts = grounder.sorts.get(name, ())
+        for value, literal in cases.items():
+            held = literal in model.literals if literal > 0 else -literal not in model.literals
+            if held and len(cases) > 1:
+                fixed.append(literal)
+                names[literal] = words.fact(name, sorts, values, sort, value)
+    fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
+    always = {*plan.axioms, *plan.ranges}
+    guards = [f for f in o.givens if not f.source and f not in always]
+    failing = t.and_(*(f.formula for f in guards), t.not_(o.goal))
+    # The value of a `max` counts as chosen, like a parameter. Else each absent rival would be a fact.
+    chosen, structure = filter(_is_extreme, t.subterms(failing)), Structure(model, grounder)
+    fixed = [*(grounder.scalar(x, {}).get(structure.value(x, {}), YES) for x in chosen), *fixed]
+    answer = check.solve([*fixed, -grounder.literal(failing)], smallest=True)
+    core = {names[x] for x in answer.get("smallest", ()) if names.get(x)}
+    return tuple(sorted(core))

@@ -1,0 +1,47 @@
+"""The part of the initial states and of the steps that can be evaluated in the spec of a proof.
+
+Its network is a set, which does not tell how many copies of a message are in transit, or whether any is.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language.ir import build
+from quorate.language.passes.peeks import peeked
+from quorate.language.traverse import reached
+
+
+def is_start_known(spec: ir.Spec) -> bool:
+    """Whether the initial states of the spec are those of the declared network."""
+    return not counts_copies(spec, (spec.initially, spec.variables))
+
+
+def with_known_start(spec: ir.Spec) -> ir.Spec:
+    """The spec without the formulas and initial values that need the declared network. A proof leaves them out."""
+    if is_start_known(spec):
+        return spec
+    variables = tuple(replace(v, initial=None) if counts_copies(spec, v) else v for v in spec.variables)
+    return replace(spec, variables=variables, initially=tuple(f for f in spec.initially if not counts_copies(spec, f)))
+
+
+def counts_copies(spec: ir.Spec, root: object) -> bool:
+    return spec.has_abstract_network and any(isinstance(part, ir.InTransit) for part in reached(spec, root))
+
+
+def is_step_known(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Whether the action can be evaluated without the declared network."""
+    return not (spec.has_abstract_network and peeked(spec, action))
+
+
+def with_known_steps(spec: ir.Spec) -> ir.Spec:
+    """The spec in which the actions that need the declared network are disabled. A proof leaves them out."""
+    if all(is_step_known(spec, action) for action in spec.actions):
+        return spec
+    never = (ir.Require(build.truth(False, spec.span), spec.span),)
+    actions = (
+        a if is_step_known(spec, a) else replace(a, parameters=(), body=never, history=(), fairness=None)
+        for a in spec.actions
+    )
+    return replace(spec, actions=tuple(actions))

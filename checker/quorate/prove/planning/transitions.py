@@ -1,0 +1,200 @@
+"""Steps of a spec as formulas: the guards of a control path, and the state after it.
+
+The state after a step has no symbols of its own. Its variables are expressions over the state before, so a path needs
+no frame axioms for variables that it does not write. Proof obligations and unrolled runs are built from transitions.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Literal
+
+from quorate.language import ir
+from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
+from quorate.prove.logic.definedness import defined, inside
+from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.symbols import Parameter
+from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
+
+DEFINEDNESS = "the definedness of steps"
+"""The subject of obligations that show that steps and initial values are defined. No property can have this name."""
+
+DEFINEDNESS_IN_VERDICTS = "definedness"
+
+ObligationKind = Literal[
+    "initially", "kept", "derived", "step", "defined", "range", "inherited", "refused", "counting",
+    "start", "pending", "finite", "order", "ranking", "helpful", "stays", "strong", "stable",
+]  # fmt: skip
+"""The kinds in the second line belong to liveness properties."""
+
+
+def range_of(variable: str) -> str:
+    """The `property` of obligations that show that a variable stays within its ranges."""
+    return f"range of {variable}"
+
+
+def clause_name(p: ir.Property, i: int) -> str:
+    """`Name`, or `Name.2` for the second of several clauses."""
+    return p.name if len(p.clauses) == 1 else f"{p.name}.{i + 1}"
+
+
+@frozen
+class Condition:
+    """A condition that must be proved for a path: an expression is defined, or a value is in range (of `owner`)."""
+
+    span: Span
+    facts: tuple[Assumption, ...]
+    formula: Term
+    kind: ObligationKind
+    owner: str
+    is_assertion: bool = False
+
+    @property
+    def text(self) -> str:
+        if self.is_assertion:
+            return f"the assertion in line {self.span.line} always holds"
+        return f"line {self.span.line} {'is defined' if self.kind == 'defined' else 'is in range'}"
+
+
+@frozen
+class Transition:
+    """A path with constants for its parameters: its guards, and the state after it.
+
+    A step past the end of an order is disabled, so the guards include the ends of orders. `inside` has the names
+    that the path binds, with the state before it.
+    """
+
+    path: Path
+    guards: tuple[Assumption, ...]
+    after: Environment
+    checks: tuple[Condition, ...]
+    inside: Environment
+
+    @property
+    def conditions(self) -> tuple[Assumption, ...]:
+        """The checks as facts. The step happens only if they are true."""
+        checks = enumerate(self.checks)
+        return tuple(Assumption(f"condition {i + 1}", c.formula, c.owner, Basis.CHECKED, i) for i, c in checks)
+
+
+class Untranslatable(SpecError):
+    """The error for a construct that cannot be translated (Q0902)."""
+
+
+class placed:
+    """Turns `NotInLogic` into `Untranslatable` at the innermost known span."""
+
+    def __init__(self, span: Span) -> None:
+        self.span = span
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        if isinstance(error, NotInLogic):
+            hint = "use `quorate check`, which supports this, to explore the instances of the spec"
+            raise Untranslatable([Diagnostic("Q0902", str(error), self.span, hint)]) from error
+
+
+def transition(
+    e: SymbolicEvaluator, path: Path, state: Mapping[str, SymbolicValue], moment: int | None = None
+) -> Transition:
+    """The transition for a path from a state. Its parameters and choices are constants of the `moment` in a run."""
+    taking = _Taking(e, moment, Environment({}, state.__getitem__))
+    for binder in path.parameters:
+        taking.parameter(binder)
+    for item in path.items:
+        with placed(item.span):
+            taking.item(item)
+    written: dict[str, SymbolicValue] = {}
+    for update in path.updates:
+        with placed(update.span):
+            written[update.variable] = taking.assigned(update.variable, update.value, update.span, update.history)
+    after = Environment({}, {**state, **written}.__getitem__, state.__getitem__)
+    return Transition(path, tuple(taking.facts), after, tuple(taking.checks), taking.env)
+
+
+@dataclass
+class _Taking:
+    """Translates a path item by item. `latest` has the expression last assigned to each variable, and its value."""
+
+    e: SymbolicEvaluator
+    moment: int | None
+    env: Environment
+    facts: list[Assumption] = field(default_factory=list)
+    checks: list[Condition] = field(default_factory=list)
+    named: Counter[str] = field(default_factory=Counter)
+    parameters: Counter[str] = field(default_factory=Counter)
+    latest: dict[str, tuple[ir.Expr, SymbolicValue]] = field(default_factory=dict)
+
+    def item(self, item: Item) -> None:
+        match item:
+            case Guard(condition, span, history):
+                self.must_be_defined(condition, span, history)
+                self.guard(condition)
+            case Bound(condition, _, span):
+                self.must_be_defined(condition, span)
+                self.guard(condition)
+            case Define(binder, value, span, history):
+                self.must_be_defined(value, span, history)
+                self.env = self.env.bind(binder.uid, self.e.value(value, self.env))
+            case Choose(binder, where, span):
+                self.parameter(binder)
+                if where is not None:
+                    self.must_be_defined(where, span)
+                    self.guard(where)
+            case Check(variable, value, span, history):
+                self.assigned(variable, value, span, history)
+
+    def guard(self, condition: ir.Expr) -> None:
+        self.fact("guard", self.e.truth(condition, self.env))
+
+    def fact(self, name: str, formula: Term) -> None:
+        self.named[name] += 1
+        self.facts.append(Assumption(f"{name} {self.named[name]}", formula))
+
+    def must_be_defined(self, expr: ir.Expr, span: Span, history: bool = False) -> None:
+        """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""
+        self.check(span, defined(expr, self.env, self.e), "defined", DEFINEDNESS, ir.is_assertion(expr))
+        edge = inside(expr, self.env, self.e)
+        if history:
+            self.check(span, edge, "defined", DEFINEDNESS)
+        elif edge.op != "true":
+            self.fact("edge", edge)
+
+    def check(self, span: Span, condition: Term, kind: ObligationKind, owner: str, is_assertion: bool = False) -> None:
+        if condition.op != "true":
+            self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner, is_assertion))
+
+    def assigned(self, variable: str, expr: ir.Expr, span: Span, history: bool) -> SymbolicValue:
+        """The assigned value. It must be defined and within the variable's range, even if it is overwritten later."""
+        known = self.latest.get(variable)
+        if known is not None and known[0] == expr:
+            return known[1]
+        self.must_be_defined(expr, span, history)
+        value = self.e.value(expr, self.env)
+        type_ = next(v.type for v in self.e.spec.variables if v.name == variable)
+        if has_range(type_, self.e.signature):
+            inside_range = self.e.signature.well_typed(type_, value)
+            self.check(span, inside_range, "range", range_of(variable))
+        self.latest[variable] = expr, value
+        return value
+
+    def parameter(self, binder: ir.Binder) -> None:
+        if binder.domain is not None:
+            self.must_be_defined(binder.domain, binder.span)
+        self.parameters[binder.name] += 1  # several choices of a path may have the same name
+        count = self.parameters[binder.name]
+        name = binder.name if count == 1 else f"{binder.name} {count}"
+        value = self.e.signature.symbol(binder.type, Parameter(binder.name, count, self.moment))
+        member = self.e.member(binder, value, self.env)
+        self.facts.append(Assumption(f"domain of {name}", member))
+        if (represented := self.e.represented(binder.type, value)).op != "true":
+            self.facts.append(Assumption(f"element for {name}", represented))
+        self.env = self.env.bind(binder.uid, value)

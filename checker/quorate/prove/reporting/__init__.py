@@ -1,0 +1,1 @@
+"""The verdict of a proof, with its dependencies and the limits of what it means. Start at `verdicts`."""

@@ -1,0 +1,106 @@
+"""The verdict of a proof: the kernel's result, with the reasons why the other properties are not proved."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from quorate.interpret.replay import place
+from quorate.language import ir
+from quorate.prove.counting.plan import counting_notes
+from quorate.prove.kernel import Accepted
+from quorate.prove.liveness.results import liveness_notes, liveness_results
+from quorate.prove.planning.obligations import ProofPlan, stated
+from quorate.prove.reporting.proof_graph import proof_graph
+from quorate.prove.reporting.vacuity import Vacuity
+from quorate.prove.solver.results import Discharged, result
+from quorate.verdict import Assurance, PropertyResult, Status, Verdict
+
+
+def verdict(plan: ProofPlan, premises: Vacuity, results: Sequence[Discharged], accepted: Accepted) -> Verdict:
+    """The verdict about a plan. A planned obligation without a result of its own is undecided."""
+    known = {r.obligation: r for r in results}
+    results = tuple(
+        known.get(o) or Discharged(o, "unknown", reason=plan.refused.get(o.about, "it has no result"))
+        for o in plan.obligations
+    )
+    safety = (p for p in plan.spec.provable if isinstance(p, ir.Property))
+    properties = tuple(_property(p, results, p.name in accepted.proved) for p in safety)
+    liveness = tuple(liveness_results(plan, results, accepted, premises.idle))
+    unproved = [p.name for p in (*properties, *liveness) if p.name not in accepted.proved]
+    reason = premises.reason or _reason([r for r in results if r.status != "proved"])
+    violated = any(p.status is Status.VIOLATED for p in properties)
+    rows = (replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness))
+    return Verdict(
+        plan.spec.name,
+        "every size",
+        "prover",
+        Assurance.PROVED if accepted.complete else Assurance.VIOLATED if violated else Assurance.INCONCLUSIVE,
+        tuple(map(premises.qualified, rows)),
+        reason="" if accepted.complete else reason or f"no proof of {', '.join(unproved)}",
+        obligations=tuple(map(result, results)),
+        graph=proof_graph(plan.spec, results),
+        notes=(*_notes(plan, premises), *liveness_notes(plan, liveness), *counting_notes(plan, results)),
+        size_limit=premises.size_limit,
+    )
+
+
+def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> PropertyResult:
+    mine = [r for r in results if r.obligation.about == p.name]
+    failed = [r for r in mine if r.status != "proved"]
+    if holds:
+        message = ""
+    elif failed:
+        message = _why(failed[0])
+    else:
+        message = "its own obligations are proved, but it depends on properties that are not proved"
+    run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
+    if run is not None and run.run is not None:
+        clauses = () if run.clause is None else (run.clause,)
+        return PropertyResult(p.name, p.kind, Status.VIOLATED, place(p.span), run.run, clauses)
+    return PropertyResult(p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, place(p.span), message=message)
+
+
+def _why(failed: Discharged) -> str:
+    """Why a safety property is not proved, as a sentence about "it"."""
+    o = failed.obligation
+    match o.kind:
+        case "kept":
+            claim, denial = f"is preserved by {o.action}", f"is not preserved by {o.action}"
+        case "step":
+            claim, denial = f"follows for {o.action}", f"does not follow for {o.action}"
+        case "initially":
+            claim, denial = "is true initially", "does not hold initially"
+        case "derived":
+            claim, denial = "follows from its premises", "does not follow from its premises"
+        case "defined":
+            claim, denial = "is always defined", "can be undefined"
+        case _:
+            claim, denial = f"meets the obligation `{o.name}`", f"does not meet the obligation `{o.name}`"
+    return f"it was not decided whether it {claim}" if failed.status == "unknown" else f"it {denial}"
+
+
+def _reason(failed: list[Discharged]) -> str:
+    broken = sum(r.status == "refuted" for r in failed)
+    refused = [r.obligation.about for r in failed if r.obligation.kind == "refused"]
+    unknown = len(failed) - broken - len(refused)
+    parts = []
+    if broken:
+        parts.append(f"{broken} obligation{'s have' if broken > 1 else ' has'} a counterexample to induction")
+    if unknown:
+        parts.append(f"{unknown} {'were' if unknown > 1 else 'was'} not decided")
+    if refused:
+        parts.append(f"an unsupported construct prevents the proof of {', '.join(refused)}")
+    return " and ".join(parts)
+
+
+def _notes(plan: ProofPlan, premises: Vacuity) -> Iterable[str]:
+    if not any(p.kind == "reachable" for p in plan.spec.properties):
+        yield "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
+    if any(p.kind == "terminal" for p in plan.spec.properties):
+        yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
+    actions = {action.qualified for action in plan.spec.actions}
+    for name in (name for name in premises.idle if name in actions):
+        yield f"{name} is not enabled in any small state that satisfies the properties"
+    if plan.spec.provable and not stated(plan.spec) and not plan.spec.liveness:
+        yield "there are no invariants, only step properties"

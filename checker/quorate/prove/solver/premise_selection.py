@@ -1,0 +1,47 @@
+"""Premise selection: guesses from common symbols which properties an obligation needs. Wrong guesses only cost time."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import cache
+
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
+from quorate.prove.logic.normal_forms import negation_normal
+from quorate.prove.logic.symbols import BuiltIn
+from quorate.prove.logic.terms import Choice, Symbol, Term
+from quorate.prove.planning.assumptions import Assumption
+
+_MUCH = 0.5  # the proportion of common symbols from which two formulas count as similar
+
+
+class Relevance:
+    """The symbols in the clauses of the properties of one plan."""
+
+    def __init__(self, clauses: Iterable[Assumption]) -> None:
+        self.clauses = tuple(clauses)
+        whole = {f.name: with_axioms(f.formula) for f in self.clauses}
+        self.symbols = {name: _symbols(formula) for name, formula in whole.items()}
+        self.universal = frozenset(f.name for f in self.clauses if not _states_existence(negation_normal(f.formula)))
+        """The clauses without existential quantifiers. They never introduce new elements, so a query can have many."""
+        self.near = cache(self._near)
+
+    def _near(self, source: str) -> frozenset[str]:
+        """The clauses that are similar to a clause of the property `source`."""
+        own = [self.symbols[f.name] for f in self.clauses if f.source == source]
+        return frozenset(
+            name
+            for name, symbols in self.symbols.items()
+            if any(len(symbols & mine) >= _MUCH * len(symbols | mine) for mine in own)
+        )
+
+
+def _symbols(formula: Term) -> frozenset[Symbol]:
+    """The functions and relations of the spec in a formula."""
+    return frozenset(
+        x.symbol for x in t.subterms(formula) if x.op == "app" and x.args and not isinstance(x.name, BuiltIn | Choice)
+    )
+
+
+def _states_existence(formula: Term) -> bool:
+    return any(x.op in ("exists", "count") or isinstance(x.name, Choice) for x in t.subterms(formula))
