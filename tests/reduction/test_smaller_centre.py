@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 import quorate
 from catalogue import THOROUGH
+from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.explore.problem import Problem
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
@@ -164,6 +165,42 @@ def test_one_step_out_of_a_constraint_is_checked_but_not_two() -> None:
     verdict = reduced(text("constraint forall a in Node: a.count < 3", more=more), stop_at_first=False)
     assert statuses(verdict) == {"Heard": Status.HOLDS, "None3": Status.VIOLATED, "Not2x3": Status.HOLDS}
     assert verdict.census.reduced and not [note for note in verdict.notes if "is not reduced" in note]
+
+
+OUTSIDE = """spec Outside
+sort Node
+state live: Set[1..2] = {{}}
+state load: Map[0..3, 0..3] = [i in 0..3 -> 0]
+role Node
+    durable ticks: 0..3 = 0
+    action tick
+        ticks := ticks + 1
+action open(i in 1..2)
+    live := live union {{i}}
+action put(i in {domain})
+    require load[i] < 3
+    load[i] := load[i] + 1
+invariant Spare
+    load[0] < 3 and load[3] < 3
+instance two
+    Node = 2
+    allow deadlock
+    constraint forall n in Node: n.ticks <= 2
+    constraint forall i in 1..2: load[i] <= 1
+"""
+
+
+@compiled
+@pytest.mark.parametrize("domain", ["live union {0}", "live union {3}", "if live == {} then live else {0}"])
+def test_a_constraint_does_not_apply_to_a_parameter_outside_of_its_range(domain) -> None:
+    assert statuses(reduced(OUTSIDE.format(domain=domain))) == {"Spare": Status.VIOLATED}
+
+
+@compiled
+def test_the_sample_of_the_declared_instance_notices_a_constraint_that_is_too_strong(monkeypatch) -> None:
+    monkeypatch.setattr("quorate.reduction.local_constraints.within", lambda *_: ())
+    with pytest.raises(EnginesDiffer, match="`Spare` is violated"):
+        reduced(OUTSIDE.format(domain="live union {0}"))
 
 
 # --- counters
