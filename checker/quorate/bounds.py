@@ -40,6 +40,9 @@ class Constraint:
 
 Bound: TypeAlias = EndOf | Limit | Constraint
 
+EQUAL_LIES = Limit("equal lies in transit", 1)
+"""The limit of an instance without `messages <= n` whose spec could notice a repeated lie."""
+
 
 def stored_bound(text: str) -> Bound:
     """The inverse of `str`. Version 1 of the verdict format, and so `Census.bounds`, has bounds as text."""

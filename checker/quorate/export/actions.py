@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Literal, TypeAlias, assert_never
 
-from quorate.bounds import Limit
+from quorate.bounds import EQUAL_LIES, Limit
 from quorate.export.expressions import LIMIT, TlaExpressions, TlaScope
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, equation, indented, is_true, tuple_of
 from quorate.export.unsupported import unsupported
@@ -336,6 +336,8 @@ def _is_disabled(path: Path) -> bool:
 
 def _limit(bound: Bound) -> ir.Expr:
     """The condition of a limit, with the name of the limit instead of its value in one instance."""
+    if bound.bound == EQUAL_LIES:  # no instance has a value for it
+        return bound.condition
     assert isinstance(bound.bound, Limit)
     condition, name = bound.condition, bound.bound.name
     assert isinstance(condition, ir.Binary) and isinstance(condition.right, ir.Const)

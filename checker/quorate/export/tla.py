@@ -18,6 +18,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import OrderBounds
 from quorate.language.passes.constraints import on_states, on_steps
 from quorate.language.passes.fair_loss import has_more_steps
+from quorate.language.passes.lies import waiting_guard
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_fair_runs, for_instance, for_safety
 from quorate.language.traverse import unused_uids
@@ -87,6 +88,7 @@ def _shape(instance: Instance) -> object:
     return (
         frozenset(v.name for v in instance.spec.variables),
         limits,
+        tuple(type(waiting_guard(action)) for action in instance.spec.actions),
         instance.open,
         instance.decl.constraints,
         instance.decl.view,

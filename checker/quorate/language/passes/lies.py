@@ -1,29 +1,94 @@
-"""Lies that cannot wait.
+"""Where a search may delay a lie until an equal one has left the network.
 
-A search sends a lie only after an equal one, or any other, has left the network: it can as well be sent later. This is
-false if a formula about all steps can forbid the later one.
+A Byzantine node can send any message at any time, so a bag or a queue could grow forever. The guard `NEW_LIE` prevents
+this. Take a run with a lie that the guard forbids. Send this lie only when the equal one is gone, and in a queue, delay
+the later lies with it. The receivers get the same messages in the same order, so only the times of the lies differ.
+
+The guard therefore loses no behaviour if the spec uses the lies only in the ways that `_can_wait` lists. Otherwise it
+is removed. If nothing else limits the messages, it becomes a bound, which the verdict names.
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
 
+from quorate.bounds import EQUAL_LIES
 from quorate.language import ir
+from quorate.language.analyses.liveness import formulas, watched_steps
 from quorate.language.passes.constraints import on_steps
-from quorate.language.analyses.liveness import watched_steps
+from quorate.language.passes.history import influential
+from quorate.language.traverse import reached, written
+
+_ABOUT_STATES = ("invariant", "lemma", "reachable", "terminal")
 
 
 def with_observable_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
-    """The spec in which any number of lies can be in transit, if a constraint or a liveness property needs that."""
-    watched = (step for property_ in spec.liveness for step in watched_steps(property_))
-    if not on_steps(decl.constraints) and all(step.action is not None for step in watched):
-        return spec
+    """The spec in which a lie waits only if this hides nothing, or as a bound."""
     carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind != "set"}
-    actions = (repeatable(a) if a.kind == "lie" and a.message in carried else a for a in spec.actions)
-    return replace(spec, actions=tuple(actions))
+    lies = [a for a in spec.actions if a.kind == "lie" and a.message in carried]
+    watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
+    may_forbid_delay = bool(on_steps(decl.constraints)) or any(step.action is None for step in watched)
+
+    def adapted(lie: ir.ActionDecl) -> ir.ActionDecl:
+        if not may_forbid_delay and _can_wait(spec, decl, [each for each in lies if _share_store(spec, each, lie)]):
+            return lie
+        return repeatable(lie) if may_forbid_delay or "messages" in dict(decl.limits) else _bounded(lie)
+
+    return replace(spec, actions=tuple(adapted(a) if a in lies else a for a in spec.actions)) if lies else spec
 
 
 def repeatable(lie: ir.ActionDecl) -> ir.ActionDecl:
     """The action without the guard that waits for other lies."""
-    kept = (each for each in lie.body if not (isinstance(each, ir.Require) and each.origin is ir.Origin.NEW_LIE))
-    return replace(lie, body=tuple(kept))
+    return replace(lie, body=tuple(each for each in lie.body if each is not waiting_guard(lie)))
+
+
+def waiting_guard(action: ir.ActionDecl) -> ir.Require | ir.Within | None:
+    guards = (each for each in action.body if isinstance(each, ir.Require | ir.Within))
+    return next((each for each in guards if each.origin is ir.Origin.NEW_LIE), None)
+
+
+def _bounded(lie: ir.ActionDecl) -> ir.ActionDecl:
+    if (guard := waiting_guard(lie)) is None:
+        return lie
+    bound = ir.Within(guard.condition, EQUAL_LIES, guard.span, origin=guard.origin)
+    return replace(lie, body=tuple(bound if each is guard else each for each in lie.body))
+
+
+def _share_store(spec: ir.Spec, one: ir.ActionDecl, other: ir.ActionDecl) -> bool:
+    return bool(written(spec, one) & written(spec, other))
+
+
+def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -> bool:
+    """Whether the lies of one bag, or of the queues between two roles, have only uses that cannot notice a delay.
+
+    * A property of states can ask whether one was sent or is in transit, but not how often. Each state has a twin with
+      the same answers, in which the lies that are still in transit were sent last.
+    * In a bag, the first of two equal lies is not delayed, so anything can ask whether it was sent. An action outside
+      of roles can also send one or ask whether one is in transit, unless its fairness matters. These uses fix the time
+      of the first lie, so no property of steps may be there to see the second.
+    """
+    stores = [v for v in spec.variables if any(v.name in written(spec, lie) for lie in lies)]
+    sent = frozenset(v.name for v in stores if v.kind == "sent")
+    transit = {v.name for v in stores} - sent
+    of_states = [p for p in spec.properties if p.kind in _ABOUT_STATES]
+    others = tuple(p for p in spec.properties if p.kind not in _ABOUT_STATES)
+    watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
+    outside = [a for a in spec.actions if a.role is None and a.kind in ("action", "timeout") and a.origin is None]
+
+    def uses(root: object) -> int:
+        return sum(isinstance(part, ir.Read) and part.name in transit for part in reached(spec, root))
+
+    def uses_as_set(root: object) -> int:
+        bags = (part.bag for part in reached(spec, root) if isinstance(part, ir.BagItems))
+        stores = (bag.store if isinstance(bag, ir.InTransit) else bag for bag in bags)
+        return sum(isinstance(store, ir.Read) and store.name in transit for store in stores)
+
+    if any(lie.history or any(step.is_of(lie) for step in watched) for lie in lies):
+        return False
+    if uses(of_states) > uses_as_set(of_states):
+        return False
+    if uses((others, [*formulas(spec)], decl.formulas, [action.history for action in spec.actions])):
+        return False
+    if all(v.kind != "channels" for v in stores) and all(p.kind != "step" for p in others):
+        return not (spec.liveness and uses(outside))
+    return not uses(outside) and not influential(replace(spec, properties=others), sent, decl.formulas)

@@ -1,0 +1,90 @@
+"""A search delays a lie only if the spec cannot notice it."""
+
+import pytest
+import quorate
+from quorate.engines import engine
+from quorate.verdict import Status
+
+from tests.explore.exploring import result, verdict_of
+
+SHOP = """
+message Pay from Eve to Shop
+message Close from Eve to Shop
+network {network}
+single role Eve
+    fault byzantine where true
+single role Shop
+    durable paid: 0..2 = 0
+    durable early: Bool = false
+    durable closed: Bool = false
+    on Pay
+        require {ready}
+        if not closed and paid < 2
+            paid := paid + 1
+    on Close
+        closed := true
+{use}
+instance i
+    allow deadlock
+    {limit}
+"""
+AUDIT = "action audit\n    require sent {} and Shop.paid == 0\n    Shop.early := true\n"
+COUNTER = "ghost told: 0..2 = 0\nafter Eve.lie Pay\n    told := min(told + 1, 2)\n"
+ON_RECEIPT = "ghost seen: 0..2 = 0\nafter Shop.on Pay\n    if sent Close\n        seen := Shop.paid\n"
+BAGS, ALL = ["reordering", "synchronous"], ["reordering", "synchronous", "fifo"]
+
+NOTICING = {
+    "step_reads_sent": (["fifo"], "early", AUDIT.format("Close") + "invariant P\n    Shop.early => Shop.paid < 2"),
+    "step_sends_behind": (
+        ["fifo"],
+        "early",
+        "action audit\n    require not Shop.early\n    Shop.early := true\n    send Close from Eve to Shop\n"
+        "invariant P\n    Shop.paid < 2",
+    ),
+    "ghost_counts": (ALL, "true", COUNTER + "invariant P\n    told == 2 => Shop.paid > 0 or Shop.closed"),
+    "copies": (ALL, "true", "invariant P\n    copies(flying Pay) < 2"),
+    "step_property": (ALL, "true", "step P\n    Shop.paid > old(Shop.paid) => not flying Pay"),
+    "constraint": (ALL, "true", "invariant P\n    Shop.paid < 2"),
+    "liveness": (["reordering", "fifo"], "true", "liveness P\n    always eventually not flying Pay"),
+}
+CASES = [(name, network) for name, (networks, _, _) in NOTICING.items() for network in networks]
+CASES.remove(("ghost_counts", "synchronous"))  # the end of a round also removes a lie
+
+UNAFFECTED = {
+    "nothing": (ALL, "invariant P\n    Shop.paid <= 2"),
+    "invariant": (ALL, "invariant P\n    Shop.paid > 0 or flying Pay => sent Pay"),
+    "step_reads_sent": (BAGS, AUDIT.format("Pay") + "invariant P\n    Shop.early => sent Pay"),
+    "ghost_reads_sent": (BAGS, ON_RECEIPT + "invariant P\n    seen <= Shop.paid"),
+    "step_property": (ALL, "step P\n    old(Shop.paid) <= Shop.paid"),
+}
+
+
+def noticing(name, network, limit):
+    _, ready, use = NOTICING[name]
+    text = SHOP.format(network=network, ready=ready, use=use, limit=limit)
+    return text + "    constraint Shop.paid > 0 => flying Pay\n" if name == "constraint" else text
+
+
+def bounds(verdict):
+    return [bound for bound, _ in verdict.census.bounds]
+
+
+@pytest.mark.parametrize("using", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("name", "network"), CASES)
+def test_a_violation_that_needs_two_equal_lies_is_found(name, network, using):
+    assert result(verdict_of(noticing(name, network, "messages <= 3"), engine(using)), "P").status is Status.VIOLATED
+
+
+@pytest.mark.parametrize("name", ["step_reads_sent", "copies", "step_property"])
+def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
+    verdict = verdict_of(noticing(name, "fifo", ""))
+    assert result(verdict, "P").status is Status.HOLDS
+    assert "the limit equal lies in transit <= 1 disabled steps" in quorate.as_text(verdict)
+
+
+@pytest.mark.parametrize(
+    ("name", "network"), [(n, each) for n, (networks, _) in UNAFFECTED.items() for each in networks]
+)
+def test_lies_that_cannot_be_noticed_need_no_limit(name, network):
+    verdict = verdict_of(SHOP.format(network=network, ready="true", use=UNAFFECTED[name][1], limit=""))
+    assert result(verdict, "P").status is Status.HOLDS and bounds(verdict) == []
