@@ -21,7 +21,7 @@ from quorate.support.budget import Budget
 from quorate.verdict import Outcome
 
 from tests.portfolio.portfolios import AtOnce, late
-from tests.portfolio.test_turns import COUNTER, FINDS, PROVES, verdict
+from tests.portfolio.test_turns import COUNTER, FINDS, LOW, PROVES, verdict
 
 FALSE = "invariant A\n    x < 3\ninvariant B\n    x < 4\ninvariant C\n    x < 5\ninvariant D\n    x < 6"
 EVEN = Handicap(0, 1)
@@ -83,6 +83,13 @@ def test_an_interrupt_of_the_race_keeps_the_violation():
 def test_a_missing_witness_does_not_hide_a_violation():
     found = verdict("reachable Never\n    x > 20", "check Never, Deadlock", plain=late(INTERPRETER))
     assert named(found) == ["Never", "Deadlock"]
+
+
+def test_errors_after_the_last_expected_violation_are_open_whichever_engine_is_first():
+    line = "allow deadlock\n    check Low\n    expect violated Low"
+    whole = replace(PROVES, solve=lambda spec, decl, *_: check(spec, decl, Options(stop_at_first=False)))
+    by_member, by_plain = verdict(LOW, line, members=(whole,)), verdict(LOW, line, members=(), plain=INTERPRETER)
+    assert by_member.contributions and by_member.unchecked == by_plain.unchecked == ("no errors",)
 
 
 def test_a_witness_of_the_hunt_does_not_hide_an_error():

@@ -120,6 +120,9 @@ class Results:
         lead = (complete or [part for part in used if part.violations] or [plain])[-1]
         has_result = whole.is_conclusive or not plain.cut
         is_decided = has_result and all(p.name in whole.decided for p in self.wanted)
+        # The plain search would have ended here, so the clock must not decide whether a member excludes errors.
+        needs_follow_up = self.options.stop_at_first and _has_found_all(results)
+        excluding = [part for part in complete if whole.excludes_errors and (part is plain or not needs_follow_up)]
         verdict = replace(
             lead,
             assurance=Assurance.INCONCLUSIVE,
@@ -128,7 +131,7 @@ class Results:
             properties=results,
             expectations=expectations(self.decl, results, 0, True, Preserves.NOTHING),
             seconds=seconds,
-            error_free=next((part.error_free for part in complete if part.error_free and whole.excludes_errors), None),
+            error_free=next((part.error_free for part in excluding if part.error_free), None),
             notes=tuple(dict.fromkeys(note for part in (plain, *used, lead) for note in part.notes)),
             contributions=tuple(
                 Contribution(part.engine, names, part.census, part.seed)
@@ -151,6 +154,12 @@ class Results:
             **{name: each for name, each in self.decided.items() if not errors or each[0].status not in _UNIVERSAL},
         }
         return [*(known[p.name] for p in self.wanted), *errors]
+
+
+def _has_found_all(results: Sequence[PropertyResult]) -> bool:
+    """Whether each result is a run to a state or a step, and one of them is a violation."""
+    statuses = {p.status for p in results}
+    return statuses - {Status.REACHED} == {Status.VIOLATED} and all(p.kind != "liveness" for p in results)
 
 
 def _is_complete(part: Verdict) -> bool:
