@@ -82,6 +82,17 @@ def test_a_search_on_disk_finds_it(tmp_path):
     assert failures(found) == ["undefined"]
 
 
+@pytest.mark.parametrize("engine", ["interpreter", COMPILED[0]])
+def test_a_run_that_stops_does_not_hide_an_undefined_goal_on_a_loop(engine):
+    text = (
+        "spec Live\nstate x: 0..3 = 0\naction halt\n    require x == 0\n    x := 1\n"
+        "action spin\n    fair\n    require x != 1\n    x := if x == 2 then 3 else 2\n"
+        "liveness P\n    eventually always x != 1 and 6 / (3 - x) > 0\n"
+        f"instance i\n    allow deadlock\n    {EXPECTED}\n"
+    )
+    assert failures(check_instance(*loaded(text), Options(), engine=engine)) == ["undefined"]
+
+
 @pytest.mark.parametrize(
     "clauses", ["eventually x < 0\n    eventually 5 / (5 - x) < 0", "forall k in 0..1: eventually 5 / (6 - k - x) < 0"]
 )

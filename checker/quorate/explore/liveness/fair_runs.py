@@ -39,12 +39,13 @@ def fair_run(graph: FairGraph, initial: Collection[int], states: Iterable[int], 
     """
     region = graph.reached(filter(wanted.begin, states), wanted.during)
     lasting = {state for state in region if wanted.finally_(state)}
+    rest = graph.without(wanted.excluded)
+    components = list(fair_components(rest, lasting))
+    # This comes first, so that a run that stops does not hide a loop on which `again` is undefined.
+    starts = {state for component in components for state in component if wanted.again(state)}
     if stops := {state for state in lasting if not graph.enabled[state] and wanted.again(state)}:
         path = shortest(graph, initial, wanted, stops)
         return Lasso(path, len(path) - 1)
-    rest = graph.without(wanted.excluded)
-    components = list(fair_components(rest, lasting))
-    starts = {state for component in components for state in component if wanted.again(state)}
     if not starts:
         return None
     path = shortest(graph, initial, wanted, starts)
