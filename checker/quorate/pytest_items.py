@@ -108,7 +108,7 @@ def _locked(place: Path | None, key: str) -> Iterator[None]:
 class SpecFile(pytest.File):
     """A spec file, which contains an `InstanceTests` for each of its instances, and one for its proof."""
 
-    def collect(self) -> Iterable[InstanceTests]:
+    def collect(self) -> Iterable[InstanceTests | NothingToCheck]:
         session = _session(self.config)
         path = os.path.relpath(self.path, Path.cwd())
         try:
@@ -120,6 +120,22 @@ class SpecFile(pytest.File):
             raise self.CollectError(clean(refused.message))
         for job in planned.jobs:
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_names(spec, job))
+        if not planned.jobs:
+            yield NothingToCheck.from_parent(self, name=WHOLE)
+
+
+class NothingToCheck(pytest.Item):
+    """The only test of a spec without an instance and without a proof."""
+
+    def runtest(self) -> None:
+        message = "not checked: the spec has no instance and no proof. Add an `instance` block"
+        if _session(self.config).settings.deny_warnings:
+            pytest.fail(message, pytrace=False)
+        self.warn(pytest.PytestWarning(message))
+        pytest.skip(message)
+
+    def reportinfo(self) -> tuple[Path, int, str]:
+        return self.path, 0, self.name
 
 
 def _names(spec: ir.Spec, job: Job) -> dict[str, int]:

@@ -142,6 +142,15 @@ def test_a_view_that_is_seen_to_hide_behaviour_does_not_pass(few_states):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("denied", "code"), [("false", 0), ("true", 1)])
+def test_a_spec_without_an_instance_is_a_warning_in_pytest(denied, code, command):
+    Path("none.spec").write_text(COUNTER.format(limit=5).partition("instance")[0])
+    Path("quorate.toml").write_text(f"deny-warnings = {denied}\n")
+    found, text = command("pytest")
+    assert found == code and "the spec has no instance and no proof" in text
+
+
+@pytest.mark.slow
 def test_an_open_entry_is_a_warning_in_ci_and_pytest(command):
     Path("large.spec").write_text(CORRECT)
     for denied in (False, True):
