@@ -103,15 +103,18 @@ ITEMS = [
     "light.spec::broken::LeftIsGreen",
     "light.spec::broken::RightIsGreen",
     "light.spec::broken::Deadlock",
+    "light.spec::broken::no errors",
     "light.spec::broken::verdict",
     "light.spec::expected::NotBothGreen",
     "light.spec::expected::LeftIsGreen",
     "light.spec::expected::RightIsGreen",
     "light.spec::expected::Deadlock",
+    "light.spec::expected::no errors",
     "light.spec::expected::expect violated NotBothGreen after 2 steps",
     "light.spec::expected::verdict",
     "light.spec::only_reachables::LeftIsGreen",
     "light.spec::only_reachables::RightIsGreen",
+    "light.spec::only_reachables::no errors",
     "light.spec::only_reachables::expect states 4",
     "light.spec::only_reachables::verdict",
 ]
@@ -124,10 +127,10 @@ def test_each_property_of_each_instance_is_a_test(project: Path) -> None:
 
 
 @pytest.mark.slow
-def test_an_instance_for_the_reduced_search_has_no_test_for_deadlocks(project: Path) -> None:
+def test_an_instance_for_the_reduced_search_has_the_same_tests(project: Path) -> None:
     (project / "light.spec").write_text(LIGHT.replace("instance broken", "instance broken\n    engine reduced"))
     ran = run(project, "--collect-only", "-q")
-    assert set(ITEMS) - set(ran.stdout.splitlines()) == {"light.spec::broken::Deadlock"}
+    assert [line for line in ran.stdout.splitlines() if "::" in line] == ITEMS
 
 
 @pytest.mark.slow
@@ -142,7 +145,7 @@ def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) ->
     assert "pytest_plugin.py" not in ran.stdout and "Traceback" not in ran.stdout
     assert "FAILED light.spec::broken::NotBothGreen - Failed: NotBothGreen is violated after 2 steps" in ran.stdout
     (suite,) = JUnitXml.fromroot(ET.parse(project / "o.xml").getroot())
-    assert (suite.tests, suite.failures, suite.errors) == (15, 2, 0)
+    assert (suite.tests, suite.failures, suite.errors) == (18, 2, 0)
     (case,) = [c for c in suite if c.name == "expect states 4"]
     assert case.classname == "light.spec.only_reachables"
     properties = {p.get("name"): p.get("value") for p in ET.parse(project / "o.xml").iter("property")}
@@ -151,7 +154,7 @@ def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) ->
 
 @pytest.mark.slow
 def test_tests_can_be_chosen_and_the_first_failure_ends_the_run(project: Path) -> None:
-    assert run(project, "-q", "-k", "only_reachables").stdout.splitlines()[-1].startswith("4 passed, 11 deselected")
+    assert run(project, "-q", "-k", "only_reachables").stdout.splitlines()[-1].startswith("5 passed, 13 deselected")
     assert run(project, "-q", ITEMS[9]).stdout.splitlines()[-1].startswith("1 passed")
     assert re.search(r"^1 failed(, \d passed)? in", run(project, "-q", "-x").stdout, re.MULTILINE)
 
@@ -287,7 +290,7 @@ def test_an_excused_violation_does_not_hide_others(project: Path) -> None:
         "            item.add_marker(pytest.mark.xfail)\n"
     )
     ran = run(project, "-q", "two.spec")
-    assert ran.returncode == 1 and "1 failed, 2 passed, 2 xfailed" in ran.stdout.splitlines()[-1]
+    assert ran.returncode == 1 and "1 failed, 3 passed, 2 xfailed" in ran.stdout.splitlines()[-1]
 
 
 @pytest.mark.slow
