@@ -236,7 +236,7 @@ def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch)
     found = plan(settings, files, VerdictCache(None))
     assert not any(job.skipped for job in found.jobs)
     assert not found.refused
-    assert "\nquorate ci\n" in (ROOT / ".ci" / "run").read_text()
+    assert "quorate ci" in map(str.strip, (ROOT / ".ci" / "run").read_text().splitlines())
     proofs = {job.file for job in found.jobs if job.kind == "proof"}
     assert (
         proofs == {file for file in files if is_proved(ROOT / file)} >= {"specs/raft_pre_vote.spec", "specs/zab.spec"}

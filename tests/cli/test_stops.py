@@ -167,6 +167,8 @@ def assert_partial(cut, holding=()):
     """The saved result names the cut, and claims nothing but what was decided before."""
     result = json.loads(Path("result.json").read_text())
     assert set(values(result, "cut")) == {cut}
+    entries = [entry for each in result.get("results", ()) for entry in each.pop("checklist", ())]
+    assert [entry["name"] for entry in entries if entry["standing"] == "passed"] == [*holding]
     assert {*values(result, "assurance"), *values(result, "answer")} <= {"inconclusive", "unknown"}
     assert [p["name"] for each in values(result, "properties") for p in each if p["status"] == "holds"] == [*holding]
     reasons = " ".join([*values(result, "reason"), *values(result, "message")])

@@ -3,6 +3,8 @@
 import pytest
 import quorate
 from catalogue import THOROUGH
+from quorate.engines import engine
+from quorate.explore.check import check
 from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
 from quorate.interpret.instance import instantiate
@@ -75,7 +77,9 @@ ENDED = "terminal\n    forall n in Node: n.done\ninstance"
 
 
 def status(text):
-    verdict = quorate.loads(text).check("i", engine="reduced", threads=1)
+    """The answer of the reduced search itself, without a follow-up."""
+    spec = quorate.loads(text).typed
+    verdict = check(spec, spec.instances[0], Options(threads=1), engine=engine("reduced"))
     return next((p.status for p in verdict.properties if p.name == "Deadlock"), None), verdict.outcome
 
 

@@ -64,14 +64,15 @@ def printed(text: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], *argu
     return code, " ".join((captured.out + captured.err).split())
 
 
-def test_the_report_says_what_is_covered_and_what_is_not(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_report_says_what_is_covered_and_what_is_not(tmp_path, capsys, monkeypatch) -> None:
+    monkeypatch.setattr("quorate.portfolio.follow_up._may_help", lambda *_: False)
     files = {option: tmp_path / f"report.{option}" for option in ("json", "html", "junit")}
     outputs = [word for option, path in files.items() for word in (f"--{option}", str(path))]
     may_stop = VOTING.replace("timeout start\n", "timeout start\n        require term == zero or term.prev == zero\n")
     code, text = printed(may_stop, tmp_path, capsys, "check", "--engine", "reduced", *outputs)
     assert code == 0
-    assert "holds: every reachable state, covered by" in text and "except for deadlocks" in text
-    assert "deadlocks are not checked" in text and "never taken: Node.resign" in text
+    assert "holds: every reachable state, covered by" in text and "not fully checked: deadlocks" in text
+    assert "never taken: Node.resign" in text
     assert "the bound of Term disabled steps; runs that need more than 2 are not covered" in text
     assert "vacuous: the left side of `a in a.votes => a.term == zero`" in text
     for output in (text, files["html"].read_text(), files["junit"].read_text()):
@@ -221,9 +222,9 @@ instance i
 
 
 @pytest.mark.parametrize("options", [(), ("--continue",)])
-def test_a_plain_search_that_decides_does_not_claim_deadlocks_or_the_wider_network(options, tmp_path, capsys):
+def test_a_plain_search_that_decides_leaves_deadlocks_to_the_follow_up(options, tmp_path, capsys):
     code, text = printed(ONCE, tmp_path, capsys, "check", "--engine", "reduced", *options)
-    assert code == 0 and "holds: all 6 reachable states" in text and "except for deadlocks" in text
+    assert code == 1 and "Deadlock after 4 steps" in text and "reduced holds in all 6 states" in text
     assert "so a plain search decided" in text and "allows more runs" not in text
 
 
