@@ -13,7 +13,7 @@ from quorate.native.fair_runs import MOST_FAIR_STEPS
 LIMITS = [
     ("Q0105", "language.syntax.logical_lines", "MAX_NESTING MAX_LEXEMES"),
     ("Q0108", "language.syntax.logical_lines", "MAX_DIGITS"),
-    ("Q0417", "language.expanded_size", "MOST_OPERATIONS MOST_PATHS MOST_FIELDS MOST_SETS"),
+    ("Q0417", "language.analyses.expanded_size", "MOST_OPERATIONS MOST_PATHS MOST_FIELDS MOST_SETS"),
     ("Q0417", "language.elaborate.formulas.expressions", "MAX_COPIES MAX_DEPTH"),
     ("Q0430", "language.elaborate.system.interruptions", "MOST_SYNCS"),
     ("Q0508", "interpret.instance", "MOST_ELEMENTS MOST_QUORUMS"),
