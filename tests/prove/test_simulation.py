@@ -116,8 +116,8 @@ FAULTS = {
         fault(
             ping("reordering", "    fault byzantine where self in liars\nconstant liars: Set[Node]\n"),
             Networking.is_absent,
-            "if self._forgets(decl) and",
-            "if False and",
+            "if (self._forgets(decl) or",
+            "if (False or",
         ),
     ),
     "a property differs": (
