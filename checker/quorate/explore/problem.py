@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from math import inf
 from typing import Literal
 
 from quorate.explore.agenda import instance_agenda
@@ -199,6 +200,8 @@ class Options:
     symmetry: bool | None = None
     hash_compact: bool = False
     states: int | None = None
+    interpreted_fair_states: float = inf
+    """A further limit for a search for fair runs that the much slower interpreter has to do."""
     may_optimise: Callable[[Progress], bool] | None = None
     """Whether a long search that has come this far may start to compile faster code. With None, it always may."""
     keep_states: Callable[[Visited], None] | None = None

@@ -11,6 +11,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from functools import cache, partial
 
+from quorate.explore.answer import TooManyStates
 from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.liveness.questions import FoundRun, Question, counting
 from quorate.explore.problem import Options, Problem
@@ -119,7 +120,7 @@ def native_runs(
 ) -> NativeRuns:
     """Explore all states. `states` is their number as far as it is known, which decides how well the code is optimised.
 
-    Raises Unavailable if the reference has to do it, and Stopped.
+    Raises Unavailable if the reference has to do it, Stopped, and TooManyStates.
     """
     if options.hash_compact:
         raise Unavailable("with `--hash-compact`, no states are stored")
@@ -159,6 +160,8 @@ def _explored(
             raise stop_for(search.stopped)
         if outcome is SearchEnd.CAPACITY:
             return None
+        if outcome is SearchEnd.STATES:
+            raise TooManyStates(search.counts().states)
         if outcome is not SearchEnd.COMPLETE:
             raise Stopped(_LIMITS[outcome])
         graph = search.fair_graph(observed_bits(goals.interpreter, program), strong_actions(goals.interpreter))

@@ -27,7 +27,7 @@ from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
 from quorate.support.work import TooCostly
-from quorate.verdict import Assurance, Contribution, Outcome, PropertyResult, Status, Verdict
+from quorate.verdict import Assurance, Census, Contribution, Outcome, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_ERRORS, Standing
 from quorate.verdict.check import Entry, checklist, outcome
 
@@ -112,7 +112,7 @@ def _search(
     return check(
         spec,
         replace(decl, engine=None, view=None, expected=expected),
-        replace(options, states=repeated + MOST_STATES),
+        replace(options, states=repeated + MOST_STATES, interpreted_fair_states=MOST_INTERPRETED_STATES),
         progress,
         engine=plain,
     )
@@ -156,6 +156,7 @@ def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:
         properties=tuple({(p.name, p.kind): p for p in (*first.properties, *taken)}.values()),
         expectations=tuple(compared.get(e.place, e) for e in first.expectations),
         error_free=first.error_free or error_free,
+        census=_with_bounds_of(further, first.census) if error_free else first.census,
         contributions=(*_searches(first, taken), _contribution(further, taken)) if taken else first.contributions,
         notes=(*first.notes, *_notes(further, taken)),
         seconds=first.seconds + further.seconds,
@@ -170,6 +171,11 @@ def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:
     assurance = Assurance.VIOLATED if merged.failures else further.assurance
     merged = replace(merged, engine=further.engine, census=further.census, seed=further.seed, view="")
     return replace(merged, assurance=assurance, reason="", assumes_view=False)
+
+
+def _with_bounds_of(further: Verdict, census: Census) -> Census:
+    """The counts of the first search, with the bounds that only the further one has met. They limit what it settles."""
+    return replace(census, bounds=tuple(sorted((dict(further.census.bounds) | dict(census.bounds)).items())))
 
 
 def _without_assumption(verdict: Verdict, whole: Verdict) -> Verdict:

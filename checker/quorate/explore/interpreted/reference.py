@@ -74,7 +74,7 @@ def reference_runs(
     steps: FairSteps, options: Options, progress: OnProgress = None, _: Answer | None = None
 ) -> FairRuns:
     """The fair runs as the interpreter finds them."""
-    return ReferenceRuns(steps, options.budget, progress)
+    return ReferenceRuns(steps, options.budget, progress, min(options.states or inf, options.interpreted_fair_states))
 
 
 INTERPRETER = Engine("interpreter", explore, Preserves.EVERYTHING, Accepts.VIEW, fair_runs=reference_runs)

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 
+from quorate.explore.answer import TooManyStates
 from quorate.explore.liveness import scope
 from quorate.explore.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.explore.liveness.bound_names import computes_integers, with_exact_ranges
@@ -65,7 +66,7 @@ def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
 def check_liveness(
     spec: ir.Spec, decl: ir.InstanceDecl, runs_of: Callable[[FairSteps], FairRuns], budget: Budget = UNLIMITED
 ) -> LivenessResults:
-    """Decide all liveness properties of an instance. `runs_of` may raise Stopped and Undefined.
+    """Decide all liveness properties of an instance. `runs_of` may raise Stopped, TooManyStates and Undefined.
 
     `budget` limits the work beyond the bounds of the instance.
     """
@@ -187,6 +188,8 @@ def _on_graph(
     except Undefined as undefined:
         found += (unknown(property_, "an operation is undefined") for property_ in small.liveness)
         found.append(of_fault(steps.interpreter, undefined.run, undefined.fault))
+    except TooManyStates as many:
+        cut, states = "states", many.seen
     except STOPS as stop:
         cut, states = cause_of(stop), stop.states if isinstance(stop, Unfinished) else states
     return replace(_cut_short(small, cut, found), vacuous=tuple(vacuous), notes=remarks, states=states)
