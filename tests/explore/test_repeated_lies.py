@@ -31,6 +31,7 @@ instance i
 AUDIT = "action audit\n    require sent {} and Shop.paid == 0\n    Shop.early := true\n"
 COUNTER = "ghost told: 0..2 = 0\nafter Eve.lie Pay\n    told := min(told + 1, 2)\n"
 ON_RECEIPT = "ghost seen: 0..2 = 0\nafter Shop.on Pay\n    if sent Close\n        seen := Shop.paid\n"
+FAIR = "fair Shop.on Pay\nfair Shop.on Close\n"
 BAGS, ALL = ["reordering", "synchronous"], ["reordering", "synchronous", "fifo"]
 
 NOTICING = {
@@ -45,7 +46,7 @@ NOTICING = {
     "copies": (ALL, "true", "invariant P\n    copies(flying Pay) < 2"),
     "step_property": (ALL, "true", "step P\n    Shop.paid > old(Shop.paid) => not flying Pay"),
     "constraint": (ALL, "true", "invariant P\n    Shop.paid < 2"),
-    "liveness": (["reordering", "fifo"], "true", "liveness P\n    always eventually not flying Pay"),
+    "liveness": (["reordering", "fifo"], "true", FAIR + "liveness P\n    always eventually not flying Pay"),
 }
 CASES = [(name, network) for name, (networks, _, _) in NOTICING.items() for network in networks]
 CASES.remove(("ghost_counts", "synchronous"))  # the end of a round also removes a lie
@@ -75,6 +76,12 @@ def test_a_violation_that_needs_two_equal_lies_is_found(name, network, using):
     assert result(verdict_of(noticing(name, network, "messages <= 3"), engine(using)), "P").status is Status.VIOLATED
 
 
+@pytest.mark.parametrize(("name", "network"), CASES)
+def test_each_of_these_violations_is_missed_if_the_lies_wait(name, network, monkeypatch):
+    monkeypatch.setattr("quorate.language.passes.lies._can_wait", lambda *_: True)
+    assert result(verdict_of(noticing(name, network, "messages <= 3")), "P").status is Status.HOLDS
+
+
 @pytest.mark.parametrize("name", ["step_reads_sent", "copies", "step_property"])
 def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
     verdict = verdict_of(noticing(name, "fifo", ""))
@@ -88,3 +95,49 @@ def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
 def test_lies_that_cannot_be_noticed_need_no_limit(name, network):
     verdict = verdict_of(SHOP.format(network=network, ready="true", use=UNAFFECTED[name][1], limit=""))
     assert result(verdict, "P").status is Status.HOLDS and bounds(verdict) == []
+
+
+def shop(network, ready, use, limit):
+    return quorate.loads("spec T\n" + SHOP.format(network=network, ready=ready, use=use, limit=limit))
+
+
+def test_an_initial_message_does_not_keep_an_equal_lie_from_a_property_of_steps():
+    sends = "initially\n    send Pay from Eve to Shop\n    send Close from Eve to Shop\n"
+    use = f"{sends}step P\n    Shop.closed"
+    assert result(shop("reordering", "early", use, "messages <= 3").check(), "P").status is Status.VIOLATED
+
+
+def test_the_state_that_a_constraint_cuts_off_can_have_a_second_lie():
+    use, limits = "invariant P\n    Shop.paid == 1 => not flying Pay", "messages <= 3\n    constraint Shop.paid == 0"
+    assert result(shop("reordering", "true", use, limits).check(), "P").status is Status.VIOLATED
+
+
+def test_the_bound_is_named_if_only_the_errors_of_a_ghost_need_it():
+    use = "ghost told: 0..1 = 0\nafter Eve.lie Pay\n    told := told + 1\ninvariant P\n    Shop.paid == 0"
+    assert bounds(shop("reordering", "early", use, "").check()) == ["equal lies in transit <= 1"]
+    assert [p.kind for p in shop("reordering", "early", use, "messages <= 2").check().failures] == ["range"]
+
+
+def test_the_bound_is_named_if_only_liveness_needs_it():
+    verdict = shop("reordering", "true", NOTICING["liveness"][2], "").check()
+    assert "only within the bounds of equal lies in transit" in result(verdict, "P").message
+
+
+def test_a_proof_with_rounds_covers_a_repeated_lie():
+    text = """spec Rounds
+sort Node
+constant faulty: Set[Node]
+message A from Node to Node
+network synchronous
+role Node
+    fault byzantine where self in faulty
+    on A
+        skip
+ghost twice: Bool = false
+after Node.lie A
+    if forall m in flying A: old(m in flying A)
+        twice := true
+invariant Never
+    not twice
+"""
+    assert quorate.loads(text).prove().assurance is not quorate.Assurance.PROVED

@@ -8,12 +8,14 @@ the instance has each run that violates it.
 
 from __future__ import annotations
 
+from quorate.bounds import EQUAL_LIES
 from quorate.explore.liveness.questions import FairRuns
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.passes.lies import waiting_guard
 
 ALLOWED = Allowlist(
     "the test for bounds that do not matter",
@@ -26,7 +28,9 @@ def bound_names(spec: ir.Spec, decl: ir.InstanceDecl) -> list[str]:
     """The orders, limits and constraints of an instance that can exclude runs."""
     nodes, stepped = node_types(spec), stepped_orders(spec)
     orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
-    return [*orders, *(name for name, _ in decl.limits), *(["constraints"] if decl.constraints else [])]
+    limits = [name for name, _ in decl.limits]
+    limits += [EQUAL_LIES.name] * any(isinstance(waiting_guard(action), ir.Within) for action in spec.actions)
+    return [*orders, *limits, *(["constraints"] if decl.constraints else [])]
 
 
 def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:

@@ -17,6 +17,7 @@ from quorate.language import ir
 from quorate.language.analyses.liveness import formulas, watched_steps
 from quorate.language.passes.constraints import on_steps
 from quorate.language.passes.history import influential
+from quorate.language.passes.limits import may_start_with_messages
 from quorate.language.traverse import reached, written
 
 _ABOUT_STATES = ("invariant", "lemma", "reachable", "terminal")
@@ -62,10 +63,11 @@ def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -
     """Whether the lies of one bag, or of the queues between two roles, have only uses that cannot notice a delay.
 
     * A property of states can ask whether one was sent or is in transit, but not how often. Each state has a twin with
-      the same answers, in which the lies that are still in transit were sent last.
+      the same answers, in which the lies that are still in transit were sent last. No lie can follow a step that a
+      constraint cuts, so its state has no such twin.
     * In a bag, the first of two equal lies is not delayed, so anything can ask whether it was sent. An action outside
       of roles can also send one or ask whether one is in transit, unless its fairness matters. These uses fix the time
-      of the first lie, so no property of steps may be there to see the second.
+      of the first lie, as `initially` does, so no property of steps may be there to see the second.
     """
     stores = [v for v in spec.variables if any(v.name in written(spec, lie) for lie in lies)]
     sent = frozenset(v.name for v in stores if v.kind == "sent")
@@ -85,10 +87,13 @@ def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -
 
     if any(lie.history or any(step.is_of(lie) for step in watched) for lie in lies):
         return False
-    if uses(of_states) > uses_as_set(of_states):
+    if uses(of_states) > (0 if decl.constraints else uses_as_set(of_states)):
         return False
     if uses((others, [*formulas(spec)], decl.formulas, [action.history for action in spec.actions])):
         return False
-    if all(v.kind != "channels" for v in stores) and all(p.kind != "step" for p in others):
+    sees_steps = any(p.kind == "step" for p in others)
+    if not sees_steps and all(v.kind != "channels" for v in stores):
         return not (spec.liveness and uses(outside))
+    if sees_steps and any(may_start_with_messages(spec, v) for v in stores):
+        return False
     return not uses(outside) and not influential(replace(spec, properties=others), sent, decl.formulas)

@@ -66,7 +66,7 @@ def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
     counted = _counted_messages(spec)
     names = {v.name for v in counted}
     # Only initial messages can exceed the limit in a state from which a step changes nothing.
-    may_exceed = any(v.initial is None or ir.Construct in map(type, reached(spec, v.initial)) for v in counted)
+    may_exceed = any(may_start_with_messages(spec, v) for v in counted)
 
     def bounded(action: ir.ActionDecl) -> ir.ActionDecl:
         total = message_count(spec, action.span)
@@ -79,6 +79,10 @@ def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
         return replace(action, body=(*action.body, bound))
 
     return replace(spec, actions=tuple(map(bounded, spec.actions)))
+
+
+def may_start_with_messages(spec: ir.Spec, store: ir.VariableDecl) -> bool:
+    return store.initial is None or ir.Construct in map(type, reached(spec, store.initial))
 
 
 def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
