@@ -32,6 +32,8 @@ from quorate.verdict.agenda import Standing
 WHOLE = "verdict"
 """The name of the test for an instance or proof as a whole."""
 
+_NO_INSTANCE, _UNCHECKED_LIVENESS = "Q0804", "Q0815"
+
 # --- one session ------------------------------------------------------------------------------------
 
 
@@ -39,7 +41,9 @@ class SharedResults:
     """State shared by all tests of this process: the settings of the project, and the results so far."""
 
     def __init__(self, config: pytest.Config) -> None:
-        self.settings = find_settings(config.rootpath).with_limits(timeout=config.getoption("--spec-timeout"))
+        here = config.invocation_params.dir
+        start = here if here.is_relative_to(config.rootpath) else config.rootpath
+        self.settings = find_settings(start).with_limits(timeout=config.getoption("--spec-timeout"))
         self.shared = _shared_place(config)
         keep = config.getini("spec_cache") and not config.getoption("--no-spec-cache")
         self.cache: VerdictCache = VerdictCache.default() if keep else VerdictCache(self.shared)
@@ -108,7 +112,7 @@ def _locked(place: Path | None, key: str) -> Iterator[None]:
 class SpecFile(pytest.File):
     """A spec file, which contains an `InstanceTests` for each of its instances, and one for its proof."""
 
-    def collect(self) -> Iterable[InstanceTests | NothingToCheck]:
+    def collect(self) -> Iterable[InstanceTests | LeftOut]:
         session = _session(self.config)
         path = os.path.relpath(self.path, Path.cwd())
         try:
@@ -120,19 +124,23 @@ class SpecFile(pytest.File):
             raise self.CollectError(clean(refused.message))
         for job in planned.jobs:
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_names(spec, job))
-        if not planned.jobs:
-            yield NothingToCheck.from_parent(self, name=WHOLE)
+        codes = (_UNCHECKED_LIVENESS,) if planned.jobs else (_UNCHECKED_LIVENESS, _NO_INSTANCE)
+        if warnings := [each for each in planned.warnings if each.code in codes]:
+            yield LeftOut.from_parent(self, name="warnings", text="\n".join(each.render() for each in warnings))
 
 
-class NothingToCheck(pytest.Item):
-    """The only test of a spec without an instance and without a proof."""
+class LeftOut(pytest.Item):
+    """The test for the warnings that a part of a spec is on no agenda."""
+
+    def __init__(self, *, text: str, **given: Any) -> None:
+        super().__init__(**given)
+        self.text = clean(text)
 
     def runtest(self) -> None:
-        message = "not checked: the spec has no instance and no proof. Add an `instance` block"
         if _session(self.config).settings.deny_warnings:
-            pytest.fail(message, pytrace=False)
-        self.warn(pytest.PytestWarning(message))
-        pytest.skip(message)
+            pytest.fail(self.text, pytrace=False)
+        self.warn(pytest.PytestWarning(self.text))
+        pytest.skip("not checked")
 
     def reportinfo(self) -> tuple[Path, int, str]:
         return self.path, 0, self.name

@@ -15,7 +15,9 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.portfolio import follow_up
 from quorate.portfolio.members import REDUCED, Question
+from quorate.report.findings import remarks
 from quorate.report.formats.cache import VerdictCache, is_answer
+from quorate.report.results import of_verdict
 from quorate.support.budget import Stopped
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import unchecked
@@ -147,7 +149,69 @@ def test_a_spec_without_an_instance_is_a_warning_in_pytest(denied, code, command
     Path("none.spec").write_text(COUNTER.format(limit=5).partition("instance")[0])
     Path("quorate.toml").write_text(f"deny-warnings = {denied}\n")
     found, text = command("pytest")
-    assert found == code and "the spec has no instance and no proof" in text
+    assert found == code and "has no instance to explore" in text
+
+
+@pytest.mark.slow
+def test_pytest_takes_the_settings_of_its_directory_and_names_an_unchecked_refinement(command):
+    step = "state x: 0..1 = 0\naction go\n    {}require x == 0\n    x := 1\n"
+    rest = "reachable One\n    x == 1\ninstance i\n    allow deadlock\n"
+    Path("pyproject.toml").write_text("[tool.pytest.ini_options]\n")
+    Path("sub").mkdir()
+    Path("sub/quorate.toml").write_text("deny-warnings = true\n")
+    fair = step.format("fair\n    ")
+    Path("sub/ideal.spec").write_text(f"spec Ideal\n{fair}liveness Goes\n    eventually taken go\n{rest}")
+    Path("sub/real.spec").write_text(f"spec Real\n{step.format('')}refinement R of ideal\n{rest}")
+    for code, text in (command("quorate", "ci", cwd="sub"), command("pytest", cwd="sub")):
+        assert code == 1 and "`Goes` of the abstract spec is not checked" in text
+
+
+@pytest.mark.slow
+def test_a_depth_that_bounds_only_the_follow_up_is_weaker_than_exhaustive(command):
+    Path("counter.spec").write_text(COUNTER.format(limit=9) + "    expect violated Known\n")
+    Path("quorate.toml").write_text("depth = 3\n")
+    code, text = command("quorate", "ci")
+    assert code == 4 and "bounded to depth 3" in text
+
+
+LOSSY = """spec Lossy
+message M(k: 0..29) from A to B
+network fair lossy, duplicating, reordering
+single role A
+    durable n: 0..30 = 0
+    action go
+        fair
+        require n < 30
+        send M(n) to B
+        n := n + 1
+single role B
+    on M
+        skip
+invariant Known
+    A.n != 1
+liveness Ends
+    eventually A.n == 30
+instance i
+    expect violated Known by hunt
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("interpreted", [False, True])
+def test_the_follow_up_ends_if_the_fair_runs_have_very_many_states(interpreted, few_states, monkeypatch):
+    monkeypatch.setattr("quorate.engines._has_few_states", lambda _: interpreted)
+    verdict = quorate.loads(LOSSY).check()
+    assert (verdict.outcome, verdict.cut) == (Outcome.PASSED, "") and "Ends" in verdict.unchecked
+
+
+def test_an_idle_action_is_only_a_note_if_the_clock_can_choose_the_engine():
+    def level(**counts):
+        changed = replace(verdict, census=replace(verdict.census, **counts))
+        return [each.level for each in remarks([of_verdict(changed, "a.spec")]) if each.rule == "idle-action"]
+
+    text = "spec A\nstate x: Bool = false\naction idle\n    require x\n    skip\ninvariant P\n    not x\n"
+    verdict = quorate.loads(text + "instance i\n    allow deadlock\n").check()
+    assert (level(), level(states=10**6)) == (["warning"], ["note"])
 
 
 @pytest.mark.slow

@@ -18,7 +18,7 @@ from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.verdict import Assurance, Outcome, Verdict
 from quorate.verdict.agenda import NO_ERRORS
-from quorate.verdict.check import COMPLETE, ERROR_NAMES, outcome
+from quorate.verdict.check import COMPLETE, ERROR_NAMES, Entry, outcome
 
 _ACCEPTED: dict[Required, frozenset[Assurance]] = {
     "sampled": COMPLETE | {Assurance.BOUNDED, Assurance.SAMPLED},
@@ -62,19 +62,20 @@ def _assessed(settings: ProjectSettings, job: Job, result: Result, verdict: Verd
         p.name for p in verdict.failures if any(matches(b, path, job.name, p.name) for b in settings.baseline)
     )
     result = replace(result, outcome=outcome(verdict, known), known=known, accepted=_ACCEPTED[job.limits.assurance])
-    if result.unchecked and (lack := _lack(job.limits, verdict)):
+    if result.unchecked and (lack := _lack(job.limits, verdict, result.unchecked)):
         return replace(result, outcome=Outcome.WEAK, message=f"{lack}, but the settings require {job.limits.assurance}")
     if known and result.outcome in (Outcome.BUDGET, Outcome.UNKNOWN):
         return replace(result, message="some properties were not decided, apart from the known violation")
     return result
 
 
-def _lack(limits: JobLimits, verdict: Verdict) -> str:
+def _lack(limits: JobLimits, verdict: Verdict, unchecked: Iterable[Entry]) -> str:
     """How the settings themselves have weakened the search, or an empty text. Any other gap is a warning."""
     if limits.hunt:
         return "sampled by a hunt"
-    is_bounded = verdict.depth_bound is not None and limits.assurance != "bounded"
-    return f"bounded to depth {verdict.depth_bound}" if is_bounded else ""
+    is_bounded = verdict.depth_bound is not None or any(each.assurance is Assurance.BOUNDED for each in unchecked)
+    depth = limits.depth if verdict.depth_bound is None else verdict.depth_bound
+    return f"bounded to depth {depth}" if is_bounded and limits.assurance != "bounded" else ""
 
 
 def skipped(job: Job) -> Result:

@@ -243,6 +243,8 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
 
 # --- warnings about a spec as a whole ---------------------------------------------------------------
 
+_FEW_STATES = 100_000  # a plain search ends before another engine has compiled its code
+
 
 def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
     """Open entries, actions that no instance takes, implications that no instance tests, and unused lemmas.
@@ -279,16 +281,17 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
     whole = [v for v in verdicts if v.assurance is Assurance.EXHAUSTIVE]
     if all(v.assumes_view for v in whole):  # a view can hide the steps of an action
         whole = []
+    level: Level = "warning" if all(map(_has_fixed_engine, whole)) else "note"
     idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:
             title = f"{action.name} is never taken in any instance"
-            yield Finding("idle-action", "warning", file, title, title, action.name, action.place)
+            yield Finding("idle-action", level, file, title, title, action.name, action.place)
     untested = _in_all([{(c.text, c.place) for c in v.census.vacuous} for v in whole])
     for clause in whole[0].census.vacuous if whole else ():
         if (clause.text, clause.place) in untested:
             title = f"vacuous: the left side of `{clause.text}` is never true in any instance"
-            yield Finding("untested-implication", "warning", file, title, title, clause.text, clause.place)
+            yield Finding("untested-implication", level, file, title, title, clause.text, clause.place)
     qualified = [p for verdict in verdicts for p in verdict.qualified]
     for p in {p.name: p for p in qualified if p.vacuous or not p.only_within_bounds}.values():
         title = f"{p.name}: {p.message}"
@@ -300,6 +303,13 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
             if places.get(name) not in needed:
                 title = f"no proof depends on the lemma {name}"
                 yield Finding("unused-lemma", "note", file, title, title, name, places.get(name))
+
+
+def _has_fixed_engine(verdict: Verdict) -> bool:
+    """Whether the clock has not chosen the engine. A reduced search allows more runs, so it may take more actions."""
+    if verdict.census.reduced:
+        return not verdict.contributions
+    return verdict.census.states <= _FEW_STATES or any(each.about is None for each in verdict.expectations)
 
 
 def _in_all(sets: list[set[_T]]) -> set[_T]:
