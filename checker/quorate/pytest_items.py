@@ -32,7 +32,8 @@ from quorate.verdict.agenda import Standing
 WHOLE = "verdict"
 """The name of the test for an instance or proof as a whole."""
 
-_NO_INSTANCE, _UNCHECKED_LIVENESS = "Q0804", "Q0815"
+_LEFT_OUT = ("Q0804", "Q0815")
+"""The warnings that a spec has no instance, and that a refinement does not inherit a liveness property."""
 
 # --- one session ------------------------------------------------------------------------------------
 
@@ -124,8 +125,7 @@ class SpecFile(pytest.File):
             raise self.CollectError(clean(refused.message))
         for job in planned.jobs:
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_names(spec, job))
-        codes = (_UNCHECKED_LIVENESS,) if planned.jobs else (_UNCHECKED_LIVENESS, _NO_INSTANCE)
-        if warnings := [each for each in planned.warnings if each.code in codes]:
+        if warnings := [each for each in planned.warnings if each.code in _LEFT_OUT]:
             yield LeftOut.from_parent(self, name="warnings", text="\n".join(each.render() for each in warnings))
 
 
