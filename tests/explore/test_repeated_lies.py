@@ -87,6 +87,9 @@ def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
     verdict = verdict_of(noticing(name, "fifo", ""))
     assert result(verdict, "P").status is Status.HOLDS
     assert "the limit equal lies in transit <= 1 disabled steps" in quorate.as_text(verdict)
+    assert verdict.unchecked == ("repeated lies",) and "add a limit such as" in " ".join(
+        quorate.as_text(verdict).split()
+    )
 
 
 @pytest.mark.parametrize(
@@ -116,6 +119,13 @@ def test_the_bound_is_named_if_only_the_errors_of_a_ghost_need_it():
     use = "ghost told: 0..1 = 0\nafter Eve.lie Pay\n    told := told + 1\ninvariant P\n    Shop.paid == 0"
     assert bounds(shop("reordering", "early", use, "").check()) == ["equal lies in transit <= 1"]
     assert [p.kind for p in shop("reordering", "early", use, "messages <= 2").check().failures] == ["range"]
+
+
+@pytest.mark.parametrize("how", ["", pytest.param(" by hunt", marks=[pytest.mark.slow, pytest.mark.compiler])])
+def test_the_bound_is_named_if_only_the_follow_up_meets_it(how):
+    use = "ghost told: 0..1 = 0\nafter Eve.lie Pay\n    told := told + 1\ninvariant P\n    not sent Close"
+    lines = f"check P\n    expect violated P{how}"
+    assert shop("reordering", "early", use, lines).check().unchecked == ("repeated lies",)
 
 
 def test_the_bound_is_named_if_only_liveness_needs_it():

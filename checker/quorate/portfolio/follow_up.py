@@ -28,7 +28,7 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
 from quorate.support.work import TooCostly
 from quorate.verdict import Assurance, Census, Contribution, Outcome, PropertyResult, Status, Verdict
-from quorate.verdict.agenda import NO_ERRORS, Standing
+from quorate.verdict.agenda import NO_ERRORS, REPEATED_LIES, Standing
 from quorate.verdict.check import Entry, checklist, outcome
 
 MOST_STATES = 1_000_000
@@ -88,10 +88,10 @@ def follow_up(
 
 
 def _open(verdict: Verdict, known: Collection[str]) -> list[Entry]:
-    """The open entries, unless a limit, a failure or an error has ended the check."""
+    """The open entries that a search can settle, unless a limit, a failure or an error has ended the check."""
     if verdict.cut or outcome(verdict, known) is Outcome.VIOLATED or any(p.is_error for p in verdict.properties):
         return []
-    return [each for each in checklist(verdict, known) if each.is_open]
+    return [each for each in checklist(verdict, known) if each.is_open and each.item != REPEATED_LIES]
 
 
 def _may_help(verdict: Verdict, known: Collection[str], engine: ir.EngineChoice) -> bool:
@@ -156,7 +156,7 @@ def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:
         properties=tuple({(p.name, p.kind): p for p in (*first.properties, *taken)}.values()),
         expectations=tuple(compared.get(e.place, e) for e in first.expectations),
         error_free=first.error_free or error_free,
-        census=_with_bounds_of(further, first.census) if error_free else first.census,
+        census=_with_bounds_of(further, first.census) if error_free or taken else first.census,
         contributions=(*_searches(first, taken), _contribution(further, taken)) if taken else first.contributions,
         notes=(*first.notes, *_notes(further, taken)),
         seconds=first.seconds + further.seconds,

@@ -14,6 +14,7 @@ class Topic(Enum):
     ERRORS = auto()  # false assertions, undefined operations and values out of range
     EXPECTATION = auto()
     PROOF = auto()  # all obligations, which include freedom from errors
+    LIES = auto()  # the runs beyond `EQUAL_LIES`, a bound that the instance does not declare
 
 
 class Standing(Enum):
@@ -36,6 +37,7 @@ class Item:
 NO_DEADLOCK = Item(Topic.DEADLOCK, "Deadlock")
 NO_ERRORS = Item(Topic.ERRORS, "no errors")
 WHOLE_PROOF = Item(Topic.PROOF, "all obligations")
+REPEATED_LIES = Item(Topic.LIES, "repeated lies")
 
 
 def expect_line(text: str, place: Place | None) -> Item:

@@ -13,6 +13,7 @@ _REMEDIES = {
     Topic.PROPERTY: "add a `check` line with the other properties",
     Topic.DEADLOCK: "add `allow deadlock`",
     Topic.ERRORS: "add `allow unchecked errors`",
+    Topic.LIES: "add a limit such as `messages <= 3`",
     Topic.EXPECTATION: "remove the number of steps",
 }
 
@@ -31,4 +32,7 @@ def not_checked(entries: Sequence[Entry], verdict: Verdict) -> str:
     if verdict.assumes_view:
         return f"{text}; passed only {verdict.assumption}"
     remedies = dict.fromkeys(filter(None, (_REMEDIES.get(each.item.topic) for each in entries)))
-    return f"{text}. Use a smaller instance, or {' and '.join(remedies)}" if remedies else text
+    smaller = (
+        "Use a smaller instance, or" if any(each.item.topic is not Topic.LIES for each in entries) else "To cover them,"
+    )
+    return f"{text}. {smaller} {' and '.join(remedies)}" if remedies else text
