@@ -27,7 +27,7 @@ from quorate.report.text.unchecked import not_checked
 from quorate.source import SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Outcome
-from quorate.verdict.agenda import Standing
+from quorate.verdict.agenda import REPEATED_LIES, Standing
 
 WHOLE = "verdict"
 """The name of the test for an instance or proof as a whole."""
@@ -215,7 +215,8 @@ class PropertyTest(pytest.Item):
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
         result = session.result(self.parent.job)
-        entries = [each for each in result.unchecked if self.name in (each.item.name, WHOLE)]
+        mine = (self.name, REPEATED_LIES.name)  # the bound on lies limits the answers of all tests
+        entries = [each for each in result.unchecked if self.name == WHOLE or each.item.name in mine]
         if entries and result.verdict is not None:
             message = clean(not_checked(entries, result.verdict))
             if session.settings.deny_warnings:

@@ -97,7 +97,7 @@ def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
 )
 def test_lies_that_cannot_be_noticed_need_no_limit(name, network):
     verdict = verdict_of(SHOP.format(network=network, ready="true", use=UNAFFECTED[name][1], limit=""))
-    assert result(verdict, "P").status is Status.HOLDS and bounds(verdict) == []
+    assert result(verdict, "P").status is Status.HOLDS and bounds(verdict) == [] and not verdict.unchecked
 
 
 def shop(network, ready, use, limit):
@@ -117,7 +117,7 @@ def test_the_state_that_a_constraint_cuts_off_can_have_a_second_lie():
 
 def test_the_bound_is_named_if_only_the_errors_of_a_ghost_need_it():
     use = "ghost told: 0..1 = 0\nafter Eve.lie Pay\n    told := told + 1\ninvariant P\n    Shop.paid == 0"
-    assert bounds(shop("reordering", "early", use, "").check()) == ["equal lies in transit <= 1"]
+    assert shop("reordering", "early", use, "").check().unchecked == ("repeated lies",)
     assert [p.kind for p in shop("reordering", "early", use, "messages <= 2").check().failures] == ["range"]
 
 
@@ -125,12 +125,24 @@ def test_the_bound_is_named_if_only_the_errors_of_a_ghost_need_it():
 def test_the_bound_is_named_if_only_the_follow_up_meets_it(how):
     use = "ghost told: 0..1 = 0\nafter Eve.lie Pay\n    told := told + 1\ninvariant P\n    not sent Close"
     lines = f"check P\n    expect violated P{how}"
-    assert shop("reordering", "early", use, lines).check().unchecked == ("repeated lies",)
+    verdict = shop("reordering", "early", use, lines).check()
+    assert (verdict.unchecked, bounds(verdict)) == (("repeated lies",), ["equal lies in transit <= 1"])
 
 
 def test_the_bound_is_named_if_only_liveness_needs_it():
     verdict = shop("reordering", "true", NOTICING["liveness"][2], "").check()
     assert "only within the bounds of equal lies in transit" in result(verdict, "P").message
+    assert verdict.unchecked == ("repeated lies",)
+
+
+@pytest.mark.parametrize(
+    "using", ["interpreter", pytest.param("reduced", marks=[pytest.mark.slow, pytest.mark.compiler])]
+)
+def test_the_warning_depends_neither_on_the_engine_nor_on_a_claim_about_all_states(using):
+    lines = "allow unchecked errors\n    expect violated P"
+    assert shop("reordering", "true", COUNTER + "invariant P\n    told < 2", lines).check(engine=using).unchecked == (
+        "repeated lies",
+    )
 
 
 def test_a_proof_with_rounds_covers_a_repeated_lie():

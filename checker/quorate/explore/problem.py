@@ -7,7 +7,7 @@ from dataclasses import replace
 from math import inf
 from typing import Literal
 
-from quorate.explore.agenda import instance_agenda
+from quorate.explore.agenda import checked_claims
 from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
 from quorate.explore.progress import Progress
@@ -232,7 +232,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
         if p.kind in ("invariant", "lemma", "step", "reachable")
     ]
     goals += [Goal(probe.property, "probe", (probe.condition,), probe.span) for probe in probes(spec)]
-    deadlock = NO_DEADLOCK in instance_agenda(spec, decl, deadlock=options.deadlock)
+    deadlock = NO_DEADLOCK in checked_claims(spec, decl, deadlock=options.deadlock)
     counted = [expected.up_to_symmetry for expected in decl.expected if isinstance(expected, ir.ExpectStates)]
     exact, orbits = False in counted, True in counted
     exhaustive = Problem(interpreter, tuple(goals), deadlock=deadlock, exact=exact, whole=whole, orbits=orbits)

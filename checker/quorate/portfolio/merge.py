@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.agenda import instance_agenda
+from quorate.explore.agenda import checked_claims
 from quorate.explore.capabilities import Preserves
 from quorate.explore.problem import Options
 from quorate.explore.reporting.expectations import expectations
@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.portfolio.members import Member
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
-from quorate.verdict.agenda import NO_DEADLOCK, Standing, Topic
+from quorate.verdict.agenda import NO_DEADLOCK, Standing
 from quorate.verdict.check import checklist
 
 _UNIVERSAL = (Status.HOLDS, Status.UNREACHED)
@@ -28,8 +28,7 @@ def wanted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[Prop
     kinds = {claim.name: claim.kind for claim in spec.claims}
     return tuple(
         PropertyResult(item.name, "deadlock" if item == NO_DEADLOCK else kinds[item.name], Status.UNKNOWN, item.place)
-        for item in instance_agenda(spec, decl, deadlock=options.deadlock)
-        if item.topic in (Topic.PROPERTY, Topic.DEADLOCK)
+        for item in checked_claims(spec, decl, deadlock=options.deadlock)
     )
 
 

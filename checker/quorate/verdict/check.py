@@ -10,12 +10,10 @@ from collections.abc import Collection, Iterator
 from dataclasses import field
 from typing import assert_never
 
-from quorate.bounds import EQUAL_LIES
 from quorate.support.frozen import frozen
 from quorate.verdict.agenda import (
     NO_DEADLOCK,
     NO_ERRORS,
-    REPEATED_LIES,
     WHOLE_PROOF,
     Item,
     Standing,
@@ -205,8 +203,7 @@ def checklist(verdict: Verdict, known: Collection[str] = ()) -> tuple[Entry, ...
     others = (_of_result(verdict, _item_of(verdict, p), p, known) for p in verdict.properties)
     entries += [new for new in others if all(new.result is not each.result for each in entries)]
     others = (_of_expectation(verdict, expect_line(e.text, e.place), e) for e in verdict.expectations)
-    entries += [new for new in others if all(new.expectation is not each.expectation for each in entries)]
-    return (*entries, *[_open(REPEATED_LIES, is_warning=True)] * _rests_on_few_lies(verdict))
+    return (*entries, *(new for new in others if all(new.expectation is not each.expectation for each in entries)))
 
 
 def outcome(verdict: Verdict, known: Collection[str] = ()) -> Outcome:
@@ -236,13 +233,6 @@ def unchecked(
     return tuple(each for each in checklist(verdict, known) if each.falls_short_of(accepted))
 
 
-def _rests_on_few_lies(verdict: Verdict) -> bool:
-    """Whether there is a claim about all states, and a search has met the bound on equal lies."""
-    has_claim = verdict.error_free or any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)
-    searches = (verdict.census, *(each.census for each in verdict.contributions))
-    return bool(has_claim) and any(str(EQUAL_LIES) in dict(census.bounds) for census in searches)
-
-
 def _item_of(verdict: Verdict, result: PropertyResult) -> Item:
     if result.is_error:
         return WHOLE_PROOF if WHOLE_PROOF in verdict.agenda else NO_ERRORS
@@ -255,7 +245,9 @@ def _entry(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
     match item.topic:
         case Topic.PROPERTY:
             return _open(item, is_warning=False)
-        case Topic.DEADLOCK | Topic.LIES:  # not every engine looks for a deadlock
+        case Topic.DEADLOCK:  # not every engine looks for one
+            return _open(item, is_warning=True)
+        case Topic.LIES:  # only a limit on messages settles it
             return _open(item, is_warning=True)
         case Topic.ERRORS if verdict.error_free is not None:
             return _in_all_states(verdict, Entry(item, Standing.PASSED, verdict.error_free))

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.bounds import EQUAL_LIES
 from quorate.explore.answer import FAULT, End
 from quorate.explore.interpreted.search import Limits, search
 from quorate.explore.problem import Options
@@ -42,7 +41,7 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
         raise KeyboardInterrupt
     if answer.found:
         return trial, ()
-    if answer.end is End.COMPLETE and EQUAL_LIES not in answer.bounds:  # only the ghosts may need this bound
+    if answer.end is End.COMPLETE:
         return usual, ()
     return usual, (_note(others, "were looked for only in the first states"),)
 

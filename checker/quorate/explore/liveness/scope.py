@@ -15,7 +15,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.passes.lies import waiting_guard
+from quorate.language.passes.lies import has_bound
 
 ALLOWED = Allowlist(
     "the test for bounds that do not matter",
@@ -28,8 +28,7 @@ def bound_names(spec: ir.Spec, decl: ir.InstanceDecl) -> list[str]:
     """The orders, limits and constraints of an instance that can exclude runs."""
     nodes, stepped = node_types(spec), stepped_orders(spec)
     orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
-    limits = [name for name, _ in decl.limits]
-    limits += [EQUAL_LIES.name] * any(isinstance(waiting_guard(action), ir.Within) for action in spec.actions)
+    limits = [name for name, _ in decl.limits] + [EQUAL_LIES.name] * has_bound(spec)
     return [*orders, *limits, *(["constraints"] if decl.constraints else [])]
 
 

@@ -5,7 +5,7 @@ this. Take a run with a lie that the guard forbids. Send this lie only when the 
 the later lies with it. The receivers get the same messages in the same order, so only the times of the lies differ.
 
 The guard therefore loses no behaviour if the spec uses the lies only in the ways that `_can_wait` lists. Otherwise it
-is removed. If nothing else limits the messages, it becomes a bound, which the verdict names.
+is removed. If nothing else limits the messages, it becomes a bound, and the agenda has the runs beyond it.
 """
 
 from __future__ import annotations
@@ -46,6 +46,11 @@ def repeatable(lie: ir.ActionDecl) -> ir.ActionDecl:
 def waiting_guard(action: ir.ActionDecl) -> ir.Require | ir.Within | None:
     guards = (each for each in action.body if isinstance(each, ir.Require | ir.Within))
     return next((each for each in guards if each.origin is ir.Origin.NEW_LIE), None)
+
+
+def has_bound(spec: ir.Spec) -> bool:
+    """Whether a result of `with_observable_lies` has the bound `EQUAL_LIES`."""
+    return any(isinstance(waiting_guard(action), ir.Within) for action in spec.actions)
 
 
 def _bounded(lie: ir.ActionDecl) -> ir.ActionDecl:
