@@ -26,7 +26,7 @@ from quorate.report.text.style import clean
 from quorate.report.text.unchecked import not_checked
 from quorate.source import SpecError
 from quorate.support.machine import cores
-from quorate.verdict import Outcome
+from quorate.verdict import Assurance, Outcome
 from quorate.verdict.agenda import REPEATED_LIES, Standing
 
 WHOLE = "verdict"
@@ -205,18 +205,21 @@ class PropertyTest(pytest.Item):
                 pytest.fail(clean(f"{case.type}: {case.text or case.message}"), pytrace=False)
 
     def runtest(self) -> None:
-        self._warn_if_unchecked()
-        for case in self.parent.answers(self.name):
+        answers = self.parent.answers(self.name)
+        for case in answers:
             if case.answer == "failure":
                 pytest.fail(clean(case.text or case.message), pytrace=False)
+        self._warn_if_unchecked()
+        for case in answers:
             if case.answer == "skipped":
                 pytest.skip(clean(case.message))
 
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
         result = session.result(self.parent.job)
-        mine = (self.name, REPEATED_LIES.name)  # the bound on lies limits the answers of all tests
-        entries = [each for each in result.unchecked if self.name == WHOLE or each.item.name in mine]
+        entries = [each for each in result.unchecked if self.name in (each.item.name, WHOLE)]
+        if Assurance.SAMPLED not in result.accepted:  # the bound on lies limits each answer, also if others fail
+            entries += [each for each in result.entries if each.item == REPEATED_LIES and each not in entries]
         if entries and result.verdict is not None:
             message = clean(not_checked(entries, result.verdict))
             if session.settings.deny_warnings:

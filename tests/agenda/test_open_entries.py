@@ -175,10 +175,11 @@ def test_a_depth_that_bounds_only_the_follow_up_is_weaker_than_exhaustive(comman
 
 
 @pytest.mark.slow
-def test_a_selected_property_does_not_hide_the_bound_on_lies(command):
+@pytest.mark.parametrize("other", ["", "invariant Silent\n    not sent M\n"], ids=["passing", "failing"])
+def test_a_selected_property_does_not_hide_the_bound_on_lies(other, command):
     text = "spec A\nmessage M from L to R\nnetwork reordering\nsingle role L\n    fault byzantine where true\n"
     text += "single role R\n    on M\n        skip\ninvariant Few\n    copies(flying M) < 2\n"
-    Path("a.spec").write_text(text + "instance i\n    allow deadlock\n")
+    Path("a.spec").write_text(text + other + "instance i\n    allow deadlock\n")
     Path("quorate.toml").write_text("deny-warnings = true\n")
     code, printed = command("pytest", "a.spec::i::Few")
     assert code == 1 and "not fully checked: repeated lies" in printed
