@@ -93,6 +93,12 @@ def test_a_run_that_stops_does_not_hide_an_undefined_goal_on_a_loop(engine):
     assert failures(check_instance(*loaded(text), Options(), engine=engine)) == ["undefined"]
 
 
+@pytest.mark.parametrize("engine", ["interpreter", COMPILED[0]])
+def test_a_fair_run_does_not_hide_an_undefined_assumption(engine):
+    text = COUNTER.format("liveness P\n    assuming 5 / (5 - x) > 0\n    eventually x == 1", EXPECTED)
+    assert failures(check_instance(*loaded(text), Options(), engine=engine)) == ["undefined"]
+
+
 @pytest.mark.parametrize(
     "clauses", ["eventually x < 0\n    eventually 5 / (5 - x) < 0", "forall k in 0..1: eventually 5 / (6 - k - x) < 0"]
 )

@@ -41,9 +41,11 @@ class ReferenceRuns:
         if found is not None and question.clause is not None:
             analysis = Analysis(self._interpreter.spec)
             for clause in property_.clauses:  # a violation must not hide that another clause or choice is undefined
-                formulas = (clause.premise, clause.goal, *property_.assumed, *(b.domain for b in clause.binders))
+                formulas = (clause.premise, clause.goal, *(b.domain for b in clause.binders))
                 if not all(each is None or analysis.total(each) for each in formulas):
                     list(self._runs(replace(question, clause=clause)))
+            if not all(map(analysis.total, property_.assumed)):  # nor that an assumption is undefined in some state
+                list(self._runs(replace(question, clause=None)))
         return found
 
     def _runs(self, question: Question) -> Iterator[FoundRun]:
