@@ -121,7 +121,17 @@ def prove_instance(
     verdict = with_validation(verdict, together(tests)) if accepted.complete else verdict
     verdict = with_unchecked_liveness(verdict, interpreter.spec)
     reason = f"{cut_text(cut)}: {verdict.reason}" if cut else verdict.reason
-    return replace(verdict, seconds=clock.seconds, cut=cut, reason=reason)
+    notes = (*verdict.notes, *_left_to_a_search(decl, verdict))
+    return replace(verdict, seconds=clock.seconds, cut=cut, reason=reason, notes=notes)
+
+
+def _left_to_a_search(decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
+    """A note about what the instance names and a proof does not decide."""
+    stated = {p.name for p in verdict.properties}
+    names = [name for name in decl.only or () if name not in stated and (name != "Deadlock" or decl.names_deadlock)]
+    names += [f"`expect violated {name}`" for name in sorted(decl.expected_violations)]
+    if names:
+        yield f"not decided by a proof: {', '.join(names)}; use `quorate check`"
 
 
 def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
