@@ -15,12 +15,13 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.portfolio import follow_up
 from quorate.portfolio.members import REDUCED, Question
+from quorate.prove.instance.induction import prove_instance
 from quorate.report.findings import remarks
 from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.report.results import of_verdict
 from quorate.support.budget import Stopped
 from quorate.verdict import Assurance, Outcome
-from quorate.verdict.check import unchecked
+from quorate.verdict.check import checklist, unchecked
 
 from tests.mutants import SPECS
 
@@ -183,6 +184,23 @@ def test_a_selected_property_does_not_hide_the_bound_on_lies(other, command):
     Path("quorate.toml").write_text("deny-warnings = true\n")
     code, printed = command("pytest", "a.spec::i::Few")
     assert code == 1 and "not fully checked: repeated lies" in printed
+
+
+def test_a_follow_up_that_refutes_a_number_of_steps_keeps_the_assumption_of_a_view():
+    text = "spec V\nstate x: 0..3 = 0\nstate n: 0..99999 = 0\naction up\n    x := min(x + 1, 3)\n    n := n + 1\n"
+    text += "invariant Known\n    x != 3\ninvariant Small\n    n < 1500\n"
+    verdict = quorate.loads(text + "instance i\n    view without n\n    expect violated Known after 2 steps\n").check()
+    assert verdict.outcome is Outcome.VIOLATED
+    assert [each.item.name for each in checklist(verdict) if each.is_open] == ["Small", "Deadlock", "no errors"]
+
+
+def test_a_proof_of_an_instance_names_what_it_leaves_to_a_search():
+    text = (
+        COUNTER.format(limit=10).replace("x != 1", "x < 10").replace("allow deadlock", "check Known, Moved, Deadlock")
+    )
+    spec = quorate.loads(text + "    expect violated Known\n").typed
+    verdict = prove_instance(spec, spec.instances[0], 1, 60.0)
+    assert "not decided by a proof: Moved, Deadlock, `expect violated Known`; use `quorate check`" in verdict.notes
 
 
 LOSSY = """spec Lossy

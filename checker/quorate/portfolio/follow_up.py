@@ -169,8 +169,9 @@ def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:
     if not has_failed and not (is_decided and first.assurance is Assurance.INCONCLUSIVE):
         return merged
     assurance = Assurance.VIOLATED if merged.failures else further.assurance
-    merged = replace(merged, engine=further.engine, census=further.census, seed=further.seed, view="")
-    return replace(merged, assurance=assurance, reason="", assumes_view=False)
+    view = merged.view if merged.assumes_view else ""  # the claims of the first search may still rest on it
+    merged = replace(merged, engine=further.engine, census=further.census, seed=further.seed, view=view)
+    return replace(merged, assurance=assurance, reason="")
 
 
 def _with_bounds_of(further: Verdict, census: Census) -> Census:
