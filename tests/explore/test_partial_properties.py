@@ -8,6 +8,7 @@ from quorate.explore.problem import Options
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
+from quorate.verdict.check import checklist
 
 COUNTER = """spec Counter
 state x: 0..5 = 0
@@ -93,10 +94,32 @@ def test_a_run_that_stops_does_not_hide_an_undefined_goal_on_a_loop(engine):
     assert failures(check_instance(*loaded(text), Options(), engine=engine)) == ["undefined"]
 
 
+ASSUMPTIONS = {
+    "violated": COUNTER.format("liveness P\n    assuming 5 / (5 - x) > 0\n    eventually x == 1", EXPECTED),
+    "vacuous": COUNTER.format("liveness P\n    assuming 1 / x == 1\n    x > 5 leads to x == 1", ""),
+    "later constant": COUNTER.format(
+        "constant d: 0..1\nliveness P\n    assuming x == 0 or 1 / (1 - d) == 1\n    eventually x == 0", ""
+    ),
+}
+
+
 @pytest.mark.parametrize("engine", ["interpreter", COMPILED[0]])
-def test_a_fair_run_does_not_hide_an_undefined_assumption(engine):
-    text = COUNTER.format("liveness P\n    assuming 5 / (5 - x) > 0\n    eventually x == 1", EXPECTED)
-    assert failures(check_instance(*loaded(text), Options(), engine=engine)) == ["undefined"]
+@pytest.mark.parametrize("case", ASSUMPTIONS)
+def test_no_answer_hides_an_undefined_assumption(case, engine):
+    assert failures(check_instance(*loaded(ASSUMPTIONS[case]), Options(), engine=engine)) == ["undefined"]
+
+
+def test_a_property_with_the_name_of_an_error_does_not_hide_it():
+    clauses = "eventually x < 0\n    initially x == 0: eventually 1 / x == 1"
+    text = COUNTER.format(f"liveness Undefined\n    {clauses}", "expect violated Undefined")
+    assert failures(check_instance(*loaded(text), Options())) == ["undefined"]
+
+
+@pytest.mark.slow
+def test_errors_are_open_as_long_as_liveness_is():
+    text = COUNTER.format("liveness P\n    eventually 1 / x == 1", "")
+    entries = checklist(check_instance(*loaded(text), Options(), engine="reduced"))
+    assert [each.item.name for each in entries if each.is_open] == ["P", "no errors"]
 
 
 @pytest.mark.parametrize(

@@ -79,9 +79,9 @@ def check_liveness(
         cut = parts[-1].cut if parts else ""
         parts.append(_cut_short(each, cut) if cut else _on_graph(each, decl, endless_orders(spec), runs_of, budget))
     results = [*(result for part in parts for result in part.properties), *refused]
-    names = dict.fromkeys([*(p.name for p in unlimited.liveness), *(result.name for result in results)])
+    subjects = dict.fromkeys((each.name, each.kind) for each in (*unlimited.liveness, *results))
     bounds = scope.bound_names(unlimited, decl)
-    found = tuple(_combined([result for result in results if result.name == name], bounds) for name in names)
+    found = tuple(_combined([r for r in results if (r.name, r.kind) == each], bounds) for each in subjects)
     holding = {result.name for result in found if result.status is Status.HOLDS}
     relied = assumptions(unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding])
     vacuous = tuple(clause for part in parts for clause in part.vacuous)

@@ -35,6 +35,16 @@ class ReferenceRuns:
         self._within = self._space.graph.within_bounds()
         self.notes: tuple[str, ...] = ()
         self.states = len(self._space.states)
+        self._evaluate_assumptions()
+
+    def _evaluate_assumptions(self) -> None:
+        """Raise Undefined if an assumption is undefined in some state, whichever states a question will look at."""
+        spec = self._interpreter.spec
+        for property_ in spec.liveness:
+            if not all(map(Analysis(spec).total, property_.assumed)):
+                holds = self._predicate(property_.assumed, {})
+                for number in range(self.states):
+                    holds(number)
 
     def find(self, question: Question) -> FoundRun | None:
         found, property_ = next(self._runs(question), None), question.property_
@@ -44,8 +54,6 @@ class ReferenceRuns:
                 formulas = (clause.premise, clause.goal, *(b.domain for b in clause.binders))
                 if not all(each is None or analysis.total(each) for each in formulas):
                     list(self._runs(replace(question, clause=clause)))
-            if not all(map(analysis.total, property_.assumed)):  # nor that an assumption is undefined in some state
-                list(self._runs(replace(question, clause=None)))
         return found
 
     def _runs(self, question: Question) -> Iterator[FoundRun]:
