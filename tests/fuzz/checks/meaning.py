@@ -20,6 +20,7 @@ from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.constraints import on_states, on_steps
+from quorate.language.passes.lies import repeatable
 from quorate.language.passes.limits import with_limits
 from quorate.verdict import Status
 
@@ -91,7 +92,7 @@ def _varied(spec: ir.Spec, decl: ir.InstanceDecl, random: Random) -> ir.Instance
 def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
     """The steps to each violation. None if there are many states or none, or if a formula is undefined."""
     free = replace(decl, constraints=())
-    model = Interpreter(instantiate(with_limits(spec, decl), free))
+    model = Interpreter(instantiate(with_limits(_with_free_lies(spec, decl), decl), free))
     found: dict[str, int] = {}
     try:
         for name, steps in _violations(model, decl):
@@ -99,6 +100,13 @@ def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
     except (Fault, _Undecided):
         return None
     return found
+
+
+def _with_free_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec in which no lie waits for another one in transit, if a limit keeps their number finite."""
+    carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind != "set"}
+    free = carried if "messages" in dict(decl.limits) else ()
+    return replace(spec, actions=tuple(repeatable(a) if a.message in free else a for a in spec.actions))
 
 
 def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str, int]]:
