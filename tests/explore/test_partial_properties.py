@@ -4,10 +4,12 @@ import pytest
 import quorate
 from quorate.checking import check_instance
 from quorate.explore.interpreted.simulate import Walks, simulate
+from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.problem import Options
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
+from quorate.support.budget import Stopped
 from quorate.verdict.check import checklist
 
 COUNTER = """spec Counter
@@ -113,6 +115,25 @@ def test_a_property_with_the_name_of_an_error_does_not_hide_it():
     clauses = "eventually x < 0\n    initially x == 0: eventually 1 / x == 1"
     text = COUNTER.format(f"liveness Undefined\n    {clauses}", "expect violated Undefined")
     assert failures(check_instance(*loaded(text), Options())) == ["undefined"]
+
+
+def test_errors_are_open_if_a_clause_behind_the_expected_violation_is_refused():
+    clauses = "eventually x < 0\n    forall r in {R(1), R(2)}: initially x == 0: eventually r.n / (1 - x) > 100"
+    text = COUNTER.format(f"record R(n: 0..1)\nliveness P\n    {clauses}", EXPECTED)
+    assert check_instance(*loaded(text), Options(), engine="interpreter").unchecked == ("no errors",)
+
+
+def test_errors_are_open_if_a_limit_cuts_a_clause_behind_the_expected_violation(monkeypatch):
+    def second_is_late(*arguments):
+        if graphs:
+            raise Stopped("time")
+        graphs.append(arguments)
+        return ReferenceRuns(*arguments)
+
+    graphs = []
+    monkeypatch.setattr("quorate.explore.interpreted.reference.ReferenceRuns", second_is_late)
+    text = COUNTER.format("liveness P\n    eventually x < 0\n    initially x == 0: eventually 1 / x == 1", EXPECTED)
+    assert check_instance(*loaded(text), Options(), engine="interpreter").unchecked == ("no errors",)
 
 
 @pytest.mark.slow

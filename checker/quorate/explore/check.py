@@ -202,6 +202,7 @@ def to_verdict(
         preserves &= ~Preserves.COUNTS
     elif answer.view is not None and answer.view.doubt is not None:
         preserves &= ~Preserves.SHORTEST_RUNS
+    is_covered = reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED)
     verdict = Verdict(
         spec=instance.spec.name,
         instance=instance.decl.name,
@@ -224,7 +225,7 @@ def to_verdict(
         seed=reach.seed,
         cut=reach.cut or liveness.cut,
         checks_assertions=has_assertions(instance.spec),
-        error_free=reach.assurance if reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED) else None,
+        error_free=reach.assurance if is_covered and liveness.is_whole else None,
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
     if open_ and verdict.assurance is Assurance.EXHAUSTIVE:

@@ -120,8 +120,9 @@ class Results:
         has_result = whole.is_conclusive or not plain.cut
         is_decided = has_result and all(p.name in whole.decided for p in self.wanted)
         # The plain search would have ended here, so the clock must not decide whether a member excludes errors.
-        needs_follow_up = self.options.stop_at_first and _has_found_all(results)
-        excluding = [part for part in complete if whole.excludes_errors and (part is plain or not needs_follow_up)]
+        needs_plain = self.options.stop_at_first and _has_found_all(results)
+        needs_plain |= any(p.kind == "liveness" for p in self.wanted)  # no member evaluates all of its formulas
+        excluding = [part for part in complete if whole.excludes_errors and (part is plain or not needs_plain)]
         verdict = replace(
             lead,
             assurance=Assurance.INCONCLUSIVE,
@@ -156,9 +157,8 @@ class Results:
 
 
 def _has_found_all(results: Sequence[PropertyResult]) -> bool:
-    """Whether each result is a run to a state or a step, and one of them is a violation."""
-    statuses = {p.status for p in results}
-    return statuses - {Status.REACHED} == {Status.VIOLATED} and all(p.kind != "liveness" for p in results)
+    """Whether each result is a run, and one of them is a violation."""
+    return {p.status for p in results} - {Status.REACHED} == {Status.VIOLATED}
 
 
 def _is_complete(part: Verdict) -> bool:

@@ -249,7 +249,7 @@ def _entry(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
             return _open(item, is_warning=True)
         case Topic.LIES:  # only a limit on messages settles it
             return _open(item, is_warning=True)
-        case Topic.ERRORS if verdict.error_free is not None and not _has_open_liveness(verdict):
+        case Topic.ERRORS if verdict.error_free is not None:
             return _in_all_states(verdict, Entry(item, Standing.PASSED, verdict.error_free))
         case Topic.PROOF if verdict.assurance in COMPLETE:
             return Entry(item, Standing.PASSED, verdict.assurance)
@@ -261,11 +261,6 @@ def _entry(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
             return _open(item, is_warning=verdict.assurance in _PARTS)
         case _:
             assert_never(item.topic)
-
-
-def _has_open_liveness(verdict: Verdict) -> bool:
-    """The formulas of such a property may not have been evaluated, and may be undefined."""
-    return any(p.kind == "liveness" and p.status is Status.UNKNOWN for p in verdict.properties)
 
 
 def _results(verdict: Verdict, item: Item) -> Iterator[PropertyResult]:

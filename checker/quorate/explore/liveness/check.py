@@ -47,7 +47,8 @@ ALLOWED = Allowlist(
 class LivenessResults:
     """The results in order of declaration. `vacuous` has clauses whose premise is never true. If a limit was reached,
     `cut` is the limit, and some results are unknown. `notes` are additional sentences. `states` are those that the
-    searches for fair runs have stored. `unseen` has the properties for which a hunt has found nothing at all."""
+    searches for fair runs have stored. `unseen` has the properties for which a hunt has found nothing at all.
+    `undecided` has the properties with a clause that is not decided, also if another clause is violated."""
 
     properties: tuple[PropertyResult, ...]
     vacuous: tuple[Clause, ...] = ()
@@ -56,6 +57,12 @@ class LivenessResults:
     notes: tuple[str, ...] = ()
     states: int = 0
     unseen: frozenset[str] = frozenset()
+    undecided: frozenset[str] = frozenset()
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether all formulas were evaluated, so that none can hide an undefined operation."""
+        return not self.undecided and all(result.status is not Status.UNKNOWN for result in self.properties)
 
 
 def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
@@ -89,7 +96,8 @@ def check_liveness(
     has_own = fair_loss.has_more_steps(spec) or any(v.kind == "observer" for each in graphs for v in each.variables)
     size = [_size(states, cut)] if states and has_own else []
     notes = (*size, *dict.fromkeys(note for part in parts for note in part.notes), *relied)
-    return LivenessResults(found, vacuous, cut, clock.seconds, notes, states)
+    undecided = frozenset(result.name for result in results if result.status is Status.UNKNOWN)
+    return LivenessResults(found, vacuous, cut, clock.seconds, notes, states, undecided=undecided)
 
 
 def _size(states: int, cut: Cut) -> str:
