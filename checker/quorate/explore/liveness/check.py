@@ -86,7 +86,7 @@ def check_liveness(
         cut = parts[-1].cut if parts else ""
         parts.append(_cut_short(each, cut) if cut else _on_graph(each, decl, endless_orders(spec), runs_of, budget))
     results = [*(result for part in parts for result in part.properties), *refused]
-    subjects = dict.fromkeys((each.name, each.kind) for each in (*unlimited.liveness, *results))
+    subjects = dict.fromkeys([*((p.name, p.kind) for p in unlimited.liveness), *((r.name, r.kind) for r in results)])
     bounds = scope.bound_names(unlimited, decl)
     found = tuple(_combined([r for r in results if (r.name, r.kind) == each], bounds) for each in subjects)
     holding = {result.name for result in found if result.status is Status.HOLDS}
