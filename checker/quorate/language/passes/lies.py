@@ -40,7 +40,8 @@ def with_observable_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def repeatable(lie: ir.ActionDecl) -> ir.ActionDecl:
     """The action without the guard that waits for other lies."""
-    return replace(lie, body=tuple(each for each in lie.body if each is not waiting_guard(lie)))
+    guard = waiting_guard(lie)
+    return replace(lie, body=tuple(each for each in lie.body if each is not guard))
 
 
 def waiting_guard(action: ir.ActionDecl) -> ir.Require | ir.Within | None:
@@ -74,9 +75,10 @@ def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -
       of roles can also send one or ask whether one is in transit, unless its fairness matters. These uses fix the time
       of the first lie, as `initially` does, so no property of steps may be there to see the second.
     """
-    stores = [v for v in spec.variables if any(v.name in written(spec, lie) for lie in lies)]
+    assigned = {name for lie in lies for name in written(spec, lie)}
+    stores = [v for v in spec.variables if v.name in assigned]
     sent = frozenset(v.name for v in stores if v.kind == "sent")
-    transit = {v.name for v in stores} - sent
+    transit = assigned - sent
     of_states = [p for p in spec.properties if p.kind in _ABOUT_STATES]
     others = tuple(p for p in spec.properties if p.kind not in _ABOUT_STATES)
     watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
@@ -87,8 +89,8 @@ def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -
 
     def uses_as_set(root: object) -> int:
         bags = (part.bag for part in reached(spec, root) if isinstance(part, ir.BagItems))
-        stores = (bag.store if isinstance(bag, ir.InTransit) else bag for bag in bags)
-        return sum(isinstance(store, ir.Read) and store.name in transit for store in stores)
+        reads = (bag.store if isinstance(bag, ir.InTransit) else bag for bag in bags)
+        return sum(isinstance(read, ir.Read) and read.name in transit for read in reads)
 
     if any(lie.history or any(step.is_of(lie) for step in watched) for lie in lies):
         return False
