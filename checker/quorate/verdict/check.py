@@ -11,15 +11,7 @@ from dataclasses import field
 from typing import assert_never
 
 from quorate.support.frozen import frozen
-from quorate.verdict.agenda import (
-    NO_DEADLOCK,
-    NO_ERRORS,
-    WHOLE_PROOF,
-    Item,
-    Standing,
-    Topic,
-    expect_line,
-)
+from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, Standing, Topic, expect_line
 from quorate.verdict.census import Census, Contribution
 from quorate.verdict.coverage import Coverage
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status

@@ -1,1 +1,1 @@
-"""What a verdict says besides the results of its properties: expectations, remarks and advice."""
+"""The parts of a verdict besides the results of its properties: expectations, remarks and advice."""

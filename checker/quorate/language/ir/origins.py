@@ -15,7 +15,7 @@ __all__ = ["HasOrigin", "Origin"]
 
 
 class Origin(enum.Enum):
-    """What a generated part stands for."""
+    """The purpose of a generated part."""
 
     # guards
     NOT_STOPPED = enum.auto()

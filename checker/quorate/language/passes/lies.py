@@ -1,4 +1,4 @@
-"""Where a search may delay a lie until an equal one has left the network.
+"""The reduction that delays a lie until an equal one has left the network, and the cases in which it is safe.
 
 A Byzantine node can send any message at any time, so a bag or a queue could grow forever. The guard `NEW_LIE` prevents
 this. Take a run with a lie that the guard forbids. Send this lie only when the equal one is gone, and in a queue, delay
@@ -24,7 +24,7 @@ _ABOUT_STATES = ("invariant", "lemma", "reachable", "terminal")
 
 
 def with_observable_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
-    """The spec in which a lie waits only if this hides nothing, or as a bound."""
+    """The spec in which the guard of each lie is kept if it hides nothing, and is otherwise removed or made a bound."""
     carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind != "set"}
     lies = [a for a in spec.actions if a.kind == "lie" and a.message in carried]
     watched = [step for property_ in spec.liveness for step in watched_steps(property_)]

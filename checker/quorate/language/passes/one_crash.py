@@ -10,7 +10,7 @@ from quorate.language.traverse import everything
 
 
 def without_old_connections(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
-    """The spec without those that matter only after a second crash, if there is none and no ghost update sees them."""
+    """The spec without the old connections that need a second crash, unless a ghost update can see them."""
     if dict(decl.limits).get("crashes") not in (0, 1):
         return spec
     breaks = [action for action in spec.actions if action.needs_two_crashes and not action.history]

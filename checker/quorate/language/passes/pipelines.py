@@ -1,9 +1,9 @@
-"""What happens to a loaded spec before an engine gets it, and in which order.
+"""The passes that prepare a loaded spec for an engine, in their order.
 
 The result is a spec again, so all engines share these passes. Three kinds of work come before or after them:
 
 * `load` makes maps with large key types sparse (`sparse_maps/`).
-* A proof loads the spec again on the set of all sent messages, with total maps (`prove.for_proof`, `peeks`).
+* A proof loads the spec again on the set of all sent messages, with total maps (`for_proof`, `peeks`).
 * The check of liveness splits the result of `for_fair_runs` by its clauses (`fair_copies`, `observers`, `recurrences`).
   The limits come last, because the search for livelocks beyond them needs each part without them.
 """
