@@ -22,7 +22,7 @@ from quorate.interpret.instance import Instance, World, default_instance, instan
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import names_nodes
-from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.claims import without_liveness, without_safety
 from quorate.language.traverse import everything
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -61,8 +61,7 @@ PROPORTIONS = (
 def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[Instance]:
     """Different instances without limits, the most useful first. Their spec has no properties but the assumptions."""
     spec = circuit.tables.spec
-    assumed = tuple(p for p in spec.properties if p.kind == "assume")
-    bare = replace(without_liveness(spec), properties=assumed, proofs=(), step_proofs=())
+    bare = replace(without_safety(without_liveness(spec)), proofs=(), step_proofs=())
 
     @cache
     def made(decl: ir.InstanceDecl) -> Instance | None:

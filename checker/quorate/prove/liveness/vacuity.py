@@ -14,6 +14,7 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
+from quorate.language.passes.claims import without_safety
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.pipelines import for_instance
 from quorate.prove.validation.cross_check import small_instance
@@ -31,7 +32,7 @@ def with_vacuity(spec: ir.Spec, found: Verdict) -> Verdict:
     wanted = [p for p in spec.liveness if p.name in proved]
     reasons: dict[str, list[str]] = {}
     with suppress(SpecError, TooManyStates, Undefined):
-        reasons = _reasons(replace(spec, properties=tuple(p for p in spec.properties if p.kind == "assume")), wanted)
+        reasons = _reasons(without_safety(spec), wanted)
 
     def marked(result: PropertyResult) -> PropertyResult:
         each = reasons.get(result.name, [""])
