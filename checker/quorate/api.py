@@ -42,13 +42,13 @@ def loads(text: str, name: str = "text.spec") -> Spec:
 def as_text(verdict: Verdict | ProofRepair, *, full: bool = False, width: int = 100) -> str:
     """A verdict as the command line prints it, without colour. With `full`, traces show complete states."""
     from quorate.report.text import repair
-    from quorate.report.text.style import Look
+    from quorate.report.text.style import Style
     from quorate.report.text.trace import View
     from quorate.report.text.verdicts import report
 
     if isinstance(verdict, ProofRepair):
-        return repair.report(verdict, Look(width), View(full))
-    return report(verdict, Look(width), View(full))
+        return repair.report(verdict, Style(width), View(full))
+    return report(verdict, Style(width), View(full))
 
 
 def _spec(loaded: Loaded) -> Spec:

@@ -23,7 +23,7 @@ LIMITS = [
     ("Q0902", "prove.counting.thresholds", "MOST_SETS"),
     ("Q1001", "history.values", "_DEEPEST"),
     ("Q1021", "interpret.instance", "MOST_ELEMENTS"),
-    ("limits", "native.kernels", "MOST_ROOM"),
+    ("limits", "native.kernels", "MOST_CAPACITY"),
     ("limits", "native.fair_goals", "MOST_GOALS"),
     ("limits", "native.fair_runs", "MOST_FAIR_STEPS MOST_STATES"),
     ("limits", "native.compiler.program", "MOST_BOUNDS"),

@@ -12,7 +12,7 @@ import pytest
 from checking import HEAD, Json, apart, check, journal, raft, raft_log, share, store, write
 from quorate.conform.read.events import TraceFiles
 from quorate.report.text.conform import report, sentence
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 from random_traces import observed
@@ -150,7 +150,7 @@ def test_a_report_has_the_numbers_of_the_trace(in_pieces: None, tmp_path: Path) 
     n = lines[at]["args"]["n"]
     lines[at]["set"]["commit"] = n - 1
     answer = check(tmp_path, raft(), *apart(lines), window=1000)
-    assert answer.answer is NO and f"commit would be {n}; the trace has {n - 1}" in report(answer, Look())
+    assert answer.answer is NO and f"commit would be {n}; the trace has {n - 1}" in report(answer, Style())
 
 
 def compared(seeds: Iterable[int], directory: Path) -> Counter[Conforms]:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from catalogue import by_spec, loaded
 from quorate.conform.stepping.single_step import Done, Driver
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Expr
@@ -32,7 +32,7 @@ def states(interpreter: Interpreter, most: int) -> list[State]:
 def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
     try:
         return interpreter.holds([clause], state)
-    except Fault as fault:
+    except EvaluationError as fault:
         return fault.message
 
 

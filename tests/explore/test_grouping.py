@@ -19,7 +19,7 @@ from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
 from quorate.report.html.page import page
 from quorate.report.text.exploration import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import Source
 
 SPEC = """spec Work
@@ -76,7 +76,7 @@ def test_a_steered_run_still_passes_its_waypoint(tmp_path, capsys):
 
 def test_a_run_with_several_violations_is_shown_once():
     verdict = verdict_of("invariant Early\n    exists n in Node: n.at < 2", lines="")
-    text, html = report(verdict, Look(80)), page([verdict])
+    text, html = report(verdict, Style(80)), page([verdict])
     assert text.count("0  start") == html.count("<article") == 1
     assert nodes(verdict).startswith("0011")
     for part in ("Busy is violated after 6", "Deadlock after 6", "Early, after step 4", "n.at < 2", "n.at < 3"):
@@ -85,7 +85,7 @@ def test_a_run_with_several_violations_is_shown_once():
 
 def test_different_runs_are_shown_separately():
     verdict = verdict_of(f"invariant Close\n    {CLOSE}")
-    assert report(verdict, Look(80)).count("0  start") == page([verdict]).count("<article") == 2
+    assert report(verdict, Style(80)).count("0  start") == page([verdict]).count("<article") == 2
 
 
 def test_reordered_walks_of_random_specs_are_runs_with_the_same_ends():

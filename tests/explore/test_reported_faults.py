@@ -43,7 +43,7 @@ CUT = "constraint x <= 2"
 )
 def test_the_fault_at_the_end_of_a_run(declarations, line, steps, blamed):
     spec = spec_of(COUNTER.format(declarations, line))
-    fault = question_of(spec, first(spec), Options()).fault_after([(x, 0, 0) for x in range(steps + 1)])
+    fault = question_of(spec, first(spec), Options()).error_after([(x, 0, 0) for x in range(steps + 1)])
     assert (fault and fault.span.text) == blamed
 
 

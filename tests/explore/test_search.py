@@ -9,10 +9,10 @@ from itertools import pairwise
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End
 from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.explore.progress import Progress
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.source import Source, Span
 from quorate.support.budget import Budget
@@ -26,7 +26,7 @@ class Graph:
     edges: dict[int, list[int]]
     roots: list[int]
     cut: frozenset[int] = frozenset()
-    faulty: frozenset[int] = frozenset()
+    has_error: frozenset[int] = frozenset()
     ends: frozenset[int] = frozenset()
     expanded: list[int] = field(default_factory=list)
 
@@ -36,7 +36,7 @@ class Graph:
     def expand(self, state: int) -> Expansion:
         self.expanded.append(state)
         steps = [(i % 2, target) for i, target in enumerate(self.edges.get(state, []))]
-        return Expansion(steps, frozenset({"limit"} if state in self.cut else ()), state in self.faulty)
+        return Expansion(steps, frozenset({"limit"} if state in self.cut else ()), state in self.has_error)
 
     def may_stop(self, state: int) -> bool:
         return state in self.ends
@@ -152,18 +152,18 @@ def test_bounds_count_states() -> None:
 
 
 def test_undefined_step_is_found_in_its_first_state() -> None:
-    answer = run(Graph(LINE, [0], faulty=frozenset({1})), limits=Limits(stop_on=frozenset({FAULT})))
-    assert [(f.subject, f.run) for f in answer.found] == [(FAULT, (0, 1))]
+    answer = run(Graph(LINE, [0], has_error=frozenset({1})), limits=Limits(stop_on=frozenset({ERROR})))
+    assert [(f.subject, f.run) for f in answer.found] == [(ERROR, (0, 1))]
 
 
 def test_undefined_property_does_not_hide_other_findings() -> None:
     def undefined(state: int) -> bool:
         if state == 1:
-            raise Fault("Q0601", "no value", Span(Source("t", ""), 1, 1, 1, 1))
+            raise EvaluationError("Q0601", "no value", Span(Source("t", ""), 1, 1, 1, 1))
         return False
 
     answer = run(Graph(LINE, [0]), Watch(on_state=undefined), Watch(on_state=lambda s: s == 1))
-    assert [(f.subject, f.run) for f in answer.found] == [(FAULT, (0, 1)), (1, (0, 1))]
+    assert [(f.subject, f.run) for f in answer.found] == [(ERROR, (0, 1)), (1, (0, 1))]
 
 
 class Endless(Graph):

@@ -75,8 +75,8 @@ def test_an_error_after_a_state_counts_only_if_the_step_to_it_is_not_cut() -> No
     question, (start,) = problem(model, Options()), model.initial()
     one = next(model.taken(start)).state
     two = next(model.taken(one)).state
-    assert question.fault_after((start, one, two)) is not None
-    assert question.fault_after((start, two)) is None
+    assert question.error_after((start, one, two)) is not None
+    assert question.error_after((start, two)) is None
 
 
 def test_the_debugger_goes_on_from_a_state_to_which_another_step_is_cut() -> None:

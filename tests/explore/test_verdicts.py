@@ -7,7 +7,7 @@ from typing import Any, Literal
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
@@ -364,7 +364,7 @@ def claiming(*found: Found) -> Engine:
         Found(0, ((1, 0), (2, 0), (3, 0))),  # not an initial state
         Found(0, ((0, 0), (1, 0))),  # the invariant holds
         Found(DEADLOCK, ((0, 0),)),  # there is a step
-        Found(FAULT, ((0, 0),)),  # no operation is undefined
+        Found(ERROR, ((0, 0),)),  # no operation is undefined
     ],
 )
 def test_invalid_run_of_an_engine_is_rejected(found: Found) -> None:

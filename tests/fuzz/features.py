@@ -88,7 +88,7 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
         Feature.BUFFERED: any(v.kind == "synced" for v in spec.variables),
         Feature.INITIALLY: any(analysis.reads(each).isdisjoint(v.name for v in messages) for each in starts),
         Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
-        Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.history for action in spec.actions),
+        Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.ghost_updates for action in spec.actions),
         Feature.LATE_GUARD: any(map(_has_late_guard, written)),
         Feature.SPARSE_MAP: has_sparse_maps(spec),
         Feature.CONSTRAINT: on_states(decl.constraints),

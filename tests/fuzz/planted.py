@@ -118,7 +118,7 @@ FAULTS = {
     "history_stops_nothing": fault(
         "history_changes_nothing",
         34,
-        (Executor.step, "_uncut(self.block(action.history))", "self.block(action.history)"),
+        (Executor.step, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
         (ActionSteps.under, "if history", "if False"),
         (_Taking.must_be_defined, "if history", "if False"),
     ),

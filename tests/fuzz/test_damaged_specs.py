@@ -18,7 +18,7 @@ from quorate.interpret.instance import default_instance
 from quorate.language.load import Loaded, load_source
 from quorate.report.formats.json import document, read_document
 from quorate.report.results import Report, of_verdict
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.report.text.verdicts import report
 from quorate.source import Source, SpecError
 
@@ -84,6 +84,6 @@ def test_damaged_specs_are_explored_or_refused(batch: int) -> None:
             assert error.diagnostics
             continue
         explored += 1
-        assert report(verdict, Look(80))
+        assert report(verdict, Style(80))
         assert read_document(document(Report((of_verdict(verdict),)))) == (verdict,)
     assert explored > EXPLORED_EACH // 10

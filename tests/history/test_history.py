@@ -23,7 +23,7 @@ from quorate.history.read import edn
 from quorate.history.read.events import Log
 from quorate.history.values import immutable, literal
 from quorate.report.text.history import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Answered, Consistency
 
@@ -64,7 +64,7 @@ def test_jepsen_notation_and_the_timeline(tmp_path: Path) -> None:
     assert [o.f for o in operations] == ["write", "write", "read", "read"]
     assert [o.known for o in operations] == [True, False, True, True]
     answer = replace(check(operations, "kv", "linearizable"), file="stale")
-    assert report(answer, Look(100)).splitlines()[:7] == TIMELINE.splitlines()[:7]
+    assert report(answer, Style(100)).splitlines()[:7] == TIMELINE.splitlines()[:7]
 
 
 def test_a_single_vector_is_read_like_separate_lines(tmp_path: Path) -> None:
@@ -339,7 +339,7 @@ def test_a_set_that_lost_an_element() -> None:
 def test_timelines_are_fitted_or_truncated() -> None:
     shown = tuple(Answered(i, f"write {'key' * 30} {i}", 2 * i, 2 * i + 3, i == 39) for i in range(40))
     found = Consistency("h", "kv", "linearizable", "inconsistent", 40, 1, shown, message="no order")
-    lines = report(found, Look(80)).splitlines()
+    lines = report(found, Style(80)).splitlines()
     assert max(map(len, lines)) <= 80
     assert "16 operations that began before these are not shown" in lines[2]
     assert len(lines) == 2 + 25 + 2

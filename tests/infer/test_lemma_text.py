@@ -11,7 +11,7 @@ from quorate.formatting.formatter import formatted
 from quorate.infer.text.formulas import clause_text, clause_texts
 from quorate.infer.text.naming_style import NamingStyle, same
 from quorate.infer.text.patch import patched
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
@@ -223,7 +223,7 @@ def test_the_text_of_a_random_clause_has_its_meaning_in_every_state() -> None:
     for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
         try:
             assert all(interpreter.holds([formula], s) == interpreter.holds([again], s) for s in states), text
-        except Fault:
+        except EvaluationError:
             pytest.fail(f"a guard has moved: {text}")
 
 

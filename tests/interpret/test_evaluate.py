@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 
 from tests.explore.exploring import interpreter_of
@@ -171,7 +171,7 @@ def test_sequences_agree_with_tuples_indexed_from_one(names: dict[str, Any], i: 
         if defined:
             assert value_of(text, names) is meaning()
         else:
-            with pytest.raises(Fault):
+            with pytest.raises(EvaluationError):
                 value_of(text, names)
 
 
@@ -183,7 +183,7 @@ def test_max_and_min_agree_with_python(names: dict[str, Any]) -> None:
         assert value_of(f"(max x in s by x) == {max(s)} and (min x in s by x) == {min(s)}", names)
         assert value_of(f"(max x in s by 0 - x) == {min(s)}", names)
     else:
-        with pytest.raises(Fault, match="no elements to compare"):
+        with pytest.raises(EvaluationError, match="no elements to compare"):
             value_of("(max x in s by x) == 0", names)
 
 
@@ -221,7 +221,7 @@ FAULTS = {
 @pytest.mark.parametrize("formula", FAULTS)
 def test_undefined_operations_raise_faults(formula: str) -> None:
     names = {"a": 0, "b": 0, "s": frozenset(), "o": None, "q": ()}
-    with pytest.raises(Fault) as fault:
+    with pytest.raises(EvaluationError) as fault:
         value_of(formula, names)
     assert fault.value.code == FAULTS[formula]
     assert fault.value.kind == "undefined"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Taken
 from quorate.language import ir
@@ -22,7 +22,7 @@ def outcomes(text: str) -> list[object]:
                 found.append(state[:-1])
             case CutStep(bound=bound):
                 found.append(str(bound))
-            case FailedStep(fault=Fault(code=code)):
+            case FailedStep(error=EvaluationError(code=code)):
                 found.append(code)
     return found
 

@@ -147,7 +147,7 @@ def test_an_after_block_is_added_unless_it_replaces_another() -> None:
     def updates(text: str) -> int:
         spec = loaded(f"spec Main extends base\nghost more: Bool = false\n{text}").spec
         (up,) = (a for a in spec.actions if a.qualified == "Node.up")
-        return len([s for s in up.history if isinstance(s, ir.Assign) and s.variable in ("ups", "more")])
+        return len([s for s in up.ghost_updates if isinstance(s, ir.Assign) and s.variable in ("ups", "more")])
 
     assert updates("after Node.up(n)\n    more := true\n") == 2
     assert updates("replace after Node.up(n)\n    more := true\n") == 1
@@ -416,7 +416,7 @@ replace after Node.up(n)
 """
     ).spec
     (up,) = (a for a in spec.actions if a.qualified == "Node.up")
-    assert {s.variable for s in up.history if isinstance(s, ir.Assign)} == {"more", "ups"}
+    assert {s.variable for s in up.ghost_updates if isinstance(s, ir.Assign)} == {"more", "ups"}
 
 
 # An addition of one base was lost if another base replaced the declaration.
@@ -426,7 +426,7 @@ def test_a_base_does_not_replace_additions_of_another() -> None:
     for order in ("adds, replaces", "replaces, adds"):
         spec = loaded(f"spec Main extends {order}\n", adds=adds, replaces=replaces).spec
         (up,) = (a for a in spec.actions if a.qualified == "Node.up")
-        assert {s.variable for s in up.history if isinstance(s, ir.Assign)} == {"more", "ups"}
+        assert {s.variable for s in up.ghost_updates if isinstance(s, ir.Assign)} == {"more", "ups"}
     bare = (
         "spec Bare extends base without proof\nreplace role Node\n    durable count: 0..top = 0\n"
         "    define full = count == top\n    action up\n        require not full\n        count := top\n"

@@ -3,7 +3,7 @@
 from itertools import permutations, product
 
 import pytest
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Interpreter, Taken
 from quorate.language import control_paths as cp
@@ -60,7 +60,7 @@ def end_of(interpreter, path, state):
                     return "undefined"
                 case cp.Update():
                     after[places[part.variable]] = value
-    except Fault as fault:
+    except EvaluationError as fault:
         return "cut" if fault.code == "Q0607" else "undefined"
     return tuple(after) if interpreter.holds([limit.condition for limit in path.limits], tuple(after)) else "cut"
 

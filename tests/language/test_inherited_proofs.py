@@ -148,7 +148,10 @@ def test_a_private_proof_leaves_its_names_to_extensions() -> None:
 
 def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> None:
     (up,) = loaded("spec New extends open without Seen, seen, is_seen\n").actions
-    assert [getattr(each, "variable", None) for each in statements(up.history)] == ["Node.moved", "Positive.holds"]
+    assert [getattr(each, "variable", None) for each in statements(up.ghost_updates)] == [
+        "Node.moved",
+        "Positive.holds",
+    ]
 
 
 @pytest.mark.parametrize(
@@ -165,7 +168,7 @@ def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> No
 )
 def test_a_ghost_variable_leaves_the_assignments_to_its_namesakes(head: str, assigned: str) -> None:
     (up,) = loaded(f"spec New extends {head}\n").actions
-    assert [getattr(each, "variable", None) for each in statements(up.history)] == assigned.split()
+    assert [getattr(each, "variable", None) for each in statements(up.ghost_updates)] == assigned.split()
 
 
 @pytest.mark.parametrize(
@@ -182,7 +185,7 @@ def test_a_ghost_variable_leaves_the_assignments_to_its_namesakes(head: str, ass
 )
 def test_types_decide_which_namesake_an_inherited_line_assigns(head: str, assigned: str) -> None:
     meet = next(action for action in loaded(f"spec New extends {head}\n").actions if action.name == "meet")
-    assert [each.variable for each in statements(meet.history) if isinstance(each, ir.Assign)] == assigned.split()
+    assert [each.variable for each in statements(meet.ghost_updates) if isinstance(each, ir.Assign)] == assigned.split()
 
 
 @pytest.mark.parametrize(

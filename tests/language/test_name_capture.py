@@ -157,7 +157,7 @@ LIED = "after N.lie M\n    g := v == 1 and exists i in 0..v: i == w\n"
 def meaning(text, **bases):
     """The ghost updates and the fairness of the steps, without the uids of bound names."""
     actions = loaded(text, **bases).spec.actions
-    return re.sub(r"uid=\d+", "", repr([(a.history, a.fairness) for a in actions]))
+    return re.sub(r"uid=\d+", "", repr([(a.ghost_updates, a.fairness) for a in actions]))
 
 
 @pytest.mark.parametrize(

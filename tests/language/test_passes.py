@@ -36,7 +36,7 @@ def faults(spec):
         yield from _in_expression(definition.body, frozenset(each.uid for each in definition.parameters))
     for owner in (*spec.actions, *spec.procedures):
         picks = tuple(ir.Pick(each, None, each.span) for each in owner.parameters)
-        yield from _in_body((*picks, *owner.body, *getattr(owner, "history", ())), frozenset())
+        yield from _in_body((*picks, *owner.body, *getattr(owner, "ghost_updates", ())), frozenset())
 
 
 def _in_body(body, scope):

@@ -3,7 +3,7 @@
 import pytest
 from quorate.checking import check_instance
 from quorate.explore.problem import Options
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.load import expressions_about, load_source
@@ -98,5 +98,5 @@ def test_an_expression_from_outside_evaluates_the_key_of_an_empty_map(lookup):
     more = "define current = {(the o).t}\nstate w: Map[Set[T], Bool] = []\n"
     spec = load_source(Source("failing.spec", FAILING.format(line="skip", size=1) + more)).spec
     interpreter = Interpreter(instantiate(spec, spec.instances[0]))
-    with pytest.raises(Fault):
+    with pytest.raises(EvaluationError):
         interpreter.evaluate(expressions_about(spec, {"T": 1})(lookup, None), next(iter(interpreter.initial())))

@@ -86,7 +86,7 @@ def test_generated_steps_update_ghosts_too(network: str, step: str) -> None:
     verdict = checked(text)
     taken = {action.name for action in verdict.census.actions if action.taken}
     assert not verdict.violations and taken >= {step, "heal", "Node.crash in begin"}
-    assert taken <= {action.qualified for action in spec(text, "set").actions if action.history}
+    assert taken <= {action.qualified for action in spec(text, "set").actions if action.ghost_updates}
 
 
 def test_after_any_follows_the_other_blocks() -> None:

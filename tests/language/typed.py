@@ -76,7 +76,7 @@ def body(of: ir.Spec, name: str) -> list[str]:
     """Return the statements of an action (with its ghost updates) or procedure, one per line, with indented
     branches."""
     procedures = [p.body for p in of.procedures if p.name == name]
-    return [*_lines(procedures[0] if procedures else action(of, name).body + action(of, name).history)]
+    return [*_lines(procedures[0] if procedures else action(of, name).body + action(of, name).ghost_updates)]
 
 
 def _lines(statements: Iterable[ir.Statement]) -> Iterator[str]:
@@ -191,7 +191,7 @@ def parts(of: ir.Spec) -> Parts:
     bound: list[ir.Binder] = []
     for declared in (*of.actions, *of.procedures):
         bound += declared.parameters
-        todo = [*declared.body, *(declared.history if isinstance(declared, ir.ActionDecl) else ())]
+        todo = [*declared.body, *(declared.ghost_updates if isinstance(declared, ir.ActionDecl) else ())]
         while todo:
             match todo.pop():
                 case ir.Choice(branches, otherwise):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from quorate.explore.answer import FAULT, Answer, End
+from quorate.explore.answer import ERROR, Answer, End
 from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options, Problem, problem
 from quorate.interpret.instance import instantiate
@@ -36,7 +36,7 @@ def summarise(question: Problem, answer: Answer) -> Summary:
     found = [each for each in answer.found if each.subject not in probes]
     earliest = min((len(each.run) for each in found if each.subject >= 0), default=None)
     # The interpreter does not evaluate a property after its first violation, so it may miss a fault at the same depth.
-    found = [f for f in found if f.subject != FAULT or earliest is None or len(f.run) < earliest]
+    found = [f for f in found if f.subject != ERROR or earliest is None or len(f.run) < earliest]
     return Summary(
         answer.end,
         answer.states,

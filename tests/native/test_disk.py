@@ -30,7 +30,7 @@ from quorate.native.disk.local import shard
 from quorate.native.disk.local.directory import CHECKPOINT, DRAFT, LOCK, SearchDirectory, file_names
 from quorate.native.disk.progress import states_to_come
 from quorate.native.disk.shards import Shards
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED, Budget
 
@@ -133,7 +133,7 @@ def test_compressed_states_with_cycles_and_growing_lists(stop_at_first: bool, tm
     expected = in_memory(question, options)
     assert expected.end is (End.FOUND if stop_at_first else End.COMPLETE) and expected.found
     assert plain(on_disk(question, tmp_path, options)) == expected
-    assert checkpoint(tmp_path).room > FIRST_ROOM and len(checkpoint(tmp_path).files[0].first) > 2 * 32
+    assert checkpoint(tmp_path).capacity > FIRST_CAPACITY and len(checkpoint(tmp_path).files[0].first) > 2 * 32
     assert plain(on_disk(question, tmp_path, options, resume=True)) == expected
 
 

@@ -8,7 +8,7 @@ import pytest
 from catalogue import one_in
 from quorate.explore.problem import Options
 from quorate.native.compiler.program import generate
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both, question_of
@@ -61,7 +61,7 @@ def random_invariants(random: Random) -> str:
 @pytest.mark.rotating
 def test_each_violation_is_found_at_the_same_depth(seed: int) -> None:
     spec = spec_of(SYSTEM + random_invariants(Random(seed)))
-    assert "FOOTPRINTS" in generate(question_of(spec, first(spec), Options()), FIRST_ROOM, False).text
+    assert "FOOTPRINTS" in generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, False).text
     interpreted, compiled = both(spec, first(spec), stop_at_first=False)
     assert compiled == interpreted and len(compiled.runs) > 10
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.explore.problem import Options
 from quorate.native.compiler.program import generate
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both, question_of
@@ -43,7 +43,7 @@ CASES = [
 @pytest.mark.parametrize(("formula", "is_swapped"), CASES)
 def test_only_defined_sides_are_swapped(formula: str, is_swapped: bool) -> None:
     spec = spec_of(f"{SYSTEM}    {formula}\n")
-    program = generate(question_of(spec, first(spec), Options()), FIRST_ROOM, symmetric=False)
+    program = generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, symmetric=False)
     goal = program.text.partition("goal_0_Checked")[2]
     reads_done = f"(s->w[0] >> {program.layout.by_name['done'].at} & 1)"
     assert (goal.index(reads_done) < goal.index(" m_ = ")) == is_swapped

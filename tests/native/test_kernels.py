@@ -8,12 +8,12 @@ from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
-from quorate.explore.answer import DEADLOCK, FAULT
+from quorate.explore.answer import DEADLOCK, ERROR
 from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
@@ -46,13 +46,13 @@ instance i
 def test_a_depth_first_kernel_agrees_with_the_interpreter(symmetric, tmp_path):
     spec, options = spec_of(LAMPS), Options(stop_at_first=False)
     question = question_of(spec, first(spec), options)
-    (tmp_path / "generated.h").write_text(generate(question, FIRST_ROOM, symmetric).text)
+    (tmp_path / "generated.h").write_text(generate(question, FIRST_CAPACITY, symmetric).text)
     kernel = Path(__file__).parent / "depth_first.c"
     command = [*find_compiler().command, "-Werror", f"-I{SOURCES}", "-include", "generated.h", kernel, "-o", "search"]
     subprocess.run(command, cwd=tmp_path, check=True)
     states, steps, *findings = map(int, subprocess.check_output([tmp_path / "search"]).split())
 
-    reference, subjects = interpreted(question, options), [DEADLOCK, FAULT, *range(len(question.goals))]
+    reference, subjects = interpreted(question, options), [DEADLOCK, ERROR, *range(len(question.goals))]
     assert {subjects[finding] for finding in findings} == {found.subject for found in reference.found}
     assert {DEADLOCK, 0, 3} <= {found.subject for found in reference.found}
     # With symmetry, there is one state for each number of lit nodes up to three.

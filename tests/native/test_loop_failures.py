@@ -6,7 +6,7 @@ import pytest
 from catalogue import THOROUGH
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
 from quorate.engines import engine
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import reads
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
@@ -85,7 +85,7 @@ def codes(text: str, name: str = "interpreter") -> list[str]:
 def test_the_undefined_operation_counts_whichever_element_has_it(step, first):
     interpreter = interpreter_of(spec_with(step, first))
     (start,) = interpreter.initial()
-    assert [interpreter.expand(state).faulty for _, state in interpreter.expand(start).steps] == [True, True]
+    assert [interpreter.expand(state).has_error for _, state in interpreter.expand(start).steps] == [True, True]
 
 
 @pytest.mark.parametrize("step", ONLY_CUT)
@@ -123,5 +123,5 @@ def test_the_evaluation_for_traces_agrees():
     interpreter = interpreter_of(text)
     (start,) = interpreter.initial()
     evaluator = NarrowEvaluator(interpreter.instance.worlds[0].domains, reads(interpreter.instance))
-    with pytest.raises(Fault, match="answer"):
+    with pytest.raises(EvaluationError, match="answer"):
         evaluator.compile(interpreter.spec.actions[1].body[1].condition)(start, {})

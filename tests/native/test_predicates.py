@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from catalogue import by_spec, loaded
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Property
@@ -30,7 +30,7 @@ def mixed(interpreter: Interpreter, chance: random.Random) -> list[State]:
 def evaluated(interpreter: Interpreter, p: Property, before: State | None, after: State) -> bool | None:
     try:
         return interpreter.holds(p.clauses, after, before)
-    except Fault:
+    except EvaluationError:
         return None
 
 
@@ -40,7 +40,7 @@ def cached(interpreter: Interpreter, p: Property, states: list[State]) -> list[b
     for before, after in pairwise(states):
         try:
             found.append(keeps(before, after) if p.kind == "step" else holds(after))
-        except Fault:
+        except EvaluationError:
             found.append(None)
     return found
 

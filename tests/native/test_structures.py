@@ -8,7 +8,7 @@ import pytest
 from quorate.explore.problem import Options
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
@@ -45,7 +45,7 @@ def test_structures_have_the_layout_of_their_twins_in_c(module):
     lines = [f'#include "{PACKAGE / file}"', "#include <stddef.h>"]
     if module == "native.library":  # a kernel needs a model
         spec = spec_of("state x: Bool = false\naction a\n    x := true\ninstance i\n")
-        lines.insert(0, generate(question_of(spec, first(spec), Options()), FIRST_ROOM, False, fairness=True).text)
+        lines.insert(0, generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, False, fairness=True).text)
     for structure in structures(module):
         own = structure.__name__
         name = names.get(own, own.removeprefix("C").removeprefix("_").removesuffix("Row"))

@@ -7,7 +7,7 @@ from quorate.explore.problem import Options
 from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
@@ -40,7 +40,7 @@ instance i
 def test_a_search_with_the_memo_has_the_same_states_and_runs(monkeypatch: pytest.MonkeyPatch) -> None:
     spec, options = spec_of(VOTES), Options(symmetry=True, threads=1)
     question = question_of(spec, first(spec), options)
-    assert "#define PARTS" in generate(question, FIRST_ROOM, True).text
+    assert "#define PARTS" in generate(question, FIRST_CAPACITY, True).text
     quick = explore(question, options)
     monkeypatch.setattr(symmetry, "memoised_parts", lambda *_: [])
     plain = explore(question, options)

@@ -44,9 +44,9 @@ static void print_finding(Search *search, uint32_t f, uint32_t state_bytes)
     search_finding(search, f, &finding);
     printf("%s{\"found\": %u", f ? ", " : "", finding.found);
     if (finding.found) {
-        uint32_t room = finding.depth + 2;
-        uint8_t *states = malloc((size_t)room * state_bytes);
-        uint32_t length = states ? (uint32_t)search_trace(search, f, states, room) : 0;
+        uint32_t capacity = finding.depth + 2;
+        uint8_t *states = malloc((size_t)capacity * state_bytes);
+        uint32_t length = states ? (uint32_t)search_trace(search, f, states, capacity) : 0;
         printf(", \"depth\": %u, \"action\": %d, \"is_step\": %u, \"trace\": [", finding.depth, (int)finding.action,
                finding.is_step);
         for (uint32_t i = 0; i < length; i++) {

@@ -23,7 +23,7 @@ from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.report.formats.cache import is_answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.text.exploration import answer, report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
@@ -93,7 +93,7 @@ def test_an_open_deadlock_check_prevents_a_success():
     assert table(found) == {"Small": ("holds", "reduced"), "Deadlock": ("unknown", False)}
     assert found.outcome is Outcome.BUDGET and not is_answer(found)
     assert answer(found)[0].endswith("; not decided: Deadlock")
-    assert "engine reduced  holds in every reachable state" in report(found, Look())
+    assert "engine reduced  holds in every reachable state" in report(found, Style())
     assert ([each.name for each in reports[-1].decided], reports[-1].open) == (["Small"], ("Deadlock",))
 
 

@@ -7,7 +7,7 @@ from proving import spec, verdict
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.prove import planned
 from quorate.report.text.proof import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
 
 CHAIN = """spec Chain
@@ -31,7 +31,7 @@ def failure(text: str, **options: object):
     found = verdict(text, **options)
     (failed,) = (o for o in found.obligations if o.status is not Status.HOLDS)
     assert found.assurance is Assurance.INCONCLUSIVE
-    return failed, " ".join(report(found, Look(500)).split())
+    return failed, " ".join(report(found, Style(500)).split())
 
 
 def test_a_list_is_blamed_with_all_that_it_lacks():

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from catalogue import one_in
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language.ir import Expr
 from quorate.language.load import load
@@ -72,7 +72,7 @@ def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) ->
             for fact, clause in zip(planned.invariants, _clauses(planned), strict=True):
                 try:
                     expected = interpreter.holds([clause], state)
-                except Fault:
+                except EvaluationError:
                     continue
                 assert structure.truth(fact.formula, {}) == expected, fact.name
                 compared.add((fact.name, expected))

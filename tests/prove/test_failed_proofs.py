@@ -8,7 +8,7 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.prove.instance import bounded_check
 from quorate.report.text import proof
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.verdict import Assurance
 
@@ -28,7 +28,7 @@ invariant Clean
 
 
 def words(found) -> str:
-    return " ".join(proof.report(found, Look()).split())
+    return " ".join(proof.report(found, Style()).split())
 
 
 def test_a_property_that_needs_more_elements_to_be_false_is_violated() -> None:
@@ -48,7 +48,7 @@ def test_a_missing_lemma_is_not_stated_as_a_fact() -> None:
 def test_a_failed_proof_with_many_properties_fits_on_a_screen() -> None:
     lemmas = "".join(f"invariant Same{i}\n    broken == {{}}\nproof Same{i}\n    from Clean\n" for i in range(40))
     found = verdict(POKED.replace("GUARD", "a != b") + lemmas)
-    short, full = (proof.report(found, Look(), View(full)) for full in (False, True))
+    short, full = (proof.report(found, Style(), View(full)) for full in (False, True))
     assert len(short.splitlines()) <= 40 and "40 properties" in short and "Proof dependencies" not in short
     assert "Same39" in full and "Proof dependencies" in full
 

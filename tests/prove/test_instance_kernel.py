@@ -83,7 +83,7 @@ FORMULAS = {
     "wrong update": (COUNTER, (unrolling, "transition", without_update)),
     "dropped path": (COUNTER, (Unrolling, "step", first_path)),
     "no initial state": (FALSE_AT_FIRST, (Unrolling, "initial", lambda _: t.FALSE)),
-    "no undefined step": (UNDEFINED, (Unrolling, "faulty", lambda *_: t.FALSE)),
+    "no undefined step": (UNDEFINED, (Unrolling, "has_error", lambda *_: t.FALSE)),
     "nothing is cut off": (CUT_OFF, (Unrolling, "beyond", lambda *_: t.FALSE)),
     "true clauses": (COUNTER, (Unrolling, "holds", lambda *_: t.TRUE)),
     "empty ranges": (COUNTER, (Unrolling, "well_typed", lambda *_: t.FALSE)),

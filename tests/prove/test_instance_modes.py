@@ -19,7 +19,7 @@ from quorate.prove.prove import ProofProgress, for_proof, prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.exploration import answer
 from quorate.report.text.proof import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict
@@ -517,7 +517,7 @@ lemma B
 def test_missing_premise_of_a_proof_is_reported(named: str, missing: str) -> None:
     found = verdict(f"{STEPS}proof B by go from {named}\n")
     assert failed(found) == ["B by go"]
-    assert f"is proved if `from` also names {missing}" in " ".join(report(found, Look(500)).split())
+    assert f"is proved if `from` also names {missing}" in " ".join(report(found, Style(500)).split())
 
 
 def test_proofs_include_crashes_of_nodes_without_volatile_fields() -> None:
@@ -565,7 +565,7 @@ def test_obligations_not_tried_before_an_interrupt_are_only_counted() -> None:
         raise KeyboardInterrupt
 
     found = prove(spec(SLOW), ProofOptions(cache=False, explore=0.0, jobs=1), interrupt)
-    text = report(found, Look(200))
+    text = report(found, Style(200))
     assert "not proved: interrupted:" in text and "unknown:" not in text
 
 

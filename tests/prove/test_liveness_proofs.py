@@ -11,7 +11,7 @@ from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.planning.obligations import plan
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
 from quorate.report.text.proof import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
 from random_rankings import Generator
 
@@ -170,7 +170,7 @@ def test_counterexample_shows_the_missing_lemma() -> None:
     found = verdict(text)
     (broken,) = [o for o in found.obligations if o.failure is not None]
     assert (broken.kind, broken.property) == ("helpful", "EveryoneEnters")
-    shown = report(found, Look())
+    shown = report(found, Style())
     assert "EveryoneEnters: no fair step makes the ranking smaller" in shown
     assert "ticket[p0] == 1" in shown
 

@@ -6,7 +6,7 @@ import re
 
 import pytest
 from proving import SPECS, spec, verdict, without_lemma
-from quorate.prove.liveness.advice import ranking_fault, suggested_ranking
+from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
 from quorate.prove.solver.budget import Budget
 from quorate.verdict import Assurance
 
@@ -22,7 +22,7 @@ def ranked(text: str, line: str) -> str:
 
 def advice(text: str) -> tuple[str, str]:
     of = spec(text)
-    return ranking_fault(of, of.liveness[0], PATIENT), suggested_ranking(of, of.liveness[0], PATIENT)
+    return ranking_flaw(of, of.liveness[0], PATIENT), suggested_ranking(of, of.liveness[0], PATIENT)
 
 
 def test_a_ranking_that_only_needs_a_lemma_gets_no_advice() -> None:

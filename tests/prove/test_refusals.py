@@ -6,7 +6,7 @@ import pytest
 from proving import verdict
 from quorate.cli import run
 from quorate.report.text.proof import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
 
@@ -40,7 +40,7 @@ def test_a_property_is_refused_by_name_and_the_others_are_proved() -> None:
     found = verdict(VOTES + "invariant Few\n    size(yes) % 2 <= size(asked)\n")
     assert proved(found) == {"OnlyAsked"}
     assert message(found, "Few") == f"{SIZE} (line 13)"
-    assert "not proved: an unsupported construct prevents the proof of Few" in report(found, Look())
+    assert "not proved: an unsupported construct prevents the proof of Few" in report(found, Style())
 
 
 def test_no_clause_of_a_refused_property_is_assumed() -> None:

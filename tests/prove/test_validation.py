@@ -22,7 +22,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import usual_work, validate
 from quorate.report.text.proof import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.verdict import Assurance
 
@@ -100,8 +100,8 @@ def test_full_report_lists_the_paths_without_a_test():
     found = verdict(COUNTER)
     assert found.assurance is Assurance.PROVED
     assert (found.validation.paths, found.validation.untested) == (2, ("up [x > 7]",))
-    assert "not tested: up [x > 7]" in report(found, Look(), View(full=True))
-    assert "not tested" not in report(found, Look())
+    assert "not tested: up [x > 7]" in report(found, Style(), View(full=True))
+    assert "not tested" not in report(found, Style())
 
 
 def test_property_of_a_failed_proof_is_validated():

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.report.text.exploration import render_result
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Verdict
 
 from tests.refinement.pairs import COUNTER, checked, loaded, violated
@@ -25,7 +25,7 @@ def halves(start: str = "0", end: int = 6, by: int = 1) -> str:
 
 def explanation(verdict: Verdict) -> list[str]:
     (result,) = (p for p in verdict.violations if p.name == "R")
-    return [" ".join(line.split()) for line in render_result(result, verdict, Look()).split("\n\n")[-1].splitlines()]
+    return [" ".join(line.split()) for line in render_result(result, verdict, Style()).split("\n\n")[-1].splitlines()]
 
 
 def test_steps_may_stutter_and_add_no_states() -> None:

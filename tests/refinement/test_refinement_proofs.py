@@ -14,7 +14,7 @@ from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.text.proof import report
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.fuzz.solvers import solving_here, without_cross_check
@@ -85,7 +85,7 @@ def test_an_invariant_that_the_abstract_spec_does_not_prove_can_be_proved_here()
 def test_nothing_is_inherited_through_a_step_that_breaks_the_refinement() -> None:
     verdict = proof(FLAG.replace("require not taken", "skip"))
     assert proved(verdict) == {"R.initially"}
-    assert "fails:   `enter` requires inside == {}" in report(verdict, Look())
+    assert "fails:   `enter` requires inside == {}" in report(verdict, Style())
 
 
 @pytest.mark.parametrize("hint", ["", "proof R.initially from R.Exclusion"])

@@ -6,7 +6,7 @@ from random import Random
 
 from quorate.report.arrivals import MOST_MARKS, marks
 from quorate.report.html.page import page
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.report.text.trace import render_trace
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, Step, Trace, Variable
 
@@ -34,7 +34,7 @@ def test_a_second_arrival_at_the_same_node_is_marked_in_text_and_html():
     trace = run(sends("a", A), gets("b", A), gets("c", A), sends("a", A), gets("b", A))
     mark = "again: sent in steps 1 and 4, already received in step 2"
     assert marks(trace) == {5: mark}
-    assert f"! {mark}" in render_trace(trace, Look(80)) and mark in page(trace)
+    assert f"! {mark}" in render_trace(trace, Style(80)) and mark in page(trace)
 
 
 def test_a_heartbeat_that_changes_nothing_is_not_marked():
@@ -89,8 +89,8 @@ def test_a_long_run_has_only_the_first_and_the_last_marks():
 def test_effects_are_below_their_events_if_the_columns_are_too_narrow():
     long = RecordValue("AppendEntries", (("term", 1), ("previous", 0), ("committed", 0)))
     trace = run(sends("a", long), gets("a", long, long))
-    assert "\n         sends AppendEntries(term: 1, previous: 0, committed: 0)\n" in render_trace(trace, Look(80))
-    assert len(render_trace(trace, Look(160)).splitlines()) == 3
+    assert "\n         sends AppendEntries(term: 1, previous: 0, committed: 0)\n" in render_trace(trace, Style(80))
+    assert len(render_trace(trace, Style(160)).splitlines()) == 3
 
 
 def test_a_message_of_the_first_state_is_the_earliest_copy():

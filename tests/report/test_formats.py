@@ -24,7 +24,7 @@ from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
 from quorate.report.formats.sarif import sarif
 from quorate.report.html.page import html
 from quorate.report.results import Report, Result, of_verdict
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.report.text.summary import failures, overview, tally
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.verdict import Clause, Outcome, Place, RecordValue, Step, Trace, Verdict
@@ -110,11 +110,11 @@ def test_all_outcomes_are_different_in_every_format() -> None:
 
     by_outcome = {outcome: rules(outcome) for outcome in BAD}
     assert len(set(by_outcome.values())) == len(BAD), by_outcome
-    rows = {overview(report(outcome), Look()) for outcome in ALL}
-    sums = {tally(report(outcome), Look()) for outcome in ALL}
+    rows = {overview(report(outcome), Style()) for outcome in ALL}
+    sums = {tally(report(outcome), Style()) for outcome in ALL}
     assert len(rows) == len(sums) == len(ALL)
     for outcome in BAD:
-        assert "holds" not in overview(report(outcome), Look()).replace("no violation", "")
+        assert "holds" not in overview(report(outcome), Style()).replace("no violation", "")
         assert ":white_check_mark:" not in summary(report(outcome))
         assert "as they should be" not in summary(report(outcome)) or "not as expected" in summary(report(outcome))
 
@@ -385,8 +385,8 @@ def test_an_action_is_reported_only_if_no_instance_takes_it() -> None:
 
 
 def test_the_overview_shows_traces_of_new_violations_only() -> None:
-    assert len(failures(report(Outcome.VIOLATED, Outcome.KNOWN, Outcome.PASSED), Look())) == 1
-    text = tally(report(Outcome.PASSED, Outcome.PASSED), Look())
+    assert len(failures(report(Outcome.VIOLATED, Outcome.KNOWN, Outcome.PASSED), Style())) == 1
+    text = tally(report(Outcome.PASSED, Outcome.PASSED), Style())
     assert text == "1 spec, 2 instances, no proofs: all as expected"
 
 

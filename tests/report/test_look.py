@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.report.text.style import Look, flow, printable, sentence, table, wrap
+from quorate.report.text.style import Style, flow, printable, sentence, table, wrap
 
 words = st.text(st.characters(codec="ascii", categories=("L", "N", "P")), min_size=1, max_size=30)
 
@@ -19,7 +19,7 @@ def test_wrapping_keeps_the_text_within_the_width(text: str, width: int, indent:
 
 def test_an_answer_that_is_longer_than_a_line_is_shown_once():
     text = "holds, assuming that a long view hides nothing: all 3 states"
-    assert sentence((text, "warn"), Look(width=30)).split() == text.split()
+    assert sentence((text, "warn"), Style(width=30)).split() == text.split()
 
 
 @given(st.lists(words, min_size=1, max_size=8), st.integers(40, 80))
@@ -32,7 +32,7 @@ def test_flow_separates_items_and_breaks_between_them(items: list[str], width: i
 def test_table_aligns_and_wraps_its_last_column() -> None:
     rows = [[("a", "plain"), ("10", "plain"), ("one two three four five six", "plain")],
             [("long", "plain"), ("7", "plain"), ("x", "plain")]]  # fmt: skip
-    assert table(rows, Look(36), right=frozenset({1})).split("\n") == [
+    assert table(rows, Style(36), right=frozenset({1})).split("\n") == [
         "  a     10  one two three four five",
         "            six",
         "  long   7  x",
@@ -40,9 +40,9 @@ def test_table_aligns_and_wraps_its_last_column() -> None:
 
 
 def test_colour_is_off_unless_asked_for() -> None:
-    assert Look().paint("x", "bad") == "x"
-    assert Look(color=True).paint("x", "bad") == "\x1b[31;1mx\x1b[0m"
-    assert Look(color=True).paint("x", "plain") == "x"
+    assert Style().paint("x", "bad") == "x"
+    assert Style(color=True).paint("x", "bad") == "\x1b[31;1mx\x1b[0m"
+    assert Style(color=True).paint("x", "plain") == "x"
 
 
 def test_control_characters_do_not_reach_the_terminal() -> None:

@@ -10,7 +10,7 @@ from quorate.infer.text.patch import Patch, Premises, patched
 from quorate.language.load import expressions_about, load_source
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text import proof, repair
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import Source
 
 JOBS = """\
@@ -45,7 +45,7 @@ def with_lemma(clause: str, text: str = JOBS) -> Patch:
 
 
 def test_a_failed_proof_names_each_failure_once() -> None:
-    text = proof.report(quorate.loads(JOBS).prove(), Look())
+    text = proof.report(quorate.loads(JOBS).prove(), Style())
     assert text.count("Safe is not preserved by finish") == text.count("can be undefined") == 1
     assert "finish: line 14 can be undefined: `lease` is none" in text
     assert "j0 not in started" in text
@@ -76,7 +76,7 @@ def test_an_interrupted_search_says_where_it_was_and_what_helps() -> None:
             raise KeyboardInterrupt
 
     found = find_lemmas(load_source(Source("jobs.spec", JOBS)).spec, ProofOptions(), None, progress=interrupt)
-    text = " ".join(repair.report(found, Look()).split())
+    text = " ".join(repair.report(found, Style()).split())
     assert found.last_obligation in {o.name for o in found.verdict.obligations if o.failure}
     assert f"at the obligation `{found.last_obligation}`" in text and "`define`" in text
     assert "fails: Safe is not preserved by finish" in text and "0 start" not in text

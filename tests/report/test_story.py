@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.report.text.trace import DEFAULT_VIEW, View, event, render_trace
 from quorate.report.text.verdicts import report
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
@@ -16,34 +16,34 @@ Golden = Callable[[str, str], None]
 
 @pytest.mark.parametrize("width", [60, 100, 140])
 def test_paxos_violated(golden: Golden, width: int) -> None:
-    text = report(violated(), Look(width))
+    text = report(violated(), Style(width))
     assert max(map(len, text.split("\n"))) <= width
     golden(f"paxos_violated_{width}", text)
 
 
 def test_paxos_violated_in_full(golden: Golden) -> None:
-    golden("paxos_violated_full", report(violated(), Look(100), View(full=True)))
+    golden("paxos_violated_full", report(violated(), Style(100), View(full=True)))
 
 
 def test_paxos_violated_as_expected(golden: Golden) -> None:
-    golden("paxos_expected", report(violated_as_expected(), Look(100)))
+    golden("paxos_expected", report(violated_as_expected(), Style(100)))
 
 
 def test_paxos_holding(golden: Golden) -> None:
-    golden("paxos_holding", report(holding(), Look(100)))
-    golden("paxos_witness", report(holding(), Look(100), witness=frozenset({"SomethingIsChosen"})))
+    golden("paxos_holding", report(holding(), Style(100)))
+    golden("paxos_witness", report(holding(), Style(100), witness=frozenset({"SomethingIsChosen"})))
 
 
 def test_colour_does_not_change_the_text() -> None:
     import re
 
-    plain, colored = report(violated(), Look(100)), report(violated(), Look(100, color=True))
+    plain, colored = report(violated(), Style(100)), report(violated(), Style(100, color=True))
     assert colored != plain
     assert re.sub(r"\x1b\[[0-9;]*m", "", colored) == plain
 
 
 def test_output_without_unicode_is_ascii() -> None:
-    text = report(violated(), Look(100, unicode=False))
+    text = report(violated(), Style(100, unicode=False))
     assert text.isascii()
     assert "promised: none -> 0" in text
 
@@ -56,7 +56,7 @@ def tiny(*states: tuple[ShownValue, ...], variables: tuple[Variable, ...], steps
 
 
 def rows(trace: Trace, view: View = DEFAULT_VIEW, mentioned: str = "") -> list[str]:
-    return [" ".join(line.split()) for line in render_trace(trace, Look(120), view, mentioned).split("\n")]
+    return [" ".join(line.split()) for line in render_trace(trace, Style(120), view, mentioned).split("\n")]
 
 
 def nodes(*values: ShownValue) -> MapValue:
@@ -91,9 +91,9 @@ def test_ghosts_are_hidden_unless_the_property_reads_them() -> None:
 
 def test_only_and_hide() -> None:
     trace = disagreement()
-    only = render_trace(trace, Look(120), View(only=frozenset({"voted"})))
+    only = render_trace(trace, Style(120), View(only=frozenset({"voted"})))
     assert "voted:" in only and "promised:" not in only
-    hidden = render_trace(trace, Look(120), View(hide=frozenset({"Acceptor.voted"})))
+    hidden = render_trace(trace, Style(120), View(hide=frozenset({"Acceptor.voted"})))
     assert "voted:" not in hidden and "promised:" in hidden
 
 

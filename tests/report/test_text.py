@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.report.text.style import Look, seconds
+from quorate.report.text.style import Style, seconds
 from quorate.report.text.verdicts import report, verdict_line
 from quorate.verdict import (
     Assurance,
@@ -19,7 +19,7 @@ from quorate.verdict import (
 )
 from report_examples import disagreement, failed_agreement, holding, place, violated, violated_as_expected
 
-LOOK = Look(100)
+LOOK = Style(100)
 
 
 def verdict_of(
@@ -120,7 +120,7 @@ def test_violations_in_the_initial_state() -> None:
 
 def test_reached_bounds_are_reported() -> None:
     census = Census(100, 250, 7, bounds=(("end of Ballot", 120), ("crashes <= 1", 1), ("messages <= 9", 0)))
-    text = report(verdict_of(Assurance.EXHAUSTIVE, census=census), Look(200))
+    text = report(verdict_of(Assurance.EXHAUSTIVE, census=census), Style(200))
     assert "  the bound of Ballot disabled steps in 120 states; runs that need more than 2 are" in text
     assert "  the limit crashes <= 1 disabled steps in 1 state; runs with more are not covered" in text
     assert "messages" not in text
@@ -142,7 +142,7 @@ def test_dead_actions_and_vacuous_implications_are_flagged() -> None:
         actions=(replace(holding().census.actions[0], taken=0, discovered=0),),
         vacuous=(Clause("chosen(v) => false", (), place(52)),),
     )
-    text = report(replace(holding(), census=census), Look(140))
+    text = report(replace(holding(), census=census), Style(140))
     assert "  prepare      0           0  never taken" in text
     assert "  vacuous: the left side of `chosen(v) => false` was never true (specs/paxos.spec:52)" in text
 

@@ -154,11 +154,11 @@ class Exploration:
 
         if self.formats.fill_stdout:
             return
-        look = self.console.look
+        style = self.console.style
         if self.console.quiet:
-            self.console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), look))
+            self.console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), style))
             return
-        text = report(verdict, look, View(self.full), frozenset(self.witness))
+        text = report(verdict, style, View(self.full), frozenset(self.witness))
         self.console.out(text if first else f"\n{_RULE}\n\n{text}")
 
     def _print_recap(self, verdicts: list[Verdict]) -> None:
@@ -166,4 +166,4 @@ class Exploration:
         from quorate.report.text.verdicts import recap
 
         if not (self.console.quiet or self.formats.fill_stdout):
-            self.console.out(f"\n{_RULE}\n\n{recap(verdicts, self.console.look)}")
+            self.console.out(f"\n{_RULE}\n\n{recap(verdicts, self.console.style)}")

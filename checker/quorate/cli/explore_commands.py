@@ -10,7 +10,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
 from quorate.debugger.session import NamedStep, Session
-from quorate.explore.answer import FAULT, Answer, End
+from quorate.explore.answer import ERROR, Answer, End
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
@@ -121,15 +121,15 @@ class Commands:
                 rows.append([(str(number), "soft"), (step.name, "strong")])
                 if changes:
                     rows[-1].append((self._effects(self.session.preview(step), 1) or "no change", "plain"))
-        self._print(table(rows, self.console.look, right=frozenset({0})) if rows else "  no step is enabled")
+        self._print(table(rows, self.console.style, right=frozenset({0})) if rows else "  no step is enabled")
         disabled = self.session.disabled()
         if disabled.bounds:
             self._say(f"bounds of the instance disable more steps: {', '.join(map(str, disabled.bounds))}")
-        for fault in disabled.faults:
-            self._say(f"a step is undefined: {fault.message} ({fault.span.place})")
+        for error in disabled.errors:
+            self._say(f"a step is undefined: {error.message} ({error.span.place})")
 
     def _effects(self, trace: Trace, n: int) -> str:
-        return "; ".join(effects(trace, n, self.console.look))
+        return "; ".join(effects(trace, n, self.console.style))
 
     def _step_or_value(self, line: str) -> None:
         """Take the step that the line names, or print the value of an expression."""
@@ -170,7 +170,7 @@ class Commands:
             if n in marked:
                 rows.append([("", "soft"), (f"  ! {marked[n]}", "warn")])
         if rows:
-            self._print(table(rows, self.console.look, right=frozenset({0})))
+            self._print(table(rows, self.console.style, right=frozenset({0})))
         self._show_watched()
 
     def why(self, text: str) -> None:
@@ -181,14 +181,14 @@ class Commands:
                 more = f" and {len(reasons.enabled) - 3} more" if len(reasons.enabled) > 3 else ""
                 self._say(f"enabled: {names}{more}")
             for obstacle in reasons.obstacles:
-                self._print("\n".join(obstacle_lines(obstacle, self.console.look)))
+                self._print("\n".join(obstacle_lines(obstacle, self.console.style)))
         if not found:
             self._say("every action has an enabled step")
 
     # --- the run ------------------------------------------------------------------------------------
 
     def path(self, _: str) -> None:
-        self._print(render_trace(self.session.watched_trace, self.console.look))
+        self._print(render_trace(self.session.watched_trace, self.console.style))
 
     def back(self, text: str) -> None:
         position = self.session.position
@@ -251,11 +251,11 @@ class Commands:
         for clause in clauses:
             if not (clause.witnesses or any(part.witnesses or part.because for part in clause.because)):
                 continue  # the text says it all
-            self._print("\n".join(witnesses(clause, self.console.look, 4)))
+            self._print("\n".join(witnesses(clause, self.console.style, 4)))
 
     def state(self, _: str) -> None:
         trace = self.session.trace
-        self._print("\n".join(state_lines(trace, len(trace.steps), self.console.look, View(full=True))))
+        self._print("\n".join(state_lines(trace, len(trace.steps), self.console.style, View(full=True))))
 
     def watch(self, text: str) -> None:
         if text:
@@ -287,8 +287,8 @@ class Commands:
             return
         yield f"  {result.name} is {'undefined: ' + result.message if result.message else 'false'}"
         for clause in result.clauses:
-            yield from labelled("fails:", clause.text, clause.place, self.console.look)
-            yield from witnesses(clause, self.console.look, 11)
+            yield from labelled("fails:", clause.text, clause.place, self.console.style)
+            yield from witnesses(clause, self.console.style, 11)
 
     # --- output -------------------------------------------------------------------------------------
 
@@ -301,13 +301,13 @@ class Commands:
             [("EXPR", "strong"), ("show the value of an expression of the language in the current state", "plain")],
         ]
         rows += [[(f"{name} {c.argument}".rstrip(), "strong"), (c.help, "plain")] for name, c in COMMANDS.items()]
-        self._print(table(rows, self.console.look))
+        self._print(table(rows, self.console.style))
 
     def quit(self, _: str) -> None:
         """Do nothing: `run` ends the session."""
 
     def _say(self, text: str) -> None:
-        self._print("\n".join(f"  {line}" for line in wrap(printable(text), self.console.look.width - 2, indent=2)))
+        self._print("\n".join(f"  {line}" for line in wrap(printable(text), self.console.style.width - 2, indent=2)))
 
     def _print(self, text: str) -> None:
         if text:
@@ -367,7 +367,7 @@ def _not_found(answer: Answer) -> str:
     reduced = " up to symmetry" if answer.symmetry else ""
     states = f"{count(answer.states, 'state')}{reduced} to depth {answer.depth:,} from here"
     if answer.end is End.COMPLETE:
-        gap = "; the states after undefined operations are missing" if FAULT in subjects else ""
+        gap = "; the states after undefined operations are missing" if ERROR in subjects else ""
         bounds = f"; bounds of the instance disable steps: {', '.join(sorted(map(str, answer.bounds)))}"
         return f"not reachable from here in this instance: false in all {states}{gap}" + bounds * bool(answer.bounds)
     reason = {End.STATES: "limit of `--max-states`", End.MEMORY: "out of memory", End.INTERRUPTED: "interrupted"}

@@ -91,9 +91,9 @@ def _prove(loaded: Loaded, request: ProofRequest, console: Console, watcher: Wat
     verdict = _new_verdict(loaded, request, console, recall=watcher is None)  # a stored run lacks its `Origin`
     verdict = verdict if watcher is None else watcher.verdict(verdict)
     if request.printed and console.quiet:
-        console.out(named_sentence(verdict.spec, answer(verdict), console.look))
+        console.out(named_sentence(verdict.spec, answer(verdict), console.style))
     elif request.printed:
-        console.out(report(verdict, console.look, View(request.full)))
+        console.out(report(verdict, console.style, View(request.full)))
     return verdict
 
 

@@ -169,9 +169,9 @@ class _FileSearch:
                 refusal = error
         console = self.console
         if printed and console.quiet:
-            console.out(named_sentence(found.verdict.spec, answer(found, written), console.look))
+            console.out(named_sentence(found.verdict.spec, answer(found, written), console.style))
         elif printed:
-            console.out(report(found, console.look, View(self.request.full), written))
+            console.out(report(found, console.style, View(self.request.full), written))
         if refusal is not None:
             console.diagnose(refusal.diagnostics)
             return invalid(refusal.diagnostics, self.path)

@@ -18,7 +18,7 @@ from quorate.explore.answer import Answer
 from quorate.explore.problem import first_state
 from quorate.explore.progress import Progress
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter, place, trace_of_steps
@@ -51,10 +51,10 @@ class NamedStep:
 
 @frozen
 class Disabled:
-    """The steps that are disabled by bounds of the instance, by name of the bound, and the faults of undefined ones."""
+    """The steps that are disabled by bounds of the instance, by name of the bound, and the errors of undefined ones."""
 
     bounds: tuple[Bound, ...]
-    faults: tuple[Fault, ...]
+    errors: tuple[EvaluationError, ...]
 
 
 class Session:
@@ -129,7 +129,7 @@ class Session:
         """The steps that would be enabled in a larger instance, and those that are undefined."""
         found = [] if self._is_cut_off else list(self._interpreter.steps(self._state))
         bounds = dict.fromkeys(each.bound for each in found if isinstance(each, CutStep))
-        return Disabled(tuple(bounds), tuple(each.fault for each in found if isinstance(each, FailedStep)))
+        return Disabled(tuple(bounds), tuple(each.error for each in found if isinstance(each, FailedStep)))
 
     def preview(self, step: NamedStep) -> Trace:
         """The trace of this step alone, from the current state."""
@@ -183,8 +183,8 @@ class Session:
                 return shown, ()
             explain = why_true if value else why_false
             return shown, explain(self._interpreter, [expr], state)
-        except Fault as fault:
-            raise SpecError([fault.diagnostic]) from None
+        except EvaluationError as error:
+            raise SpecError([error.diagnostic]) from None
 
     def why(self, text: str = "") -> tuple[Reasons, ...]:
         """For each action that the text names, why the steps that it fits are enabled or disabled.
@@ -214,8 +214,8 @@ class Session:
         """The result for a state in which only faults can be enabled."""
         try:
             status = Status.HOLDS if self._interpreter.may_stop(self._state) else Status.VIOLATED
-        except Fault as fault:
-            return PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message=fault.message)
+        except EvaluationError as error:
+            return PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message=error.message)
         return PropertyResult("Deadlock", "deadlock", status, message=why_stuck(self._interpreter, self._state))
 
     def _result(self, declared: ir.Property) -> PropertyResult:
@@ -224,8 +224,8 @@ class Session:
         at = place(declared.span)
         try:
             clauses = why_false(self._interpreter, declared.clauses, self._state, before)
-        except Fault as fault:
-            return PropertyResult(declared.name, declared.kind, Status.UNKNOWN, at, message=fault.message)
+        except EvaluationError as error:
+            return PropertyResult(declared.name, declared.kind, Status.UNKNOWN, at, message=error.message)
         status = Status.VIOLATED if clauses else Status.HOLDS
         return PropertyResult(declared.name, declared.kind, status, at, clauses=clauses)
 

@@ -40,15 +40,15 @@ class End(Enum):
 
 # Subjects other than watches, whose subject is their position.
 DEADLOCK = -1
-FAULT = -2
+ERROR = -2
 
 
 @frozen
 class Found:
-    """A finding. `subject` is the position of a watch, `DEADLOCK` or `FAULT`; `run` shows it.
+    """A finding. `subject` is the position of a watch, `DEADLOCK` or `ERROR`; `run` shows it.
 
-    For a watch on steps, the last two states of the run are the step. For a fault, an expression or a step property is
-    undefined in the last state. The last state of a violation or fault can be outside of a constraint.
+    For a watch on steps, the last two states of the run are the step. For an error, an expression or a step property is
+    undefined in the last state. The last state of a violation or error can be outside of a constraint.
     """
 
     subject: int

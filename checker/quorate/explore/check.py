@@ -9,14 +9,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.agenda import instance_agenda
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
-from quorate.explore.liveness.results import of_fault
+from quorate.explore.liveness.results import of_error
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.reporting.coverage import coverage_of
@@ -118,7 +118,7 @@ def _liveness_results(
         return LivenessResults(())
     if (runs := engine.fair_runs) is None or Preserves.FAIRNESS not in answer.preserves:
         why = f"the engine `{answer.engine}` does not check liveness"
-    elif answer.end is not End.COMPLETE or any(found.subject == FAULT for found in answer.found):
+    elif answer.end is not End.COMPLETE or any(found.subject == ERROR for found in answer.found):
         why = "the search did not cover all states"
     elif answer.view is not None and answer.view.doubt is not None:
         why = "the view may hide runs; check it in an instance without `view`"
@@ -189,11 +189,11 @@ def to_verdict(
         answer = replace(answer, found=grouped(question, answer.found))
     liveness = liveness or LivenessResults(())
     instance = question.interpreter.instance
-    if any(found.subject == FAULT for found in answer.found) and reach.assurance is not Assurance.SAMPLED:
+    if any(found.subject == ERROR for found in answer.found) and reach.assurance is not Assurance.SAMPLED:
         # The states after an undefined step are not explored.
         reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason="an operation is undefined")
     unconfirmed = answer.unconfirmed if isinstance(answer, ReducedAnswer) else frozenset()
-    if unconfirmed and (FAULT in unconfirmed or answer.end is End.FOUND):
+    if unconfirmed and (ERROR in unconfirmed or answer.end is End.FOUND):
         reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
     results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
     census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
@@ -244,7 +244,7 @@ _UNCONFIRMED = "not decided: the run that was found does not fit the declared ne
 
 
 def _doubt(question: Problem, subjects: frozenset[int]) -> str:
-    names = ("an undefined operation" if s == FAULT else question.goals[s].name for s in sorted(subjects))
+    names = ("an undefined operation" if s == ERROR else question.goals[s].name for s in sorted(subjects))
     return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine native`)"
 
 
@@ -282,8 +282,8 @@ def _results(
     ]
     if question.deadlock:
         results.append(_deadlock(question, by_subject.get(DEADLOCK), reach))
-    if (fault := by_subject.get(FAULT)) is not None:
-        results.append(undefined(question, fault.run))
+    if (error := by_subject.get(ERROR)) is not None:
+        results.append(undefined(question, error.run))
     return tuple(results)
 
 
@@ -329,7 +329,7 @@ def _deadlock(question: Problem, found: Found | None, reach: Extent) -> Property
 def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
     interpreter = question.interpreter
-    fault = question.fault_after(run)
-    if fault is None:
+    error = question.error_after(run)
+    if error is None:
         raise NotARun("the reported run does not end in an undefined operation")
-    return of_fault(interpreter, run, fault)
+    return of_error(interpreter, run, error)

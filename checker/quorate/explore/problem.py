@@ -8,15 +8,15 @@ from math import inf
 from typing import Literal
 
 from quorate.explore.agenda import checked_claims
-from quorate.explore.answer import DEADLOCK, FAULT
+from quorate.explore.answer import DEADLOCK, ERROR
 from quorate.explore.capabilities import Preserves
 from quorate.explore.progress import Progress
 from quorate.explore.reporting.vacuity import probes
 from quorate.explore.visited import Visited
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.witness import fault_in_step
+from quorate.interpret.witness import error_in_step
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.branches import Marked
@@ -52,7 +52,7 @@ class Goal:
 
 @frozen
 class Problem:
-    """The input of one search. A *subject* is something to find: an index into `goals`, `DEADLOCK` or `FAULT`."""
+    """The input of one search. A *subject* is something to find: an index into `goals`, `DEADLOCK` or `ERROR`."""
 
     interpreter: Interpreter
     goals: tuple[Goal, ...] = ()
@@ -89,14 +89,14 @@ class Problem:
             return state
         try:
             values = [self.interpreter.evaluate(value, state) for value in self.view.values]
-        except Fault:
+        except EvaluationError:
             return None
         return (*(state[i] for i in self.view.visible), *values, state[-1])
 
     @property
     def subjects(self) -> tuple[int, ...]:
         """All subjects, in the order in which compiled code numbers its findings."""
-        return DEADLOCK, FAULT, *range(len(self.goals))
+        return DEADLOCK, ERROR, *range(len(self.goals))
 
     def initial(self) -> Iterator[State]:
         """The states in which the search begins."""
@@ -107,15 +107,15 @@ class Problem:
         return subject >= 0 and subject != self.target and self.goals[subject].kind == "waypoint"
 
     def findings(self, run: Sequence[State], goals: Iterable[int]) -> Iterator[int]:
-        """Those of these goals that the last state or step of a run shows, and `FAULT` for each that is undefined."""
+        """Those of these goals that the last state or step of a run shows, and `ERROR` for each that is undefined."""
         for subject in goals:
             goal = self.goals[subject]
             if goal.kind == "step" and len(run) == 1:
                 continue
             try:
                 holds = self.interpreter.holds(goal.clauses, run[-1], run[-2] if goal.kind == "step" else None)
-            except Fault:
-                yield FAULT
+            except EvaluationError:
+                yield ERROR
             else:
                 if holds is not goal.is_violation:
                     yield subject
@@ -126,16 +126,16 @@ class Problem:
 
     def shows(self, subject: int, run: Sequence[State]) -> bool:
         """Whether the end of a run shows a subject. An undefined goal is not shown."""
-        if subject == FAULT:
-            return self.fault_after(run) is not None
+        if subject == ERROR:
+            return self.error_after(run) is not None
         if subject != DEADLOCK:
             return subject in self.findings(run, (subject,))
         try:
             return self.interpreter.is_stuck(run[-1]) and not self.interpreter.may_stop(run[-1])
-        except Fault:
+        except EvaluationError:
             return False
 
-    def fault_after(self, run: Sequence[State]) -> Fault | None:
+    def error_after(self, run: Sequence[State]) -> EvaluationError | None:
         """The undefined operation at the end of a run, in a formula or a step that a search evaluates there.
 
         Outside of a constraint, a search looks only for violations. It needs `terminal` only to decide a deadlock.
@@ -151,14 +151,14 @@ class Problem:
                 interpreter.may_stop(last)
             for value in self.view.values if self.view and is_explored else ():
                 interpreter.evaluate(value, last)
-        except Fault as fault:
-            return fault
-        return fault_in_step(interpreter, last) if is_explored else None
+        except EvaluationError as error:
+            return error
+        return error_in_step(interpreter, last) if is_explored else None
 
     def step_shows(self, subject: int, before: State, after: State) -> bool:
         """Like `shows`, for a step that a constraint may cut. So it looks at no `reachable`, and at no next step."""
-        if subject == FAULT:
-            return FAULT in self.cut_findings(before, after)
+        if subject == ERROR:
+            return ERROR in self.cut_findings(before, after)
         return self.goals[subject].is_violation and self.shows(subject, (before, after))
 
     @property
@@ -248,7 +248,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     witnesses = (i for i, goal in enumerate(goals) if goal.kind == "reachable")
     continues = unexpected or counted or whole or not violations
     enough = frozenset() if continues else frozenset((*violations.values(), *witnesses))
-    return replace(exhaustive, stop_on=unexpected | {FAULT}, enough=enough)
+    return replace(exhaustive, stop_on=unexpected | {ERROR}, enough=enough)
 
 
 def first_state(interpreter: Interpreter) -> State:

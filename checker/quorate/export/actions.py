@@ -111,8 +111,8 @@ class Actions:
                     return []
                 parts = condition.items if isinstance(condition, ir.And) else (condition,)
                 return [replace(item, condition=part) for part in parts]
-            case Define(_, value, span, history) if ir.is_assertion(value):  # TLC does not evaluate an unused name
-                return [Guard(value, span, history)]
+            case Define(_, value, span, is_ghost) if ir.is_assertion(value):  # TLC does not evaluate an unused name
+                return [Guard(value, span, is_ghost)]
             case Choose(_, where) if where is not None:
                 return [replace(item, where=None), *self._split(Guard(where, item.span))]
             case _:
@@ -181,7 +181,7 @@ class Actions:
         return self.test(_limit(bound), scope)
 
     def _update(self, update: Update, scope: TlaScope) -> Formula:
-        value = self.expressions.term(update.value, replace(scope, guarded=not update.history))
+        value = self.expressions.term(update.value, replace(scope, guarded=not update.is_ghost))
         return equation(f"{self._name(update.variable)}'", value)
 
     def _name(self, variable: str) -> str:
@@ -234,8 +234,8 @@ class Actions:
     def _bounds(self, item: Item, place: PathPosition) -> list[ir.Expr]:
         """The new conditions under which the evaluation of an item stays within the orders of the instance."""
         match item:
-            case Guard(value, _, history) | Define(_, value, _, history) | Check(_, value, _, history):
-                read = () if history else (value,)
+            case Guard(value, _, is_ghost) | Define(_, value, _, is_ghost) | Check(_, value, _, is_ghost):
+                read = () if is_ghost else (value,)
             case Bound(value):
                 read = (value,)
             case Choose(binder):
@@ -245,7 +245,7 @@ class Actions:
         return self._new(read, place)
 
     def _update_bounds(self, path: Path, place: PathPosition) -> list[ir.Expr]:
-        return self._new([update.value for update in path.updates if not update.history], place)
+        return self._new([update.value for update in path.updates if not update.is_ghost], place)
 
     def _new(self, values: Iterable[ir.Expr], place: PathPosition) -> list[ir.Expr]:
         found = dict.fromkeys(c for value in values for c in self.expressions.bounds.conditions(value))
@@ -325,7 +325,7 @@ def _if_any(cases: list[Formula], passed: list[Formula]) -> list[Formula]:
 
 def _scope(item: Guard | Define, place: PathPosition) -> TlaScope:
     """In ghost updates, no guard ensures that an operation stays within its order."""
-    return replace(place.scope, guarded=not item.history)
+    return replace(place.scope, guarded=not item.is_ghost)
 
 
 def _is_disabled(path: Path) -> bool:

@@ -83,8 +83,8 @@ class ConstantValues:
             self.elements[model_value] = self._unused(model_value)
         return self.elements[model_value]
 
-    def _unused(self, wish: str) -> str:
-        return self.names.local(wish, (*self.elements.values(), *self.definitions))
+    def _unused(self, name_hint: str) -> str:
+        return self.names.local(name_hint, (*self.elements.values(), *self.definitions))
 
 
 class _Literals:

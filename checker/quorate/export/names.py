@@ -85,11 +85,11 @@ def module_name(name: str) -> str:
     return _unused((name,), RESERVED | {name} if same_file else RESERVED)
 
 
-def _unused(wishes: Iterable[str], taken: Container[str]) -> str:
-    """The first wish that is not taken, or the last one with a number."""
+def _unused(name_hints: Iterable[str], taken: Container[str]) -> str:
+    """The first name_hint that is not taken, or the last one with a number."""
     name = ""
-    for wish in wishes:
-        name = identifier(wish)
+    for name_hint in name_hints:
+        name = identifier(name_hint)
         if name not in taken:
             return name
     number = 2
@@ -103,8 +103,8 @@ def names_of(spec: ir.Spec, module: str) -> Names:
     taken = {*RESERVED, module}
     given: dict[tuple[str, str], str] = {}
 
-    def add(kind: str, name: str, *wishes: str) -> None:
-        given[kind, name] = _unused(wishes or (name,), taken)
+    def add(kind: str, name: str, *name_hints: str) -> None:
+        given[kind, name] = _unused(name_hints or (name,), taken)
         taken.add(given[kind, name])
 
     for declared in (*spec.sorts, *spec.orders, *spec.quorums, *spec.enums, *spec.records, *spec.messages):

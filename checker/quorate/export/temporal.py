@@ -138,7 +138,7 @@ class Temporal:
         return [action for action in others if self._written(action.qualified) & written]
 
     def _written(self, action: str) -> frozenset[str]:
-        return frozenset(u.variable for path in self.actions.paths[action] for u in path.updates if not u.history)
+        return frozenset(u.variable for path in self.actions.paths[action] for u in path.updates if not u.is_ghost)
 
     def _only_by(self, avoided: Avoided, scope: TlaScope) -> Tla:
         """Whether a step is an avoided one, and no other step has the same effect."""

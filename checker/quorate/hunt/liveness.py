@@ -33,16 +33,16 @@ from quorate.hunt.rounds import (
     Hunt,
 )
 from quorate.hunt.strategies import draw_strategy, usual_strategy
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.native.engine import EVERY, step_work
 from quorate.native.fair_goals import FairGoals
-from quorate.native.kernels import MOST_ROOM, compiling
+from quorate.native.kernels import MOST_CAPACITY, compiling
 from quorate.native.library import SearchEnd
-from quorate.native.walks.walker import WalkResult, WalkTask, first_room
+from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.verdict import PropertyResult, Status
@@ -74,7 +74,7 @@ class _Graph:
         self.confirmation, self.interpreter = confirmation, confirmation.steps.interpreter
         self._walker: FairWalker | None = None
         self.step_work = 0
-        self._room, self._rounds, self._may_grow_from = first_room(self.interpreter.spec), 0, TURN
+        self._capacity, self._rounds, self._may_grow_from = first_capacity(self.interpreter.spec), 0, TURN
 
     @cached_property
     def goals(self) -> FairGoals:
@@ -90,8 +90,10 @@ class _Graph:
         return self.interpreter.some_initial(MOST_STARTS // 4, chance) if few is None else few
 
     def walker(self, starts: Sequence[State]) -> FairWalker:
-        if self._walker is None or self._walker.program.room < self._room:
-            self._walker = FairWalker.compiled(Problem(self.interpreter, tuple(self.goals.goals)), self._room, starts)
+        if self._walker is None or self._walker.program.capacity < self._capacity:
+            self._walker = FairWalker.compiled(
+                Problem(self.interpreter, tuple(self.goals.goals)), self._capacity, starts
+            )
             self.step_work = step_work(self._walker.program)
         return self._walker
 
@@ -100,7 +102,7 @@ class _Graph:
         self._rounds += 1
         is_full = STEPS_PER_DROPPED * result.dropped > result.steps
         if is_full and self._rounds >= self._may_grow_from and self._walker is not None:
-            self._room = min(2 * self._walker.program.room, MOST_ROOM)
+            self._capacity = min(2 * self._walker.program.capacity, MOST_CAPACITY)
             self._may_grow_from = WAIT_FACTOR * self._rounds + TURN
 
 
@@ -275,7 +277,7 @@ class LivenessHunt:
         hunted.idle = hunted.idle + 1 if result.ending is SearchEnd.COMPLETE else 0
         confirmation = hunted.graph.confirmation
         for clause, run in runs:
-            with suppress(Fault):  # a step beside the loop is undefined, which the hunt for safety reports
+            with suppress(EvaluationError):  # a step beside the loop is undefined, which the hunt for safety reports
                 if found := confirmation.confirmed(hunted.property_, clause, run):
                     self.violated[found.name] = found
                     return True

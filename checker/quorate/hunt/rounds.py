@@ -28,9 +28,9 @@ from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strate
 from quorate.interpret.interpreter import State
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY, step_work
-from quorate.native.kernels import MOST_ROOM
+from quorate.native.kernels import MOST_CAPACITY
 from quorate.native.library import SearchEnd
-from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_room
+from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_capacity
 from quorate.support import machine
 from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, stop_for
 from quorate.support.frozen import frozen
@@ -134,7 +134,7 @@ class _Hunter:
     def run(self) -> End:
         with ThreadPoolExecutor(self.threads) as self.pool:
             try:
-                self._compile(first_room(self.question.interpreter.spec))
+                self._compile(first_capacity(self.question.interpreter.spec))
                 while (end := self._advance()) is None:
                     pass
             except STOPS as stop:
@@ -147,11 +147,11 @@ class _Hunter:
                 self._count(each)
         return End.FOUND if self._has_enough() and end is not End.INTERRUPTED else end
 
-    def _compile(self, room: int) -> None:
+    def _compile(self, capacity: int) -> None:
         """Go on with lists of this capacity. Rounds that are not counted yet start again."""
         while self.pending:
             self.pending.pop().walking.stop()
-        self.walker = NoveltyWalker.compiled(self.question, room, self._starts(0))
+        self.walker = NoveltyWalker.compiled(self.question, capacity, self._starts(0))
         self.compilers.close()
         self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker)))
         self.unchanged_since = self.number, self.steps, self.dropped
@@ -230,8 +230,10 @@ class _Hunter:
             return End.COMPLETE
         if result.ending is SearchEnd.MEMORY and not result.steps:
             return End.MEMORY
-        if (result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()) and self.walker.program.room < MOST_ROOM:
-            self._compile(2 * self.walker.program.room)
+        if (
+            result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()
+        ) and self.walker.program.capacity < MOST_CAPACITY:
+            self._compile(2 * self.walker.program.capacity)
         return None
 
     def _needs_longer_lists(self) -> bool:
@@ -250,7 +252,7 @@ class _Hunter:
         found = [Found(subject, self._shrunk(subject, budget, stops)) for subject in self.found]
         end = End.INTERRUPTED if "interrupted" in stops else end
         dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
-        dropped += f": their capacity grows as needed, up to {MOST_ROOM:,} items"
+        dropped += f": their capacity grows as needed, up to {MOST_CAPACITY:,} items"
         notes = [dropped] if self.dropped and end not in (End.FOUND, End.COMPLETE) else []
         if "time" in stops and end is End.FOUND:
             notes.append("the time ran out while the run was made shorter")

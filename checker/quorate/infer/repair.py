@@ -161,7 +161,7 @@ class _Session:
                 steps: list[Callable[[_Failing], None]] = [fallbacks.reopen, fallbacks.require, fallbacks.enlarge]
                 if number > 0 and all(o.status is Status.UNKNOWN for o in failing):
                     undecided.append((len(failing), patch))
-                    steps += [fallbacks.probe, fallbacks.narrow]
+                    steps += [fallbacks.try_larger_scopes, fallbacks.narrow]
                     if patch is not None and len(undecided) <= _AVOIDING_ROUNDS:
                         steps.append(partial(fallbacks.avoid, names=patch.names))
                 before = fallbacks.additions()

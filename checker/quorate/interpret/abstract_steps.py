@@ -9,7 +9,7 @@ from typing import assert_never
 
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.support.frozen import frozen
@@ -58,7 +58,7 @@ class _Trying:
         start = _parts(tuple(before))
         real = start ^ _parts(tuple(after))
         for names, blocked in self._choices(step.body, {}, ()):
-            with suppress(Fault):
+            with suppress(EvaluationError):
                 results = [self._value(result(effect), names) for effect in step.effects]
                 missed = tuple(e for e, one, other in zip(step.effects, results, after, strict=True) if one != other)
                 own = start ^ _parts(tuple(results))
@@ -71,7 +71,7 @@ class _Trying:
             yield names, blocked
             return
         line, rest = body[0], body[1:]
-        with suppress(Fault):
+        with suppress(EvaluationError):
             match line:
                 case ir.Require(condition):
                     yield from self._choices(
@@ -87,7 +87,7 @@ class _Trying:
                     assert_never(line)
 
     def _holds(self, condition: ir.Expr, names: Env) -> bool:
-        with suppress(Fault):
+        with suppress(EvaluationError):
             return bool(self._value(condition, names))
         return False
 

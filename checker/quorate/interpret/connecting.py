@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD, PICKS
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.execute import ends
 from quorate.interpret.interpreter import Interpreter, State, Taken
 
@@ -67,7 +67,7 @@ def _attempts(
             return
         try:
             values = interpreter.choices(parameters[bound], state, names, state)
-        except Fault:
+        except EvaluationError:
             return
         for value in select(values):
             yield from completed({**names, parameters[bound].uid: value}, bound + 1)

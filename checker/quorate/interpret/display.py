@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import types as ty
 from quorate.language.element_names import prefixes
 from quorate.language.ir import Spec, UnionDecl
@@ -76,7 +76,7 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
 def _in_order(domains: Domains, item: ty.Type, items: Value) -> list[Value]:
     try:
         return sorted(items, key=domains.key(item))
-    except Fault:  # opaque values cannot be compared
+    except EvaluationError:  # opaque values cannot be compared
         return sorted(items, key=lambda x: show(to_value(domains, item, x)))
 
 

@@ -17,7 +17,7 @@ from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.nesting import stack_limit
 
 
-class Fault(Exception):
+class EvaluationError(Exception):
     """An undefined operation, or a value outside its range: an error in the spec at `span`."""
 
     def __init__(self, code: str, message: str, span: Span, kind: Literal["undefined", "range"] = "undefined") -> None:
@@ -26,7 +26,7 @@ class Fault(Exception):
 
     @property
     def diagnostic(self) -> Diagnostic:
-        """The fault as an error in the file, for expressions that are evaluated before any run starts."""
+        """The diagnostic, for expressions that are evaluated before any run starts."""
         return Diagnostic(self.code, self.message, self.span)
 
 
@@ -38,14 +38,15 @@ class CutOff(Exception):
         self.bound, self.span = bound, span
 
     @property
-    def fault(self) -> Fault:
+    def error(self) -> EvaluationError:
         """The corresponding error for an expression outside of steps, such as a property."""
         message = f"`{self.span.text}` goes past the {self.bound}: orders are finite in an instance"
-        return Fault("Q0607", message, self.span)
+        return EvaluationError("Q0607", message, self.span)
 
 
 def try_the_rest(rest: Iterator[Value], uid: int, e: Env, body: Callable[..., object], *arguments: object) -> None:
-    """Evaluate the body of a loop for the elements after one that was cut off. Raises Fault if one is undefined.
+    """Evaluate the body of a loop for the elements after one that was cut off. Raises EvaluationError if one is
+    undefined.
 
     So a bound does not hide an undefined operation at another element, and the order of the elements does not matter.
     """

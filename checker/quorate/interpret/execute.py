@@ -11,7 +11,7 @@ from typing import TypeAlias, assert_never
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import PICKS, Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.language import ir
 from quorate.support.frozen import frozen
 
@@ -19,12 +19,15 @@ from quorate.support.frozen import frozen
 WorkingState: TypeAlias = list[Value]
 
 # One outcome of a body: the new state and the bound names, or the exception that stopped the step.
-BodyEnd: TypeAlias = tuple[WorkingState, Env] | CutOff | Fault
+BodyEnd: TypeAlias = tuple[WorkingState, Env] | CutOff | EvaluationError
 
 
 @frozen
 class Straight:
-    """A statement with one outcome. `run` returns False if the step is disabled; it may raise CutOff or Fault."""
+    """A statement with one outcome.
+
+    `run` returns False if the step is disabled; it may raise CutOff or EvaluationError.
+    """
 
     run: Callable[[WorkingState, Env], bool]
 
@@ -52,7 +55,7 @@ class Executor:
     def step(self, action: ir.ActionDecl) -> CompiledBody:
         """The code of an action: its body, then its ghost updates."""
         body = [self._statement(statement) for statement in action.body]
-        return _in_turn([*body, _uncut(self.block(action.history))] if action.history else body)
+        return _in_turn([*body, _uncut(self.block(action.ghost_updates))] if action.ghost_updates else body)
 
     def block(self, statements: Sequence[ir.Statement]) -> CompiledBody:
         """The code that runs the statements in order."""
@@ -89,7 +92,7 @@ class Executor:
         def assign_inside(s: WorkingState, e: Env) -> bool:
             new = value(s, e)
             if found := outside and outside(new):
-                raise range_fault(statement.variable, found, statement)
+                raise range_error(statement.variable, found, statement)
             s[index] = new
             return True
 
@@ -103,7 +106,7 @@ class Executor:
         def pick(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
             try:
                 values = choices(s, e)
-            except (CutOff, Fault) as stop:
+            except (CutOff, EvaluationError) as stop:
                 yield stop
                 return
             for value in values:
@@ -112,7 +115,7 @@ class Executor:
                 try:
                     if where is None or where(s, mine):
                         yield list(s), mine
-                except (CutOff, Fault) as stop:
+                except (CutOff, EvaluationError) as stop:
                     yield stop
 
         return Branching(pick)
@@ -145,22 +148,22 @@ def _in_turn(codes: Sequence[CompiledBody]) -> CompiledBody:
     return Straight(run)
 
 
-def _uncut(history: CompiledBody) -> CompiledBody:
-    """Ghost updates. They must not disable the step, so going past the end of an order is a fault in them."""
-    assert isinstance(history, Straight), "ghost updates have no `pick`"
-    straight = history.run
+def _uncut(updates: CompiledBody) -> CompiledBody:
+    """Ghost updates. They must not disable the step, so going past the end of an order is an error in them."""
+    assert isinstance(updates, Straight), "ghost updates have no `pick`"
+    straight = updates.run
 
     def run(s: WorkingState, e: Env) -> bool:
         try:
             return straight(s, e)
         except CutOff as cut:
-            raise cut.fault from None
+            raise cut.error from None
 
     return Straight(run)
 
 
 def preceded(first: Callable[[WorkingState, Env], None], code: CompiledBody) -> CompiledBody:
-    """The code with a function that runs before it. The function may raise CutOff or Fault."""
+    """The code with a function that runs before it. The function may raise CutOff or EvaluationError."""
     if isinstance(code, Straight):
         straight = code.run
 
@@ -174,7 +177,7 @@ def preceded(first: Callable[[WorkingState, Env], None], code: CompiledBody) -> 
     def branches(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
         try:
             first(s, e)
-        except (CutOff, Fault) as stop:
+        except (CutOff, EvaluationError) as stop:
             yield stop
             return
         yield from branching(s, e)
@@ -200,7 +203,7 @@ def _walk(codes: Sequence[CompiledBody], i: int, s: WorkingState, e: Env) -> Ite
         try:
             if not code.run(s, e):
                 return
-        except (CutOff, Fault) as stop:
+        except (CutOff, EvaluationError) as stop:
             yield stop
             return
     yield s, e
@@ -213,7 +216,7 @@ def _within(condition: Callable[[StateValues, Env], bool], cut: CutOff) -> Compi
         except CutOff as end:
             where = "in a formula about steps, or in a constraint with a recursion or a `reach`"
             what = f"`{end.span.text}` goes past the {end.bound} {where}"
-            raise Fault("Q0607", f"{what}; check first that there is a greater element", end.span) from None
+            raise EvaluationError("Q0607", f"{what}; check first that there is a greater element", end.span) from None
         if not inside:
             raise CutOff(cut.bound, cut.span)
         return True
@@ -245,7 +248,7 @@ def _choice(branches: list[tuple[Eval, CompiledBody]], otherwise: CompiledBody) 
     def branch(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
         try:
             body = chosen(s, e)
-        except (CutOff, Fault) as stop:
+        except (CutOff, EvaluationError) as stop:
             yield stop
             return
         yield from ends(body, s, e)
@@ -253,8 +256,10 @@ def _choice(branches: list[tuple[Eval, CompiledBody]], otherwise: CompiledBody) 
     return Branching(branch)
 
 
-def range_fault(name: str, found: tuple[int, int, int], at: ir.Assign | ir.VariableDecl | ir.ConstantDecl) -> Fault:
-    """The fault for a value that contains an integer outside its range."""
+def range_error(
+    name: str, found: tuple[int, int, int], at: ir.Assign | ir.VariableDecl | ir.ConstantDecl
+) -> EvaluationError:
+    """The error for a value that contains an integer outside its range."""
     value, low, high = found
     what = "range " + (f"{low}..{high}" if low <= high else f"{low}..{high}, which is empty")
-    return Fault("Q0609", f"`{name}` would get {value}, which is outside its {what}", at.span, "range")
+    return EvaluationError("Q0609", f"`{name}` would get {value}, which is outside its {what}", at.span, "range")

@@ -13,7 +13,7 @@ from typing import Protocol
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.initial_steps import Conjunct, Place, Tries, Values, with_value
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -95,7 +95,7 @@ class SequenceSearch:
     def _parts(self, length: int) -> list[tuple[int, Conjunct]]:
         """The parts of the conjuncts before the first that may be undefined, with the number of items of each."""
         found: list[tuple[int, Conjunct]] = []
-        with suppress(_MayBeUndefined, Fault):
+        with suppress(_MayBeUndefined, EvaluationError):
             for each in self.conjuncts:
                 parts = self.formulas.split(self._with_length(each.formula, each.names, length), each.names)
                 found += [(self._needed(part.formula, part.names, length), part) for part in parts]
@@ -123,7 +123,7 @@ class SequenceSearch:
         return free(expr) <= names.keys() and self.formulas.is_fixed(expr)
 
     def _needed(self, expr: ir.Expr, names: Env, length: int) -> int:
-        """The last position on which the value can depend, or 0. Raises _MayBeUndefined or Fault."""
+        """The last position on which the value can depend, or 0. Raises _MayBeUndefined or EvaluationError."""
         match expr:
             case _ if self._is_constant(expr, names):
                 self.formulas.value(expr, names)

@@ -33,7 +33,8 @@ class Solutions:
     """The solutions in one world: the results of the steps `rest` from each of the `beginnings`.
 
     `rest` is a suffix of the plan, of at most `deferrable` steps that are `Enumerate` or a total `Filter`. If it is
-    empty, the beginnings are the solutions. The constructor raises Fault, and all methods can raise SpecError (Q0508).
+    empty, the beginnings are the solutions. The constructor raises EvaluationError, and all methods can raise SpecError
+    (Q0508).
     """
 
     def __init__(self, plan: Sequence[Step], start: Values, span: Span, deferrable: int = 0) -> None:

@@ -18,7 +18,7 @@ from functools import cache
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.initial_sequences import SequenceSearch
 from quorate.interpret.initial_solutions import Solutions
 from quorate.interpret.initial_steps import (
@@ -78,7 +78,7 @@ class InitialPredicate:
     unknown: dict[str, int]
 
     def solutions(self) -> Solutions:
-        """Raises Fault if a formula is undefined, and SpecError (Q0508) if there are too many values to try."""
+        """Raises EvaluationError if a formula is undefined, and SpecError (Q0508) for too many values to try."""
         spec, start = self.analysis.spec, self.start
         for number in self.unknown.values():
             start = with_value(start, (number,), self._blank(spec.variables[number].type))
@@ -113,7 +113,7 @@ class InitialPredicate:
                     return self.split(then if self.value(condition, names) else otherwise, names, calls)
                 case ir.Call(name, arguments) if name not in calls and all(map(self.is_fixed, arguments)):
                     return self.split(*self._unfolded(formula, names), calls | {name})
-        except Fault:
+        except EvaluationError:
             pass  # an earlier conjunct may prevent the evaluation
         return [Conjunct(formula, names)]
 
@@ -132,7 +132,7 @@ class InitialPredicate:
         """Whether the expression is defined for all unknown values. Its parts that read none are evaluated."""
         if self.analysis.total(expr) or self.place(expr, names) is not None:
             return True
-        with suppress(Fault):
+        with suppress(EvaluationError):
             match expr:
                 case _ if self.is_fixed(expr):
                     self.value(expr, names)
@@ -206,7 +206,7 @@ class InitialPredicate:
                 if isinstance(type_, ty.Map) and self.is_fixed(key) and free(key) <= names.keys():
                     try:
                         position = self.domains.position(type_.key, key.span)(self.value(key, names))
-                    except Fault:
+                    except EvaluationError:
                         return None
                     return None if position is None else (*whole, position)
         return None

@@ -81,7 +81,7 @@ Step: TypeAlias = Enumerate | Filter | Solve
 
 
 def run(plan: Sequence[Step], start: Values, tries: Tries) -> Iterator[Values]:
-    """The results of a plan, depth first. Raises OutOfTries and Fault."""
+    """The results of a plan, depth first. Raises OutOfTries and EvaluationError."""
     path: list[Iterator[Values]] = [iter((start,))]
     while path:
         values = next(path[-1], None)

@@ -14,7 +14,7 @@ from quorate.interpret.closures import Eval
 from quorate.interpret.display import element, to_value
 from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
 from quorate.interpret.evaluate import Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
@@ -499,10 +499,10 @@ def _constant(value: Eval) -> Any:
     """The value of a constant expression. Raises SpecError if it is undefined."""
     try:
         return value((), {})
-    except Fault as fault:
-        raise SpecError([fault.diagnostic]) from None
+    except EvaluationError as error:
+        raise SpecError([error.diagnostic]) from None
     except CutOff as cut:
-        raise SpecError([cut.fault.diagnostic]) from None
+        raise SpecError([cut.error.diagnostic]) from None
 
 
 def _has_integers(type_: ty.Type) -> bool:

@@ -17,8 +17,8 @@ from quorate.bounds import Bound, Constraint, EndOf
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import OLD, PICKS, Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
-from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
+from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_error
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.initial_solutions import Solutions
 from quorate.interpret.initial_states import InitialPredicate
@@ -54,15 +54,15 @@ class CutStep:
 
 @frozen
 class FailedStep:
-    """An undefined step: the number of its action, the parameters chosen so far, and the fault."""
+    """An undefined step: the number of its action, the parameters chosen so far, and the error."""
 
     action: int
     choices: tuple[tuple[ir.Binder, Value], ...]
-    fault: Fault
+    error: EvaluationError
 
 
 # The outcome of a step: the new state, or the exception that stopped it.
-_Out: TypeAlias = list[Value] | CutOff | Fault
+_Out: TypeAlias = list[Value] | CutOff | EvaluationError
 
 # Receives each outcome of an action: the number of the action, the outcome, and the bound names.
 _Emit: TypeAlias = Callable[[int, _Out, Env], None]
@@ -141,7 +141,7 @@ class Interpreter:
         if not any(isinstance(bound, Constraint) for bound in found.cut) or self.beyond is None:
             return found
         cut = self.beyond.expand(state)
-        return replace(found, faulty=found.faulty or cut.faulty, beyond=[after for _, after in cut.steps])
+        return replace(found, has_error=found.has_error or cut.has_error, beyond=[after for _, after in cut.steps])
 
     def is_stuck(self, state: State) -> bool:
         """Whether no step but faults is enabled, cut or undefined. This is a deadlock unless the state `may_stop`.
@@ -151,7 +151,10 @@ class Interpreter:
         return self.machine(state).expand(state).stuck
 
     def may_stop(self, state: State) -> bool:
-        """Whether a `terminal` property holds, so that a state without steps is not a deadlock. Raises Fault."""
+        """Whether a `terminal` property holds, so that a state without steps is not a deadlock.
+
+        Raises EvaluationError.
+        """
         terminal = [p for p in self.spec.properties if p.kind == "terminal"]
         return any(self.holds(p.clauses, state) for p in terminal)
 
@@ -170,16 +173,16 @@ class Interpreter:
         return iter(()) if self.beyond is None else self.beyond.steps(state)
 
     def evaluate(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Any:
-        """The value of an expression in a state, for these bound names. Raises Fault."""
+        """The value of an expression in a state, for these bound names. Raises EvaluationError."""
         return self.machine(state).clause(expr)(state, {**(names or {}), OLD: old})
 
     def choices(self, binder: ir.Binder, state: State, names: Env, old: State | None = None) -> Sequence[Value]:
-        """The values that a binder ranges over in a state. Raises Fault."""
+        """The values that a binder ranges over in a state. Raises EvaluationError."""
         values: Sequence[Value] = self.machine(state).choices(binder)(state, {**names, OLD: old})
         return values
 
     def holds(self, clauses: Sequence[ir.Expr], state: State, old: State | None = None) -> bool:
-        """Whether all clauses are true in a state, or for the step from `old` to it. Raises Fault."""
+        """Whether all clauses are true in a state, or for the step from `old` to it. Raises EvaluationError."""
         machine, env = self.machine(state), {OLD: old}
         return all(machine.clause(clause)(state, env) for clause in clauses)
 
@@ -222,7 +225,7 @@ class Interpreter:
         """Whether all constraints on states are defined and true in the state."""
         try:
             return self.holds(on_states(self.instance.decl.constraints), state)
-        except Fault:
+        except EvaluationError:
             return False
 
     def is_cut_off(self, run: Sequence[State]) -> bool:
@@ -303,8 +306,8 @@ class Machine:
         predicate = InitialPredicate(self.domains, Analysis(self.spec), self.clause, self.choices, given, unknown)
         try:
             return predicate.solutions()
-        except Fault as fault:
-            raise SpecError([fault.diagnostic]) from None
+        except EvaluationError as error:
+            raise SpecError([error.diagnostic]) from None
 
     def given(self, world: int) -> State:
         """The declared initial values, and None for `any`. Raises SpecError if one is undefined."""
@@ -318,16 +321,16 @@ class Machine:
             value = self.clause(variable.initial)(empty, {})
             outside = self.domains.outside(variable.type)
             if found := outside and outside(value):
-                raise range_fault(variable.name, found, variable)
-        except Fault as fault:
-            raise SpecError([fault.diagnostic]) from None
+                raise range_error(variable.name, found, variable)
+        except EvaluationError as error:
+            raise SpecError([error.diagnostic]) from None
         return value
 
     # --- steps --------------------------------------------------------------------------------------
 
     def expand(self, state: State) -> Expansion:
         steps: list[tuple[int, State]] = []
-        stops: list[tuple[int, CutOff | Fault]] = []
+        stops: list[tuple[int, CutOff | EvaluationError]] = []
 
         def emit(action: int, out: _Out, env: Env) -> None:
             if isinstance(out, list):
@@ -342,7 +345,7 @@ class Machine:
         if not stops:
             return Expansion(steps, only_faults=only_faults)
         cut = frozenset(stop.bound for _, stop in stops if isinstance(stop, CutOff))
-        return Expansion(steps, cut, any(isinstance(stop, Fault) for _, stop in stops), only_faults)
+        return Expansion(steps, cut, any(isinstance(stop, EvaluationError) for _, stop in stops), only_faults)
 
     def labelled(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
         found: list[Taken | CutStep | FailedStep] = []
@@ -355,7 +358,7 @@ class Machine:
                     found.append(Taken(action, choices + env.get(PICKS, ()), tuple(out)))
                 case CutOff():
                     found.append(CutStep(action, choices, out.bound))
-                case Fault():
+                case EvaluationError():
                     found.append(FailedStep(action, choices, out))
 
         for enter in self._actions:
@@ -380,7 +383,7 @@ def _for_each(uid: int, choices: Eval, inner: _Enter, number: int) -> _Enter:
     def enter(state: State, env: Env, emit: _Emit) -> None:
         try:
             values = choices(state, env)
-        except (CutOff, Fault) as stop:
+        except (CutOff, EvaluationError) as stop:
             emit(number, stop, env)
             return
         for value in values:
@@ -401,7 +404,7 @@ def _run(body: CompiledBody, number: int) -> _Enter:
             try:
                 if straight(work, env):
                     emit(number, work, env)
-            except (CutOff, Fault) as stop:
+            except (CutOff, EvaluationError) as stop:
                 emit(number, stop, env)
 
         return once
@@ -417,13 +420,13 @@ def _run(body: CompiledBody, number: int) -> _Enter:
 
 
 def defined(expr: Eval) -> Eval:
-    """The closure for an expression outside of steps, where going past the end of an order is a fault."""
+    """The closure for an expression outside of steps, where going past the end of an order is an error."""
 
     def value(state: Any, env: Env) -> Any:
         try:
             return expr(state, env)
         except CutOff as cut:
-            raise cut.fault from None
+            raise cut.error from None
 
     return value
 

@@ -9,7 +9,7 @@ from typing import Any
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import OLD, Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.execute import Executor
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, Machine, State, reads
@@ -49,10 +49,10 @@ class MeteredInterpreter(Interpreter):
 
 class _Machine(Machine):
     def expand_action(self, action: int, state: State) -> Expansion:
-        outcomes: list[list[Value] | CutOff | Fault] = []
+        outcomes: list[list[Value] | CutOff | EvaluationError] = []
         self._actions[action](state, {OLD: state}, lambda _, outcome, __: outcomes.append(outcome))
         steps = [(action, tuple(each)) for each in outcomes if isinstance(each, list)]
-        return Expansion(steps, faulty=any(isinstance(each, Fault) for each in outcomes))
+        return Expansion(steps, has_error=any(isinstance(each, EvaluationError) for each in outcomes))
 
 
 class _MeteredEvaluator(Evaluator):

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import cache
 
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import Fault, shallow
+from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.restored_runs import Columns, columns, instance_of, partial_state, whole_states
@@ -138,8 +138,8 @@ def _values(
             continue
         try:
             yield to_value(interpreter.domains(state), expr.type, interpreter.evaluate(expr, state))
-        except Fault as fault:
-            yield _Missing(fault.message)
+        except EvaluationError as error:
+            yield _Missing(error.message)
 
 
 def _asserted(spec: ir.Spec, variables: frozenset[str]) -> list[str]:

@@ -12,7 +12,7 @@ from typing import Any
 from quorate.interpret.abstract_steps import AbstractAttempt, closest, result
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import place, text
 from quorate.language import ir, types
@@ -32,7 +32,7 @@ def why_false(
     for clause in clauses:
         if not interpreter.holds([clause], state, old):
             if old is not None and (refinement := _stated_by(clause, interpreter.spec)) is not None:
-                with suppress(Fault):  # an image that does not decide the clause may be undefined
+                with suppress(EvaluationError):  # an image that does not decide the clause may be undefined
                     return _why_no_abstract_step(_Reasons(interpreter, state, old, flags=True), refinement)
             return (_explained(interpreter, clause, state, old, False),)
     return ()
@@ -75,7 +75,7 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
     found = _Found()
     if attempt.blocked:
         guard = attempt.blocked[0]
-        with suppress(Fault):
+        with suppress(EvaluationError):
             reasons.explain(guard, dict(names), False, found)
         witnesses = (*chosen, *found.witnesses.items())
         what = f"{text(guard.span)} to be within its range" if guard in step.ranges else text(guard.span)
@@ -125,18 +125,18 @@ def why_stuck(interpreter: Interpreter, state: State) -> str:
     return f"a fault may never happen, so {' or '.join(faults)} is no way out" if faults else ""
 
 
-def fault_in_step(interpreter: Interpreter, state: State) -> Fault | None:
+def error_in_step(interpreter: Interpreter, state: State) -> EvaluationError | None:
     """The undefined operation in a step from the state, also in one that a constraint cuts."""
     steps = (*interpreter.steps(state), *interpreter.steps_beyond(state))
     return next((_met_in(interpreter, state, step) for step in steps if isinstance(step, FailedStep)), None)
 
 
-def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> Fault:
-    """The fault, with the step that raised it in its message."""
-    domains, fault = interpreter.domains(state), failed.fault
+def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> EvaluationError:
+    """The error, with the step that raised it in its message."""
+    domains, error = interpreter.domains(state), failed.error
     chosen = ", ".join(f"{b.name} = {show(to_value(domains, b.type, value))}" for b, value in failed.choices)
     where = f"`{interpreter.spec.actions[failed.action].qualified}`" + (f" with {chosen}" if chosen else "")
-    return Fault(fault.code, f"{fault.message} (in {where})", fault.span, fault.kind)
+    return EvaluationError(error.code, f"{error.message} (in {where})", error.span, error.kind)
 
 
 def _explained(
@@ -149,7 +149,7 @@ def _explained(
     flags: bool = False,
 ) -> Clause:
     found = _Found()
-    with suppress(Fault):  # parts that do not decide the clause may be undefined; they are left out
+    with suppress(EvaluationError):  # parts that do not decide the clause may be undefined; they are left out
         _Reasons(interpreter, state, old, flags).explain(clause, names or {}, verdict, found)
     return Clause(text(clause.span), tuple(found.witnesses.items()), place(clause.span), found.because)
 

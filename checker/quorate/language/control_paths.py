@@ -51,11 +51,11 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Guard:
-    """A condition for taking the path. For `history`, see `Path`."""
+    """A condition for taking the path. For `is_ghost`, see `Path`."""
 
     condition: Expr
     span: Span = field(compare=False, repr=False)
-    history: bool = False
+    is_ghost: bool = False
 
 
 @frozen
@@ -69,12 +69,12 @@ class Bound:
 
 @frozen
 class Define:
-    """A local name for a value, which is evaluated here even if it is not used. For `history`, see `Path`."""
+    """A local name for a value, which is evaluated here even if it is not used. For `is_ghost`, see `Path`."""
 
     binder: Binder
     value: Expr
     span: Span = field(compare=False, repr=False)
-    history: bool = False
+    is_ghost: bool = False
 
 
 @frozen
@@ -90,13 +90,13 @@ class Choose:
 class Check:
     """The value assigned to `variable` must be defined and in range before the next item is evaluated.
 
-    Occurs only if a later item can disable the step or fail. For `history`, see `Path`.
+    Occurs only if a later item can disable the step or fail. For `is_ghost`, see `Path`.
     """
 
     variable: str
     value: Expr
     span: Span = field(compare=False, repr=False)
-    history: bool = False
+    is_ghost: bool = False
 
 
 Branch: TypeAlias = tuple[str, Span]
@@ -109,13 +109,13 @@ Item: TypeAlias = Guard | Bound | Define | Choose | Check
 class Update:
     """The change of one variable in a step.
 
-    `variable` has `value` after the step. `span` is its last assignment. For `history`, see `Path`.
+    `variable` has `value` after the step. `span` is its last assignment. For `is_ghost`, see `Path`.
     """
 
     variable: str
     value: Expr
     span: Span = field(compare=False, repr=False)
-    history: bool = False
+    is_ghost: bool = False
 
 
 @frozen
@@ -127,7 +127,7 @@ class Path:
     conditions in `limits`, which are bounds of an instance at the end of a body, read the state after the step.
     They are always defined. In the order of items and updates, the first failure is the one that the interpreter meets.
 
-    Items and updates with `history` come from ghost updates, which run after all guards have been passed. In them, a
+    Items and updates with `is_ghost` come from ghost updates, which run after all guards have been passed. In them, a
     step past the end of an order is an undefined operation. In other items, it disables the step.
     """
 
@@ -153,7 +153,7 @@ def paths(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
     """
     lowering = _Lowering(spec, itertools.count(-1, -1), action)
     body = lowering.run(action.body, _Progress({}, {}, (), (), ()))
-    done = [end for at in body for end in lowering.run(action.history, replace(at, history=True))]
+    done = [end for at in body for end in lowering.run(action.ghost_updates, replace(at, is_ghost=True))]
     return tuple(
         Path(
             action.qualified,
@@ -177,7 +177,7 @@ class _Progress:
     """The symbolic state at one point of a path: values of names and written variables, and the items so far.
 
     `pending` has the written variables whose values must be checked before an item that may disable the step.
-    `history` is true in ghost updates.
+    `is_ghost` is true in ghost updates.
     """
 
     names: Mapping[int, Expr]
@@ -186,7 +186,7 @@ class _Progress:
     items: tuple[Item, ...]
     branches: tuple[Branch, ...]
     limits: tuple[Bound, ...] = ()
-    history: bool = False
+    is_ghost: bool = False
 
 
 _Unfinished: TypeAlias = tuple[tuple[Statement, ...], _Progress]
@@ -203,7 +203,7 @@ class _Lowering:
         self.fallible_types = {v.name: has_range(v.type, spec) for v in spec.variables}
         self.ghosts = frozenset(v.name for v in spec.variables if v.kind == "ghost")
         # A bound can be evaluated after the step only if nothing that follows it can fail.
-        self.bounds_come_last = not any(map(self.may_fail, action.history))
+        self.bounds_come_last = not any(map(self.may_fail, action.ghost_updates))
         self.has_parameter_domains = any(binder.domain is not None for binder in action.parameters)
 
     def run(self, body: tuple[Statement, ...], start: _Progress) -> tuple[_Progress, ...]:
@@ -270,14 +270,14 @@ class _Lowering:
         at, value = self.value(condition, at)
         if isinstance(value, Const):
             return at if value.value else None
-        return _with_item(self.settle(at), Guard(value, span, at.history))
+        return _with_item(self.settle(at), Guard(value, span, at.is_ghost))
 
     def disabled(self, at: _Progress, span: Span) -> list[_Unfinished]:
         """A path that ends at a guard which is false by form, if something comes before that may be undefined."""
         if not at.items and not at.pending and not self.has_parameter_domains:
             return []
         false = Const(False, type=ty.Bool(), span=span)
-        return [((), replace(_with_item(self.settle(at), Guard(false, span, at.history)), written={}))]
+        return [((), replace(_with_item(self.settle(at), Guard(false, span, at.is_ghost)), written={}))]
 
     def choice(self, choice: Choice, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
         ways: list[_Unfinished] = []
@@ -303,7 +303,7 @@ class _Lowering:
             at = self.settle(at)
         local = Local(binder.name, fresh.uid, type=binder.type, span=lowered.span)
         named = replace(at, names={**at.names, binder.uid: local})
-        return _with_item(named, Define(fresh, lowered, span, at.history))
+        return _with_item(named, Define(fresh, lowered, span, at.is_ghost))
 
     def choose(self, binder: Binder, where: Expr | None, span: Span, at: _Progress) -> _Progress:
         domain = None

@@ -57,7 +57,7 @@ def _merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
     handled = {action.message for action in spec.actions if action.kind == "on"}
     for action in spec.actions:
         counts_copies = action.releases and spec.network_of(action.message).kind != "set"
-        if counts_copies and action.history and action.message not in handled:
+        if counts_copies and action.ghost_updates and action.message not in handled:
             message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
             hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
             yield _warning("Q0818", message, action.span, hint)
@@ -70,7 +70,7 @@ def _shows_a_violation(spec: ir.Spec) -> bool:
 
 def _statements(spec: ir.Spec) -> Iterator[ir.Statement]:
     for action in spec.actions:
-        yield from statements((*action.body, *action.history))
+        yield from statements((*action.body, *action.ghost_updates))
     for procedure in spec.procedures:
         yield from statements(procedure.body)
 
@@ -173,7 +173,7 @@ def _idle_crashes(spec: ir.Spec) -> Iterator[Diagnostic]:
     affected = {
         crash.role
         for crash in crashes
-        if crash.interrupts or crash.history or not all(isinstance(part, ir.Require) for part in crash.body)
+        if crash.interrupts or crash.ghost_updates or not all(isinstance(part, ir.Require) for part in crash.body)
     }
     for crash in (crash for crash in crashes if crash.role not in affected):
         fields = (field.span for field in spec.variables if field.role == crash.role and field.kind == "durable")

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Protocol
 
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import LEVELS, Growth, Progress
@@ -25,7 +25,7 @@ from quorate.native.build import BuildError, Compilation, Work, build, compiler_
 from quorate.native.comparison import StoredStates, compare
 from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
-from quorate.native.kernels import TooManyItems, compiling, rooms
+from quorate.native.kernels import TooManyItems, capacities, compiling
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.spread import stored_spread
 from quorate.native.symmetric_runs import unfold
@@ -66,7 +66,7 @@ class SearchResults(StoredStates, Protocol):
 
     def finding(self, number: int) -> tuple[int, bool] | None: ...
 
-    def run_to(self, number: int, room: int) -> list[bytes]: ...
+    def run_to(self, number: int, capacity: int) -> list[bytes]: ...
 
 
 Searcher = Callable[[Problem, Options, Program, Library, "SearchWatch"], Answer | None]
@@ -91,10 +91,10 @@ def explore(
     unused = ("hash compaction is not used: the instance has a view",) if problem.view and options.hash_compact else ()
     if problem.view is not None:  # with more threads, chance would decide which state of a view comes first
         options = replace(options, threads=1, hash_compact=False)
-    for room in rooms():
+    for capacity in capacities():
         try:
             with compiling():
-                program = generate(problem, room, symmetry)
+                program = generate(problem, capacity, symmetry)
                 work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
                 library, better = libraries(work, options.budget)
         except STOPS as stop:
@@ -271,7 +271,7 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
         symmetry=tuple(sort.name for sort in program.sorts),
         view=problem.view,
     )
-    if end in (End.COMPLETE, End.DEPTH) and all(each.subject != FAULT for each in answer.found):
+    if end in (End.COMPLETE, End.DEPTH) and all(each.subject != ERROR for each in answer.found):
         compare(problem, program, library, search, answer)
     return answer
 
@@ -295,11 +295,11 @@ def _found(problem: Problem, program: Program, library: Library, search: SearchR
             found.append(Found(subject, ()))
             continue
         depth, is_step = finding
-        room = depth + 1 + is_step
+        capacity = depth + 1 + is_step
         if subject == problem.target and isinstance(search, Search):
-            runs = list(search.runs_to_target(number, room))
+            runs = list(search.runs_to_target(number, capacity))
         else:
-            runs = [search.run_to(number, room)]
+            runs = [search.run_to(number, capacity)]
         for packed in runs:
             if program.sorts and program.view is None:
                 # If a step violates a step property, the state after it is not canonical yet.

@@ -11,7 +11,7 @@ from functools import cache
 from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.explore.problem import Problem
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.native.comparison import Packing, take_turns
@@ -38,7 +38,7 @@ class _Comparison:
     def __init__(self, sample: SampledSteps, program: Program, library: Library, graph: NativeFairGraph) -> None:
         self._sample, self._packing, self._graph = sample, Packing(sample, program, library), graph
         self._steps, self._actions = FairSteps(sample.interpreter), sample.interpreter.spec.actions
-        encoding = encoding_of(sample.interpreter.instance, program.room)
+        encoding = encoding_of(sample.interpreter.instance, program.capacity)
         self._shapes = cache(lambda action: parameter_shapes(encoding, self._actions[action]))
 
     def run(self, start: LevelSample | None) -> Iterator[bool]:
@@ -56,8 +56,8 @@ class _Comparison:
             try:
                 enabled = self._steps.enabled(state)
                 difference = self._other_steps(node, enabled) or self._other_formulas(node, state)
-            except Fault as fault:
-                difference = f"the undefined operation `{fault.span.text}`"
+            except EvaluationError as error:
+                difference = f"the undefined operation `{error.span.text}`"
             if difference:
                 raise EnginesDiffer(sample.problem, f"its fair runs are wrong about {difference} after {depth} steps")
             steps = [(step.taken.action, step.taken.state) for step in enabled.steps]

@@ -18,7 +18,7 @@ from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.shapes import Unsupported
-from quorate.native.kernels import FIRST_ROOM
+from quorate.native.kernels import FIRST_CAPACITY
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -48,7 +48,7 @@ class FairGoals:
     def __init__(self, interpreter: Interpreter, *, sampled: bool = False) -> None:
         self.interpreter, self.sampled = interpreter, sampled
         self.goals: list[Goal] = []
-        encoding = encoding_of(interpreter.instance, FIRST_ROOM)
+        encoding = encoding_of(interpreter.instance, FIRST_CAPACITY)
         # The elements of these sorts are interchangeable, so one choice stands for all that differ only by a renaming.
         self.alike = {sort.name for sort in permuted_sorts(encoding) if sort.rows is None}
         liveness = interpreter.spec.liveness

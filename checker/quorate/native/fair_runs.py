@@ -27,7 +27,7 @@ from quorate.native.compiler.shapes import bits
 from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings, state_of
 from quorate.native.fair_comparison import compare_graph
 from quorate.native.fair_goals import FairGoals, GoalChoice
-from quorate.native.kernels import TooManyItems, compiling, rooms
+from quorate.native.kernels import TooManyItems, capacities, compiling
 from quorate.native.library import (
     FairStatus,
     Library,
@@ -125,12 +125,12 @@ def native_runs(
     if options.hash_compact:
         raise Unavailable("with `--hash-compact`, no states are stored")
     clock = Stopwatch()
-    for room in rooms():
+    for capacity in capacities():
         with compiling():
             goals = FairGoals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), exact=True)
             require(ALLOWED, problem)
-            program = generate(problem, room, options.symmetry is not False, fairness=True)
+            program = generate(problem, capacity, options.symmetry is not False, fairness=True)
             library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK, FAIR_RUNS)))
         found = _explored(goals, problem, program, library, options, clock, progress)
         if found is not None:

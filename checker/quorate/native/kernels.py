@@ -14,7 +14,7 @@ from quorate.native.compiler.shapes import Unsupported
 from quorate.support.digests import source_digest
 from quorate.support.nesting import stack_limit
 
-FIRST_ROOM, MOST_ROOM = 16, 4096
+FIRST_CAPACITY, MOST_CAPACITY = 16, 4096
 """The capacity of lists in the first program, and the maximum capacity."""
 
 
@@ -22,14 +22,14 @@ class TooManyItems(Unavailable):
     """Even the greatest capacity of lists is too small."""
 
     def __init__(self) -> None:
-        super().__init__(f"a collection may have more than {MOST_ROOM} items")
+        super().__init__(f"a collection may have more than {MOST_CAPACITY} items")
 
 
-def rooms(room: int = FIRST_ROOM) -> Iterator[int]:
+def capacities(capacity: int = FIRST_CAPACITY) -> Iterator[int]:
     """The capacities of lists to try, from this one on."""
-    while room <= MOST_ROOM:
-        yield room
-        room *= 2
+    while capacity <= MOST_CAPACITY:
+        yield capacity
+        capacity *= 2
 
 
 @contextmanager

@@ -298,21 +298,21 @@ class Search:
         self._c.search_finding(self._search, number, ctypes.byref(finding))
         return (finding.depth, bool(finding.is_step)) if finding.found else None
 
-    def run_to(self, number: int, room: int) -> list[bytes]:
-        """The packed states of the run to a finding. `room`: the maximum number of states."""
+    def run_to(self, number: int, capacity: int) -> list[bytes]:
+        """The packed states of the run to a finding. `capacity`: the maximum number of states."""
         size = self._shape.state_bytes
-        buffer = (ctypes.c_uint8 * (room * size))()
-        count = self._c.search_trace(self._search, number, buffer, room)
+        buffer = (ctypes.c_uint8 * (capacity * size))()
+        count = self._c.search_trace(self._search, number, buffer, capacity)
         if count < 0:
             raise OutOfMemory
         packed = bytes(buffer)
         return [packed[i * size : (i + 1) * size] for i in range(count)]
 
-    def runs_to_target(self, number: int, room: int) -> Iterator[list[bytes]]:
+    def runs_to_target(self, number: int, capacity: int) -> Iterator[list[bytes]]:
         """Like `run_to`, for each witness that was kept of the finding with `Stop.TARGET`."""
         witness = 0
         while self._c.search_choose_witness(self._search, number, witness):
-            yield self.run_to(number, room)
+            yield self.run_to(number, capacity)
             witness += 1
 
     def samples(self) -> list[LevelSample]:
@@ -333,8 +333,8 @@ class Search:
     def spread(self, numbers: range, masks: Sequence[bytes], sketches: int) -> None:
         """Add the states with these numbers to the sketches at an address, after the search; see spread.h."""
         first, end, joined = ctypes.c_uint64(numbers.start), ctypes.c_uint64(numbers.stop), _words(b"".join(masks))
-        room = _words(masks[0])
-        self._c.search_spread(self._search, first, end, joined, len(masks) - 1, ctypes.c_void_p(sketches), room)
+        capacity = _words(masks[0])
+        self._c.search_spread(self._search, first, end, joined, len(masks) - 1, ctypes.c_void_p(sketches), capacity)
 
     def successors(self, packed: bytes, most: int) -> set[bytes] | None:
         """The canonical states after the steps from any state, or None if there are more than `most` steps.

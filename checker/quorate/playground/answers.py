@@ -18,7 +18,7 @@ from quorate.language.syntax.parser import source_of
 from quorate.portfolio.follow_up import follow_up
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
-from quorate.report.text.style import Look, clean
+from quorate.report.text.style import Style, clean
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
@@ -117,7 +117,7 @@ def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
 
 def _result(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dict[str, Any]:
     line, tone = text.answer(verdict)
-    report = clean(text.report(verdict, Look(width, color=True)), color=True)
+    report = clean(text.report(verdict, Style(width, color=True)), color=True)
     counterexample = any(p.trace for p in verdict.violations) or any(o.failure for o in verdict.obligations)
     return {
         "line": line,

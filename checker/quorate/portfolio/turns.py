@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from math import inf
 
 from quorate.engines import has_compiler
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End
 from quorate.explore.check import check
 from quorate.explore.engine import UNREPEATABLE, Engine
 from quorate.explore.interpreted.left_out import left_out
@@ -109,7 +109,7 @@ class _Turns:
         answer = self.plain.answer(problem, replace(options, may_optimise=self._may_optimise), report)
         if problem.whole and answer.end is End.COMPLETE and (outside := left_out(problem, options)).end is End.COMPLETE:
             found = {each.subject for each in (*answer.found, *outside.found)}
-            for subject in names if FAULT not in found else ():
+            for subject in names if ERROR not in found else ():
                 note(subject, answer.engine, found=subject in found)
         return answer
 

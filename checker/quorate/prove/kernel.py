@@ -125,9 +125,9 @@ def _moment(o: Obligation) -> _Moment:
     return id(o.path) if o.path is not None else _State.INITIAL if o.initial else _State.ANY
 
 
-def _require(condition: bool, fault: str, subject: str) -> None:
+def _require(condition: bool, reason: str, subject: str) -> None:
     if not condition:
-        raise InvalidProof(f"the kernel rejects `{subject}`: {fault}")
+        raise InvalidProof(f"the kernel rejects `{subject}`: {reason}")
 
 
 class _PlanCheck:

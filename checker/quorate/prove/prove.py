@@ -244,10 +244,10 @@ def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions, refused
     unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN} - refused
     for p in spec.liveness:
         if p.name in unproved and _exact(spec) and not found.cut:
-            from quorate.prove.liveness.advice import ranking_fault, suggested_ranking
+            from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
 
-            if fault := ranking_fault(spec, p, options.explore):
-                yield f"{p.name}: {fault}"
+            if flaw := ranking_flaw(spec, p, options.explore):
+                yield f"{p.name}: {flaw}"
             if line := suggested_ranking(spec, p, options.total.turn(3 * options.budget.suggest).seconds or 0.0):
                 yield f"suggestion for `proof {p.name}`, tested on states of an instance but not proved: `{line}`"
             elif options.budget.suggest:

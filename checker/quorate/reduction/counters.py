@@ -26,5 +26,5 @@ def _uncounted(action: ir.ActionDecl) -> ir.ActionDecl:
         match statement:
             case ir.Within(bound=Limit(name, 0)) if name in LIMITED:
                 never = replace(statement, condition=build.truth(False, statement.span))
-                return replace(action, body=(*action.body[:i], never), history=())
+                return replace(action, body=(*action.body[:i], never), ghost_updates=())
     return action

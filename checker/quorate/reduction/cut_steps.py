@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.bounds import Constraint
-from quorate.explore.answer import FAULT, Answer, Found
+from quorate.explore.answer import ERROR, Answer, Found
 from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
@@ -44,4 +44,4 @@ def _guarded(action: ir.ActionDecl) -> ir.ActionDecl:
 def is_covered(problem: Problem, found: Found) -> bool:
     """Whether a finding of the second problem is one of the first: it needs no step from outside of a constraint."""
     is_inside = all(map(problem.interpreter.is_within_constraints, found.run[:-1]))
-    return is_inside and (found.subject != FAULT or problem.shows(FAULT, found.run))
+    return is_inside and (found.subject != ERROR or problem.shows(ERROR, found.run))

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End
 from quorate.explore.capabilities import Preserves
 from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, EnginesDiffer, SampledSteps
 from quorate.explore.problem import Goal, Problem
@@ -47,7 +47,7 @@ class Guess:
     def concluded(self, problem: Problem, answer: Answer) -> Answer:
         """The answer to a problem, from that to the problem with the guess. It may then preserve deadlocks."""
         found = tuple(each for each in answer.found if each.subject != len(problem.goals))
-        if answer.end is not End.COMPLETE or found != answer.found or any(each.subject == FAULT for each in found):
+        if answer.end is not End.COMPLETE or found != answer.found or any(each.subject == ERROR for each in found):
             return replace(answer, found=found)
         names = ", ".join(dict.fromkeys(f"`{each.action}`" for each in self.conditions))
         note = f"there is no deadlock, because in each state one of these is possible, but for the bounds: {names}"
@@ -81,7 +81,7 @@ def guesses(problem: Problem, wider: Problem, *, with_messages: bool) -> Iterato
 
 def _sample(problem: Problem, conditions: Sequence[_Condition]) -> set[frozenset[frozenset[str]]]:
     """For the states of some random runs, what each of the true conditions reads."""
-    steps = SampledSteps(replace(problem, goals=()), (DEADLOCK, FAULT), LEAST_WORK_UNITS // 2)
+    steps = SampledSteps(replace(problem, goals=()), (DEADLOCK, ERROR), LEAST_WORK_UNITS // 2)
     runs, found = list[list[State]](), set[frozenset[frozenset[str]]]()
     with steps.exploring():
         steps.random_runs(runs)

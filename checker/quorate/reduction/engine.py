@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.explore.answer import FAULT, Answer, End, Found
+from quorate.explore.answer import ERROR, Answer, End, Found
 from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, ReducedProgress, Unavailable
 from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
 from quorate.explore.problem import Options, Problem
@@ -106,14 +106,14 @@ def _solve(
         answer = solved(problem, local := with_local_constraints(wider))
         if answer.end is not End.COMPLETE or not has_cut_steps(answer):
             return answer
-        if FAULT in answer.unconfirmed.union(each.subject for each in answer.found):
+        if ERROR in answer.unconfirmed.union(each.subject for each in answer.found):
             return answer  # no property can hold now, and the second search could pass an undefined constraint
         both = with_cuts(answer, local)
         return both if local is wider or both.unconfirmed <= answer.unconfirmed else with_cuts(answer, wider)
 
     wider = with_smaller_ghosts(wider)
     answer = attempt(lenient := with_working_links(with_repeated_lies(wider)))
-    on_steps = {FAULT, *(subject for subject, goal in enumerate(problem.goals) if goal.kind == "step")}
+    on_steps = {ERROR, *(subject for subject, goal in enumerate(problem.goals) if goal.kind == "step")}
     if answer.unconfirmed & on_steps and lenient is not wider:  # it has more steps that change nothing
         answer = attempt(wider)
     _test_rewritings(problem, answer)
@@ -130,7 +130,7 @@ def _solve(
 def _test_rewritings(problem: Problem, answer: ReducedAnswer) -> None:
     """Raise EnginesDiffer if a random run of the declared problem shows something that the search did not."""
     found = answer.unconfirmed | {each.subject for each in answer.found}
-    if answer.end is End.COMPLETE and FAULT not in found:
+    if answer.end is End.COMPLETE and ERROR not in found:
         sample = SampledSteps(problem, found, LEAST_WORK_UNITS // 4)
         with sample.exploring():
             sample.random_runs([])

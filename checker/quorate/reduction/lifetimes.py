@@ -139,7 +139,7 @@ class _Walk:
         first = self.leading(action.parameters, (e for guard in guards for e in expressions(guard)))
         chosen = action.parameters[:-1] if action.handles else action.parameters
         self.domains(chosen, first, _Context())
-        self.body((*action.body, *action.history), self.knowing(_Context(), first))
+        self.body((*action.body, *action.ghost_updates), self.knowing(_Context(), first))
         return self.readings
 
     def leading(self, binders: Sequence[ir.Binder], conditions: Iterable[ir.Expr | None]) -> list[ir.Expr]:

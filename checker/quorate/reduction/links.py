@@ -78,7 +78,7 @@ class _Links:
                 case _:
                     return False
 
-        return not fault.history and all(map(is_allowed, fault.body))
+        return not fault.ghost_updates and all(map(is_allowed, fault.body))
 
     def unguarded(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action without the guards that require a link to work."""
@@ -117,7 +117,7 @@ class _Links:
         body: list[ir.Statement] = [ir.Require(guard, guard.span) for guard in guards]
         if not self.can_fail:
             body.append(ir.Within(false, _NONE, fault.span))
-        return replace(fault, body=tuple(body), history=())
+        return replace(fault, body=tuple(body), ghost_updates=())
 
     def _is_about_links_only(self, guard: ir.Expr) -> bool:
         return bool(reads := self.analysis.reads(guard)) and reads <= self.cut and self.analysis.total(guard)

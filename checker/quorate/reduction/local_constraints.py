@@ -83,7 +83,9 @@ class _Step:
     def _only_element(self, binder: ir.Binder, formula: ir.Expr) -> ir.Expr | None:
         """The parameter that is the only value of the binder for which the step can change the formula."""
         changed, tests = self._changed(formula), constraints_of(self.action)
-        step = replace(self.action, body=tuple(each for each in self.action.body if each not in tests), history=())
+        step = replace(
+            self.action, body=tuple(each for each in self.action.body if each not in tests), ghost_updates=()
+        )
         reader = replace(step, parameters=(binder,), body=(ir.Require(formula, formula.span),))
         match [*locality.keys(self.analysis, step, changed)], [*locality.keys(self.analysis, reader, changed)]:
             case [int(at)], [0] if step.parameters[at].type == binder.type:

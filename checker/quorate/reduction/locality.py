@@ -92,7 +92,7 @@ class _Walk:
         action = self.action
         names = {binder.uid: at for at, binder in enumerate(action.parameters)}
         self.exprs((binder.domain for binder in action.parameters), names)
-        self.body((*action.body, *action.history), names)
+        self.body((*action.body, *action.ghost_updates), names)
         return self.found
 
     def access(self, name: str, at: int | None, span: Span) -> None:

@@ -11,7 +11,7 @@ from itertools import count
 from quorate.explore.problem import Problem
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluate import OLD, PICKS
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.execute import ends
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun
@@ -121,7 +121,7 @@ def _after(interpreter: Interpreter, state: State, step: Taken) -> State | None:
         try:
             if binder.domain is not None and value not in interpreter.choices(binder, state, names):
                 return None
-        except Fault:
+        except EvaluationError:
             return None
         names[binder.uid] = value
     for end in ends(interpreter.machine(state).bodies[step.action], list(state), names):

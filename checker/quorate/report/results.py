@@ -9,14 +9,14 @@ import posixpath
 from collections.abc import Iterable
 from typing import Literal
 
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import Diagnostic, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Outcome, Place, PropertyResult, Verdict
 from quorate.verdict.check import COMPLETE, Entry, checklist, unchecked
 from quorate.verdict.repair import ProofRepair
 
-PLAIN = Look(100)
+PLAIN = Style(100)
 """The style of text in files: no colours."""
 
 

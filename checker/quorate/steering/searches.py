@@ -14,12 +14,12 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, extent
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.progress import OnProgress, Progress
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Stopwatch
@@ -85,13 +85,13 @@ class SteeredSearch:
         """Search for each waypoint and then for violations, until a search fails. Returns the last answer."""
         question = replace(self.question, goals=(*self.question.goals, *self.waypoints))
         for target, waypoint in enumerate(self.waypoints, start=len(self.question.goals)):
-            leg = replace(question, target=target, stop_on=question.stop_on & {FAULT} | {target}, enough=frozenset())
+            leg = replace(question, target=target, stop_on=question.stop_on & {ERROR} | {target}, enough=frozenset())
             answer = self._search(solve, leg, f"to {waypoint.name} of {len(self.waypoints)}")
             arrived = [self._whole(each.run) for each in answer.found if each.subject == target]
             if arrived:
                 self.runs = {run[-1]: run for run in arrived}
                 self.passed.append(len(arrived[0]) - 1)
-            if not arrived or answer.end is End.INTERRUPTED or FAULT in question.stop_on & self.found.keys():
+            if not arrived or answer.end is End.INTERRUPTED or ERROR in question.stop_on & self.found.keys():
                 return answer
         witnessed = {i for i in self.found if i >= 0 and not question.goals[i].is_violation}
         return self._search(solve, replace(question, enough=question.enough - witnessed), f"after {self._place()}")
@@ -112,7 +112,7 @@ class SteeredSearch:
         self.answers.append(answer)
         self.depth = max(self.depth, before + answer.depth)
         for each in answer.found:
-            if each.subject == FAULT and question.target is not None:
+            if each.subject == ERROR and question.target is not None:
                 _check_defined(question.interpreter, question.goals[question.target], each.run)
             if each.subject != question.target:
                 self._record(each.subject, self._whole(each.run), early=question.target is not None)
@@ -196,7 +196,7 @@ def _check_defined(interpreter: Interpreter, waypoint: Goal, run: _Run) -> None:
     try:
         if not interpreter.is_cut_off(run):
             interpreter.holds(waypoint.clauses, run[-1])
-    except Fault as fault:
-        message = f"{waypoint.name} is undefined in a state on the way: {fault.message}"
+    except EvaluationError as error:
+        message = f"{waypoint.name} is undefined in a state on the way: {error.message}"
         hint = "begin the waypoint with a condition that excludes this case, such as `x != none and`"
-        raise SpecError([Diagnostic("Q0743", message, fault.span, hint)]) from None
+        raise SpecError([Diagnostic("Q0743", message, error.span, hint)]) from None

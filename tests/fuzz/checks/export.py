@@ -7,7 +7,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from quorate.export.tla import Exported, export, instances
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
 from quorate.language import ir
@@ -54,7 +54,7 @@ def _module_agrees(case: Case, exported: Exported, instance: Instance) -> Findin
     def following(state):
         steps = list(interpreter.steps(state))
         for failed in (step for step in steps if isinstance(step, FailedStep)):
-            raise failed.fault
+            raise failed.error
         return [step.state for step in steps if isinstance(step, Taken)]
 
     def counts(depth, ours: Level, theirs: Level) -> Iterator[tuple[str, int, int]]:
@@ -68,7 +68,7 @@ def _module_agrees(case: Case, exported: Exported, instance: Instance) -> Findin
                 else:
                     count = sum(interpreter.holds(p.clauses, state) for state in ours.states)
                     yield f"states with `{p.name}`", count, sum(module.holds(name, state) for state in theirs.states)
-            except Fault:
+            except EvaluationError:
                 case.excuse("a property is undefined. TLC evaluates only what it needs, so the module may have a value")
 
     in_module, depth = _levels(module.initial, module.following), None
@@ -77,7 +77,7 @@ def _module_agrees(case: Case, exported: Exported, instance: Instance) -> Findin
             for what, expected, found in counts(depth, level, next(in_module, Level(set(), set()))):
                 if expected != found:
                     return Finding("export", "", f"{what}: {expected} for the interpreter, {found} in the module")
-    except Fault:
+    except EvaluationError:
         return case.skip(UNDEFINED)
     return case.skip("too many initial states") if depth is None else case.compared(Engine.EXPORT, properties)
 

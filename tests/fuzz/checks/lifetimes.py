@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.explore.engine import Unavailable
 from quorate.explore.interpreted.reference import watch
 from quorate.explore.problem import Problem
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.traverse import bottom_up
@@ -45,7 +45,7 @@ class _Tests:
     def _passes(self, test: ir.Expr, state: State, message: object, node: object = None) -> bool:
         try:
             return self.interpreter.evaluate(test, state, {MESSAGE: message, NODE: node})
-        except Fault:
+        except EvaluationError:
             return True
 
     def closed(self, state: State) -> set[object]:
@@ -72,13 +72,13 @@ def _differences(asked: Problem, all_tests: list[_Tests]) -> Iterator[str]:
         for test in watches:
             try:
                 yield test(state)
-            except Fault:
+            except EvaluationError:
                 yield None
 
     def behaviour(state: State, unread: dict[int, set[object]]) -> object:
         expansion = without_handlers.expand(state)
         steps = {(action, _changed(after, unread, frozenset.union)) for action, after in expansion.steps}
-        return steps, set(expansion.cut), bool(expansion.faulty), [*findings(state)]
+        return steps, set(expansion.cut), bool(expansion.has_error), [*findings(state)]
 
     todo = list(interpreter.initial())
     known = set(todo)

@@ -12,7 +12,7 @@ from quorate.bounds import EndOf
 from quorate.engines import engine, has_compiler
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.language import ir
@@ -97,7 +97,7 @@ def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
     try:
         for name, steps in _violations(model, decl):
             found[name] = min(steps, found.get(name, steps))
-    except (Fault, _Undecided):
+    except (EvaluationError, _Undecided):
         return None
     return found
 

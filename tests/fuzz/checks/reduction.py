@@ -9,12 +9,12 @@ from unittest.mock import patch
 
 from quorate.bounds import Bound, Limit
 from quorate.engines import engine
-from quorate.explore.answer import FAULT, End
+from quorate.explore.answer import ERROR, End
 from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
 from quorate.explore.interpreted.reference import up_to, watch
 from quorate.explore.problem import Options, Problem, problem
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.runs import Run
@@ -44,9 +44,9 @@ OPTIONS = Options(stop_at_first=False, deadlock=False, threads=1, states=COMPILE
 
 @dataclass
 class Seen:
-    """What a search has seen. `combinations` are states without sent messages, and `found` has no `FAULT`.
+    """What a search has seen. `combinations` are states without sent messages, and `found` has no `ERROR`.
 
-    `undefined` has the goals that are undefined somewhere, and `FAULT` if a step is. A search need not notice this for
+    `undefined` has the goals that are undefined somewhere, and `ERROR` if a step is. A search need not notice this for
     a goal that it finds. `counters` has the positions and names of those that subsumption has compared.
     """
 
@@ -75,7 +75,7 @@ def interpreted(asked: Problem, most: int) -> Seen:
             try:
                 if test is not None and test(*states):
                     seen.found.add(i)
-            except Fault:
+            except EvaluationError:
                 seen.undefined.add(i)
 
     todo = list(interpreter.initial())
@@ -87,7 +87,7 @@ def interpreted(asked: Problem, most: int) -> Seen:
         look(state)
         expansion = interpreter.expand(state)
         seen.bounds |= expansion.cut
-        seen.undefined |= {FAULT} if expansion.faulty else set()
+        seen.undefined |= {ERROR} if expansion.has_error else set()
         for action, after in expansion.steps:
             seen.taken.add(action)
             look(state, after)
@@ -101,7 +101,7 @@ def _seen(searched: Searched) -> Seen:
     found = {each.subject for each in searched.found}
     taken = {i for i, has in enumerate(searched.taken) if has}
     complete = searched.end is End.COMPLETE
-    return Seen(complete, set(searched.combinations), found - {FAULT}, found & {FAULT}, taken, set(searched.bounds))
+    return Seen(complete, set(searched.combinations), found - {ERROR}, found & {ERROR}, taken, set(searched.bounds))
 
 
 def _lacks(whole: Seen, part: Seen) -> Iterator[tuple[str, object]]:

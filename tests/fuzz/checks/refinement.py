@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
 
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.witness import why_false
@@ -116,7 +116,7 @@ def _compared(
                 image(state) in map(visible, abstract.initial())
             ):
                 return Finding("refinement", "initially", f"`{name}.initially` is wrong about {state}")
-        except Fault:
+        except EvaluationError:
             case.skip(UNDEFINED)
     for before, after in _steps(concrete):
         try:
@@ -128,11 +128,11 @@ def _compared(
             expected = image(after) in map(visible, allowed)
             try:
                 holds = not why_false(concrete, clauses[name], after, before)
-            except Fault as fault:
+            except EvaluationError as fault:
                 return Finding("refinement", "undefined", f"`{name}` is undefined from {before} to {after}: {fault}")
             if holds != expected:
                 return Finding("refinement", "step", f"`{name}` is {holds} from {before} to {after}")
-        except Fault:
+        except EvaluationError:
             case.skip(UNDEFINED)
     return None
 

@@ -11,11 +11,11 @@ from dataclasses import fields, replace
 from random import Random
 from unittest.mock import patch
 
-from quorate.explore.answer import FAULT, End
+from quorate.explore.answer import ERROR, End
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options, problem
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
@@ -226,7 +226,7 @@ def meanings_agree(case: Case) -> Finding | None:
         for fact, clause in zip(planned.invariants, clauses, strict=True):
             try:
                 expected, found = interpreter.holds([clause], state), structure.truth(fact.formula, {})
-            except Fault:
+            except EvaluationError:
                 case.skip(UNDEFINED)
                 continue
             if expected != found:
@@ -315,7 +315,7 @@ def _false_anywhere(spec: ir.Spec, decl: ir.InstanceDecl, depth: int) -> set[str
     options = replace(ALL_FINDINGS, depth=depth)
     question = problem(Interpreter(replace(instance, worlds=worlds)), options)
     answer = interpreted(question, options, states=STATES)
-    if answer.end not in (End.COMPLETE, End.DEPTH) or any(found.subject == FAULT for found in answer.found):
+    if answer.end not in (End.COMPLETE, End.DEPTH) or any(found.subject == ERROR for found in answer.found):
         return None
     goals = [question.goals[found.subject] for found in answer.found if found.subject >= 0]
     return {goal.name for goal in goals if goal.is_violation}
@@ -324,7 +324,7 @@ def _false_anywhere(spec: ir.Spec, decl: ir.InstanceDecl, depth: int) -> set[str
 def _is_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State) -> bool:
     try:
         return interpreter.holds(clauses, state)
-    except Fault:
+    except EvaluationError:
         return False
 
 

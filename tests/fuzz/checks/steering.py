@@ -7,7 +7,7 @@ from dataclasses import replace
 from random import Random
 
 from quorate.engines import engine
-from quorate.explore.answer import FAULT, MOST_WITNESSES
+from quorate.explore.answer import ERROR, MOST_WITNESSES
 from quorate.explore.problem import Options
 from quorate.hunt.rounds import Hunt
 from quorate.hunt.steered import hunt_along
@@ -89,7 +89,7 @@ def _steered(case: Case, route: Route, name: str, *, symmetry: bool) -> tuple[Ve
 
     options = Options(depth=2, stop_at_first=False, symmetry=symmetry, threads=2)
     verdict = follow(case.spec, case.decl, route, [solve], options)
-    faulty = any(found.subject == FAULT for answer in answers for found in answer.found)
+    faulty = any(found.subject == ERROR for answer in answers for found in answer.found)
     return verdict, not faulty and all(len(answer.found) < MOST_WITNESSES for answer in answers)
 
 

@@ -8,10 +8,10 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
-from quorate.explore.answer import FAULT, End
+from quorate.explore.answer import ERROR, End
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem, problem
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Interpreter, Taken
 from quorate.interpret.replay import trace_from_states
@@ -178,7 +178,7 @@ def shows(question: Problem, subject: int, before, after) -> bool:
         return False
     try:
         return question.interpreter.holds(goal.clauses, after, before) is not goal.is_violation
-    except (CutOff, Fault):
+    except (CutOff, EvaluationError):
         return False
 
 
@@ -200,7 +200,7 @@ def expected(text: str):
             elif isinstance(step, CutStep):
                 bounds.add(step.bound)
             else:
-                subjects.add(FAULT)
+                subjects.add(ERROR)
     sent = {i for i, variable in enumerate(interpreter.spec.variables) if variable.kind == "sent"}
     variables = {tuple(frozenset() if i in sent else x for i, x in enumerate(state)) for state in states}
     return len(states), variables, subjects, taken, bounds
@@ -234,7 +234,7 @@ def test_no_reduction_loses_or_invents_anything(name, reductions):
     for found in (found for found in result.found if found.run):
         trace_from_states(question.interpreter, found.run)
         before, last = (None, *found.run)[-2:]
-        if found.subject == FAULT:
+        if found.subject == ERROR:
             assert not all(isinstance(step, Taken | CutStep) for step in question.interpreter.steps(last))
         else:
             assert shows(question, found.subject, before, last)
@@ -244,7 +244,7 @@ def test_no_reduction_loses_or_invents_anything(name, reductions):
 def test_the_specs_have_the_findings_that_they_were_written_for():
     def names(text):
         goals = problem_of(text).goals
-        return {"fault" if i == FAULT else goals[i].name for i in expected(text)[2] if goals[i].kind != "probe"}
+        return {"fault" if i == ERROR else goals[i].name for i in expected(text)[2] if goals[i].kind != "probe"}
 
     assert names(ELECTION) == {"WinnerIsCurrent", "Refused"}
     assert names(LATE) == {"SomeoneStaysOutside"}

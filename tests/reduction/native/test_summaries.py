@@ -5,7 +5,7 @@ from __future__ import annotations
 import signal
 
 import pytest
-from quorate.explore.answer import FAULT, End
+from quorate.explore.answer import ERROR, End
 from quorate.explore.problem import Options
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
@@ -63,8 +63,8 @@ def searched(*goals, progress=None, **options):
     reductions = Reductions.ALL & ~Reductions.SYMMETRY
     result = search(question, split(question), Options(threads=1, **options), progress, reductions=reductions)
     found = [each for each in result.found if each.subject < len(goals)]
-    assert all(shows(question, each.subject, *(None, *each.run)[-2:]) for each in found if each.subject != FAULT)
-    return result.end, {"undefined" if each.subject == FAULT else goals[each.subject] for each in found}
+    assert all(shows(question, each.subject, *(None, *each.run)[-2:]) for each in found if each.subject != ERROR)
+    return result.end, {"undefined" if each.subject == ERROR else goals[each.subject] for each in found}
 
 
 def test_aggregates_are_decided():

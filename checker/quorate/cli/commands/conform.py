@@ -106,7 +106,7 @@ def command(
     with CountProgress(console, "events") as progress, ResourceGuard(task.timeout):
         answer = conform(spec, traces, renaming, options, progress, announce)
     if not formats.fill_stdout:
-        console.out(quiet_report(answer, console.look) if console.quiet else report(answer, console.look, View(full)))
+        console.out(quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full)))
     code = _code(answer)
     formats.write(console, report_of([of_verdict(as_verdict(answer), task.path)], exit_code=code), to_json(answer))
     if not formats.fill_stdout:

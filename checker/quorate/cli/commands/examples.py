@@ -14,7 +14,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import create
-from quorate.report.text.style import Cell, Look, table
+from quorate.report.text.style import Cell, Style, table
 from quorate.source import did_you_mean
 
 
@@ -37,16 +37,16 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
     console = Console()
     named = [_example(name) for name in names]
     if everything:
-        console.out(_copy(examples(), out, console.look))
+        console.out(_copy(examples(), out, console.style))
     elif named:
         bases = [base for example in named for base in example.bases()]
         if (others := _in_the_way(bases, out)) and not _in_the_way(named, out):
             out /= Path(named[0].name).name
-            console.out(console.look.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n"))
-        console.out(_copy([*named, *bases], out, console.look))
+            console.out(console.style.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n"))
+        console.out(_copy([*named, *bases], out, console.style))
         console.out(f"\nNext:\n{_commands(out / named[0].file)}")
     else:
-        console.out(_overview(examples(), console.look))
+        console.out(_overview(examples(), console.style))
     return Exit.OK
 
 
@@ -58,19 +58,19 @@ def _example(name: str) -> Example:
     return found
 
 
-def _overview(examples: list[Example], look: Look) -> str:
+def _overview(examples: list[Example], style: Style) -> str:
     width = max(len(example.name) for example in examples)
     groups = [
-        look.paint(group, "strong")
+        style.paint(group, "strong")
         + "\n"
-        + table([[(e.name.ljust(width), "name"), (e.summary, "plain")] for e in members], look)
+        + table([[(e.name.ljust(width), "name"), (e.summary, "plain")] for e in members], style)
         for group, members in groupby(examples, key=lambda example: example.group)
     ]
     advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` shows which are proved."
     return "\n\n".join([*groups, advice])
 
 
-def _copy(examples: list[Example], directory: Path, look: Look) -> str:
+def _copy(examples: list[Example], directory: Path, style: Style) -> str:
     """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
     texts = {directory / example.file: example.text for example in examples}
     if others := _in_the_way(examples, directory):
@@ -80,7 +80,7 @@ def _copy(examples: list[Example], directory: Path, look: Look) -> str:
         [("created", "good") if create(path, text) else ("unchanged", "plain"), (str(path), "name")]
         for path, text in texts.items()
     ]
-    return table(rows, look, indent=0)
+    return table(rows, style, indent=0)
 
 
 def _in_the_way(examples: list[Example], directory: Path) -> list[Path]:

@@ -11,7 +11,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.explain import names, page
-from quorate.report.text.style import Cell, Look, table
+from quorate.report.text.style import Cell, Style, table
 from quorate.source import did_you_mean
 
 
@@ -37,11 +37,11 @@ def command(name: str) -> Exit:
     `list` shows all of them.
     """
     console = Console()
-    console.out(_contents(console.look) if name == "list" else _text(name, console.look).rstrip())
+    console.out(_contents(console.style) if name == "list" else _text(name, console.style).rstrip())
     return Exit.OK
 
 
-def _contents(look: Look) -> str:
+def _contents(style: Style) -> str:
     """The codes, the topics, the index, the commands, and the manual. It comes last, so that it stays on the screen."""
     parts = (
         [(p.code, p.title) for p in map(page, names())],
@@ -49,10 +49,10 @@ def _contents(look: Look) -> str:
         [(name, VERBS[name].summary) for name in _commands()],
         [(p.name, p.title) for p in manual.pages()],
     )
-    return "\n\n".join(table([[(name, "name"), (title, "plain")] for name, title in p], look, indent=0) for p in parts)
+    return "\n\n".join(table([[(name, "name"), (title, "plain")] for name, title in p], style, indent=0) for p in parts)
 
 
-def _text(name: str, look: Look) -> str:
+def _text(name: str, style: Style) -> str:
     try:
         found = page(name)
     except KeyError:
@@ -61,8 +61,8 @@ def _text(name: str, look: Look) -> str:
             return help_text(verb)
         return _manual_page(name) + ("\n" + help_text(verb) if verb in VERBS else "")
     body = manual.for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
-    operations = "\n" + _operations(look) if found.code == "trust" else ""
-    return look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
+    operations = "\n" + _operations(style) if found.code == "trust" else ""
+    return style.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
 
 
 def _manual_page(name: str) -> str:
@@ -73,7 +73,7 @@ def _manual_page(name: str) -> str:
     return manual.for_terminal(found.text, found.path.rpartition("/")[0]) if found.path.endswith(".md") else found.text
 
 
-def _operations(look: Look) -> str:
+def _operations(style: Style) -> str:
     """The table of operations: their syntax, their meaning in the interpreter and in logic, and where they are
     undefined.
     """
@@ -85,4 +85,4 @@ def _operations(look: Look) -> str:
             continue  # operations on networks of instances
         limits = f"; undefined where {o.undefined} ({', '.join(o.codes)})" if o.undefined else ""
         rows.append([(o.written, "name"), (o.value, "plain"), ((o.logic or "not in proofs") + limits, "plain")])
-    return table(rows, look, indent=0)
+    return table(rows, style, indent=0)

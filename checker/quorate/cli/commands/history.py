@@ -97,7 +97,7 @@ def command(
     errors = list(dict.fromkeys(d for result in refused for d in result.diagnostics))
     console.diagnose(errors)
     if answers and STDOUT not in (json_target, junit):
-        console.out("\n\n".join(report(answer, console.look) for answer in answers))
+        console.out("\n\n".join(report(answer, console.style) for answer in answers))
     if json_target is not None:
         save_document(to_json(answers, errors), json_target, console)
     if junit is not None:

@@ -52,7 +52,7 @@ def command(directory: Path, system: str | None) -> Exit:
     }
     next_rows: list[list[Cell]] = [[(step, "strong"), (f"# {why}", "plain")] for step, why in steps.items()]
     change = "" if directory == Path() else f"  cd {shlex.quote(str(directory))}\n"
-    console.out(f"{table(rows, console.look, indent=0)}\n\nNext:\n{change}{table(next_rows, console.look)}")
+    console.out(f"{table(rows, console.style, indent=0)}\n\nNext:\n{change}{table(next_rows, console.style)}")
     return Exit.OK
 
 

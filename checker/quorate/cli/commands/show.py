@@ -52,16 +52,16 @@ def command(
     if isinstance(found, Trace):
         formats.write_trace(console, found, omitted_end(data))
         if not formats.fill_stdout:
-            console.out(f"{render_trace(found, console.look, view)}\n\n{omitted_end(data)}".rstrip("\n"))
+            console.out(f"{render_trace(found, console.style, view)}\n\n{omitted_end(data)}".rstrip("\n"))
         if is_itf(data):
             console.note("ITF has no types, so sequences are counted from 1; `--json` saves the whole verdict", "soft")
         return Exit.OK
     formats.write(console, report_of(read_results(data)))
     for verdict in () if formats.fill_stdout else found:
         if console.quiet:
-            console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.look))
+            console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.style))
         else:
-            console.out(report(verdict, console.look, view, frozenset(witness)) + "\n")
+            console.out(report(verdict, console.style, view, frozenset(witness)) + "\n")
     return Exit.OK
 
 

@@ -25,15 +25,15 @@ def publish(console: Console, report: Report, formats: Formats, github: bool) ->
 
 def _print(console: Console, report: Report) -> None:
     """Prints the failures with their traces, a table of all results, and a summary line."""
-    look = console.look
+    style = console.style
     if not console.quiet:
-        blocks = [*failures(report, look), overview(report, look)]
+        blocks = [*failures(report, style), overview(report, style)]
         blocks += [
-            "\n".join(look.fitted(f"{f.level}: {f.title} ({f.source}:{f.line})") for f in remarks(report.results))
+            "\n".join(style.fitted(f"{f.level}: {f.title} ({f.source}:{f.line})") for f in remarks(report.results))
         ]
         if text := "\n\n".join(block for block in blocks if block):
             console.out(text + "\n")
-    console.out(look.fitted(tally(report, look)))
+    console.out(style.fitted(tally(report, style)))
 
 
 def _report_to_github(console: Console, report: Report, formats: Formats) -> None:

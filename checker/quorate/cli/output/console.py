@@ -13,7 +13,7 @@ from collections.abc import Iterable, Sequence
 from io import TextIOWrapper
 from typing import Literal, TextIO
 
-from quorate.report.text.style import Look, Tone, clean, inert
+from quorate.report.text.style import Style, Tone, clean, inert
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -29,7 +29,7 @@ class Console:
     quiet: bool = False
 
     @property
-    def look(self) -> Look:
+    def style(self) -> Style:
         """The width, colours and characters that stdout supports."""
         return self._look(sys.stdout)
 
@@ -72,7 +72,7 @@ class Console:
 
     def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
         """Prints diagnostics with their excerpts. Omits warnings when quiet."""
-        look = self._look(sys.stderr)
+        style = self._look(sys.stderr)
         shown = [each for each in diagnostics if not (self.quiet and each.severity is Severity.WARNING)]
         for number, diagnostic in enumerate(shown):
             if number:
@@ -82,7 +82,7 @@ class Console:
                 rest[-1] = self._fitted(rest[-1])
             tone: Tone = "bad" if diagnostic.severity is Severity.ERROR else "warn"
             label, colon, sentence = self._fitted(head).partition(": ")
-            painted = look.paint(label, tone) + colon + look.paint(sentence, "strong")
+            painted = style.paint(label, tone) + colon + style.paint(sentence, "strong")
             self._print(sys.stderr, "\n".join([painted, *rest]))
 
     def diagnose_specs(self, errors: Sequence[Diagnostic], warnings: Sequence[Diagnostic]) -> None:
@@ -97,10 +97,10 @@ class Console:
     def _print(self, stream: TextIO, text: str) -> None:
         _write(stream, clean(text, color=self._look(stream).color) + "\n")
 
-    def _look(self, stream: TextIO) -> Look:
+    def _look(self, stream: TextIO) -> Style:
         terminal = _is_terminal(stream)
         width = shutil.get_terminal_size((PIPED_WIDTH, 24)).columns if terminal or "COLUMNS" in os.environ else 0
-        return Look(max(40, width or PIPED_WIDTH), self._colors(terminal), _is_unicode(stream), terminal)
+        return Style(max(40, width or PIPED_WIDTH), self._colors(terminal), _is_unicode(stream), terminal)
 
     def _colors(self, terminal: bool) -> bool:
         """`--color`, then NO_COLOR (https://no-color.org), then FORCE_COLOR, then whether it is a terminal."""

@@ -9,7 +9,7 @@ from quorate.cli.load_specs import LoadedSpecs
 from quorate.language import ir
 from quorate.language.types import Type, show
 from quorate.report.formats.json import JsonObject, diagnostic_to_json
-from quorate.report.text.style import Look
+from quorate.report.text.style import Style
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
@@ -113,14 +113,14 @@ def _binders(binders: list[ir.Binder] | tuple[ir.Binder, ...], *, named_only: bo
     return f"({', '.join(b.name if named_only else f'{b.name}: {show(b.type)}' for b in binders)})"
 
 
-def outline_text(spec: ir.Spec, look: Look) -> str:
+def outline_text(spec: ir.Spec, style: Style) -> str:
     """The outline as text, with members of a role indented below it."""
-    lines = [look.paint(f"spec {spec.name}", "strong") + look.paint(f"  {spec.source.name}", "soft")]
+    lines = [style.paint(f"spec {spec.name}", "strong") + style.paint(f"  {spec.source.name}", "soft")]
     for e in entries(spec):
         inside = e.role is not None or "." in e.name
         name = e.name.rsplit(".", 1)[-1]
         glue = "" if e.rest[:1] in ("(", ":", "") else " "
-        lines.append("  " * (1 + inside) + f"{e.kind} {look.paint(name, 'name')}{glue}{e.rest}".replace("  ", " "))
+        lines.append("  " * (1 + inside) + f"{e.kind} {style.paint(name, 'name')}{glue}{e.rest}".replace("  ", " "))
     return "\n".join(lines)
 
 

@@ -13,7 +13,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_pieces
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import STDOUT
-from quorate.explore.answer import FAULT, Answer, End
+from quorate.explore.answer import ERROR, Answer, End
 from quorate.explore.check import extent
 from quorate.explore.problem import Options
 from quorate.explore.visited import Visited
@@ -39,7 +39,7 @@ def dump(spec: ir.Spec, verdict: Verdict, visited: Visited | None, target: str, 
     """Writes the states to a file or to stdout. A warning that some are missing is printed also with `--quiet`."""
     loud = replace(console, quiet=False)
     if target == STDOUT:
-        console.note(verdict_line(verdict, replace(console.look, color=False)))
+        console.note(verdict_line(verdict, replace(console.style, color=False)))
     if visited is None or verdict.outcome is Outcome.INTERRUPTED:
         why = "ended before it stored a state" if visited is None else "was interrupted"
         loud.note(f"no dump is written: the search {why}", "warn")
@@ -66,7 +66,7 @@ def dump(spec: ir.Spec, verdict: Verdict, visited: Visited | None, target: str, 
 
 
 def _gaps(answer: Answer) -> Iterator[str]:
-    if any(found.subject == FAULT for found in answer.found):
+    if any(found.subject == ERROR for found in answer.found):
         yield "the dump may be incomplete: an operation is undefined"
     elif answer.end is End.FOUND:
         yield "the dump may be incomplete: the search ended with a violation; add `--continue` for all states"

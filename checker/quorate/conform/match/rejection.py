@@ -25,18 +25,18 @@ from quorate.verdict import EventAtFault, Obstacle
 _MOST = 12  # obstacles in a report
 
 
-def rejected_event(steps: Successors, fault: Rejection) -> EventAtFault:
+def rejected_event(steps: Successors, rejection: Rejection) -> EventAtFault:
     """The event at which a search ended, with its obstacles."""
-    resolved, event = fault.ordered.resolved, fault.ordered.resolved.event
+    resolved, event = rejection.ordered.resolved, rejection.ordered.resolved.event
     names = ", ".join(steps.driver.spec.actions[c.action].qualified for c in resolved.candidates)
     action = names or event.action or "no step"
     obstacles: tuple[Obstacle, ...] = (Obstacle(action, "undefined", differences=tuple(steps.undecided.values())),)
-    if fault.ordered.order_error:
-        obstacles = (Obstacle(action, "message", differences=(fault.ordered.order_error,)),)
+    if rejection.ordered.order_error:
+        obstacles = (Obstacle(action, "message", differences=(rejection.ordered.order_error,)),)
     else:
-        states, why_not = [run.state for run in fault.runs], steps.messages.why_not(fault.runs, resolved)
+        states, why_not = [run.state for run in rejection.runs], steps.messages.why_not(rejection.runs, resolved)
         with suppress(Undecided):
-            obstacles = _obstacles(steps.matcher, resolved, states, fault.tried, why_not)
+            obstacles = _obstacles(steps.matcher, resolved, states, rejection.tried, why_not)
     where, node = event.where, None if event.node is None else str(event.node)
     return EventAtFault(where.file, where.line, where.text, node, event.action, obstacles, event.code)
 

@@ -74,7 +74,7 @@ class BehaviourSearch:
     ) -> None:
         self.steps, self.tape, self.commuting, self.unseen, self.progress = steps, tape, commuting, unseen, progress
         self.survey, self.spec = steps.survey, steps.driver.spec
-        self.fault: Rejection | None = None
+        self.rejection: Rejection | None = None
         self.accepted = 0  # events of the longest run
         self.longest: Hypothesis | None = None
         self._next_round = next((i for i, a in enumerate(self.spec.actions) if a.origin is ir.Origin.NEXT_ROUND), None)
@@ -84,14 +84,14 @@ class BehaviourSearch:
         gaps = tuple((lane, gap.size) for (lane, nth), gap in self.survey.gaps.items() if nth == 0)
         return [SearchPoint(0, frozenset(), run, 0, gaps) for run in runs]
 
-    def past_fault(self) -> list[SearchPoint]:
+    def past_rejection(self) -> list[SearchPoint]:
         """The point after the rejected event, with the state that the event reports."""
-        fault, self.fault = self.fault, None
-        assert fault is not None
+        rejection, self.rejection = self.rejection, None
+        assert rejection is not None
         self.steps.undecided.clear()
         self.steps.undecided_since = self.survey.events
-        run = self.steps.reported.after(fault.point.run, fault.ordered.resolved)
-        return self._points(fault.point, fault.place, fault.ordered, [run])
+        run = self.steps.reported.after(rejection.point.run, rejection.ordered.resolved)
+        return self._points(rejection.point, rejection.place, rejection.ordered, [run])
 
     def behaviours(self, points: Sequence[SearchPoint], unfoldable: Set[str]) -> Iterator[Hypothesis]:
         """The ends of the behaviours from these points that have all remaining events. Raises GivenUp.
@@ -101,7 +101,7 @@ class BehaviourSearch:
         todo: list[SearchPoint | Iterator[SearchPoint]] = list(reversed(points))
         known: set[SearchPoint] = set()
         sure = points[0].accepted  # the number of accepted events when there were no alternatives left
-        while todo and (self.fault is None or unfoldable.isdisjoint(self.steps.undecided)):
+        while todo and (self.rejection is None or unfoldable.isdisjoint(self.steps.undecided)):
             point = todo.pop()
             if not isinstance(point, SearchPoint):
                 following = next(point, None)
@@ -112,7 +112,7 @@ class BehaviourSearch:
             elif not todo:
                 known.clear()
                 sure = point.accepted
-                if self.fault is None or self.fault.accepted < sure:
+                if self.rejection is None or self.rejection.accepted < sure:
                     self.tape.forget(point.next)
             if todo:
                 if point in known:
@@ -221,15 +221,15 @@ class BehaviourSearch:
 
     def _note(self, point: SearchPoint, place: int, ordered: OrderedEvent, tried: list[Attempt]) -> None:
         """Keep the failed attempts of the longest runs."""
-        if self.fault is None or point.accepted > self.fault.accepted:
-            self.fault = Rejection(point, place, ordered, [], [])
+        if self.rejection is None or point.accepted > self.rejection.accepted:
+            self.rejection = Rejection(point, place, ordered, [], [])
         if (
-            point.accepted == self.fault.accepted
-            and ordered is self.fault.ordered
-            and len(self.fault.runs) < MOST_TRIED
+            point.accepted == self.rejection.accepted
+            and ordered is self.rejection.ordered
+            and len(self.rejection.runs) < MOST_TRIED
         ):
-            self.fault.runs.append(point.run)
-            self.fault.tried += tried[: MOST_TRIED - len(self.fault.tried)]
+            self.rejection.runs.append(point.run)
+            self.rejection.tried += tried[: MOST_TRIED - len(self.rejection.tried)]
 
     # --- steps without an event -----------------------------------------------------------------------
 

@@ -30,9 +30,9 @@ class Doubts:
     side_by_side: bool
     earlier: str
 
-    def about(self, fault: Rejection, deviates: bool) -> str:
+    def about(self, rejection: Rejection, deviates: bool) -> str:
         """Why a behaviour that the search did not try can have the rejected event; empty if there is none."""
-        survey, driver, resolved = self.steps.survey, self.steps.driver, fault.ordered.resolved
+        survey, driver, resolved = self.steps.survey, self.steps.driver, rejection.ordered.resolved
         unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needs)
         if survey.is_piece and any(unknown):
             return "the event needs a message that was not sent within the `--window`"
@@ -40,7 +40,9 @@ class Doubts:
             return next(iter(self.steps.undecided.values()))
         try:
             if isinstance(resolved.received, Pattern) and driver.axes is not None:
-                known(tuple(fault.point.run.state[i] for i, v in enumerate(driver.spec.variables) if v.holds_messages))
+                known(
+                    tuple(rejection.point.run.state[i] for i, v in enumerate(driver.spec.variables) if v.holds_messages)
+                )
         except Undecided as reason:
             return reason.message
         if self.steps.messages.cut:

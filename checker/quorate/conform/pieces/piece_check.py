@@ -281,16 +281,16 @@ class _Task:
         try:
             ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
-                fault = self.search.fault
-                assert fault is not None
+                rejection = self.search.rejection
+                assert rejection is not None
                 if self.grown():
                     return None
-                self._reject(fault)
+                self._reject(rejection)
                 if not self.job.all_deviations:
-                    return self._with(fault.point.run, fault.accepted + 1)
-                if len(fault.runs) > 1 or self.steps.undecided_since < fault.accepted:
+                    return self._with(rejection.point.run, rejection.accepted + 1)
+                if len(rejection.runs) > 1 or self.steps.undecided_since < rejection.accepted:
                     self.doubts.earlier = self.doubts.earlier or UNCHECKED
-                ends = self.search.behaviours(self.search.past_fault(), self.unfoldable)
+                ends = self.search.behaviours(self.search.past_rejection(), self.unfoldable)
             end = None if last else self._checkpoint(run, ends)
             return replace(self._with(run, self.survey.events), end=end)
         except (GivenUp, Undecided, *STOPS) as reason:
@@ -305,11 +305,11 @@ class _Task:
         return distinct(runs)
 
     def _stopped(self) -> Findings:
-        fault = self.search.fault
-        if fault is None or fault.accepted < self.search.accepted:
+        rejection = self.search.rejection
+        if rejection is None or rejection.accepted < self.search.accepted:
             return self._with(self.search.longest or Hypothesis(()), self.search.accepted)
-        shown = self.found.shown or self._shown(fault, rejected_event(self.steps, fault))
-        return replace(self._with(fault.point.run, fault.accepted), shown=shown)
+        shown = self.found.shown or self._shown(rejection, rejected_event(self.steps, rejection))
+        return replace(self._with(rejection.point.run, rejection.accepted), shown=shown)
 
     def _with(self, run: Hypothesis, checked: int) -> Findings:
         """The findings, with the counts of this run."""
@@ -346,24 +346,24 @@ class _Task:
 
     # --- rejected events ------------------------------------------------------------------------------
 
-    def _reject(self, fault: Rejection) -> None:
-        event, found = rejected_event(self.steps, fault), self.found
+    def _reject(self, rejection: Rejection) -> None:
+        event, found = rejected_event(self.steps, rejection), self.found
         closest, code = event.obstacles[0], () if event.code is None else (event.code,)
         action = event.action or "event without a name"
-        doubt = self.doubts.about(fault, found.deviates)
+        doubt = self.doubts.about(rejection, found.deviates)
         new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, doubt)
         if found.shown is None or not (new.doubt or found.deviates):
-            found = replace(found, shown=self._shown(fault, event))
-        if fault.ordered.resolved.killed and self.survey.killed:
+            found = replace(found, shown=self._shown(rejection, event))
+        if rejection.ordered.resolved.killed and self.survey.killed:
             remark = "before a restart without a crash, the search tried only steps that write what the restart reads"
             near = ", with unread messages from around the node's last event" if self.survey.is_piece else ""
             found = replace(found, remarks=found.remarks | {remark + near})
         self.found = replace(found, deviations=grouped((*found.deviations, new)))
 
-    def _shown(self, fault: Rejection, event: EventAtFault) -> Shown:
-        run, trace = fault.point.run, None
+    def _shown(self, rejection: Rejection, event: EventAtFault) -> Shown:
+        run, trace = rejection.point.run, None
         with suppress(Undecided):
             trace = last_steps(self.driver, run.past)
         return Shown(
-            event, self.before.events + fault.accepted, self.before.steps.total() + sum(run.steps.values()), trace
+            event, self.before.events + rejection.accepted, self.before.steps.total() + sum(run.steps.values()), trace
         )

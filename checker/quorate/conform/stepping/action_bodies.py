@@ -18,12 +18,12 @@ def statements(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.State
 
 def later_assertions(action: ir.ActionDecl) -> list[ir.Let]:
     """The unnamed assertions in the `after` blocks of an action."""
-    return [s for s in traverse.statements(action.history) if isinstance(s, ir.Let) and ir.is_assertion(s.value)]
+    return [s for s in traverse.statements(action.ghost_updates) if isinstance(s, ir.Let) and ir.is_assertion(s.value)]
 
 
 def deciding(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.Statement]:
     """The statements that decide whether an event is a step of the action."""
-    return statements(spec, (*action.body, *action.history) if later_assertions(action) else action.body)
+    return statements(spec, (*action.body, *action.ghost_updates) if later_assertions(action) else action.body)
 
 
 def picks(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Binder]:
@@ -39,5 +39,5 @@ def sends(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[int]:
     """The positions of the variables that an action may change."""
-    names = {s.variable for s in statements(spec, (*action.body, *action.history)) if isinstance(s, ir.Assign)}
+    names = {s.variable for s in statements(spec, (*action.body, *action.ghost_updates)) if isinstance(s, ir.Assign)}
     return frozenset(i for i, variable in enumerate(spec.variables) if variable.name in names)

@@ -13,7 +13,7 @@ from quorate.conform.stepping.folding import Axis, Unknown, known
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import binders, children
@@ -52,7 +52,7 @@ class FoldedEvaluator(NarrowEvaluator):
                 try:
                     if value(s, e) != result:
                         self.past_end.add(order)
-                except (CutOff, Fault):
+                except (CutOff, EvaluationError):
                     pass  # an order that ends there does not allow this step
                 finally:
                     self._ended = None

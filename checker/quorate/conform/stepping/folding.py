@@ -14,7 +14,7 @@ from typing import Final, NoReturn
 
 from quorate.interpret.display import Opaque
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
@@ -25,7 +25,7 @@ ENDLESS: Final = 1 << 80
 _NOWHERE = Span(Source("the trace", ""), 1, 1, 1, 1)
 
 
-class Undecided(Fault):
+class Undecided(EvaluationError):
     """A step depends on something that the instance does not have. `order`: unfolding more of this order can help."""
 
     def __init__(self, order: str | None) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.answer import FAULT, End
+from quorate.explore.answer import ERROR, End
 from quorate.explore.interpreted.search import Limits, search
 from quorate.explore.problem import Options
 from quorate.interpret.instance import instantiate
@@ -35,7 +35,7 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
     trial = Interpreter(instantiate(whole, decl))
     if options.unread_ghosts == "stored":
         return trial, ()
-    limits = Limits(options.depth, options.budget, frozenset({FAULT}), deadlock=False)
+    limits = Limits(options.depth, options.budget, frozenset({ERROR}), deadlock=False)
     answer = search(trial, len(whole.actions), (), replace(limits, states=MOST_STATES))
     if answer.end is End.INTERRUPTED:
         raise KeyboardInterrupt

@@ -10,9 +10,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property
 
-from quorate.explore.answer import DEADLOCK, FAULT
+from quorate.explore.answer import DEADLOCK, ERROR
 from quorate.explore.problem import Goal, Problem
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.interpret.metered import MeteredInterpreter
@@ -107,13 +107,13 @@ class SampledSteps:
             try:
                 if not self.interpreter.may_stop(state):
                     self._expect(DEADLOCK, "there is a deadlock")
-            except Fault:
-                self._expect(FAULT, "a `terminal` property is undefined")
+            except EvaluationError:
+                self._expect(ERROR, "a `terminal` property is undefined")
         return expansion
 
     def _noted(self, state: State, expansion: Expansion) -> Expansion:
-        if expansion.faulty:
-            self._expect(FAULT, "a step is undefined or out of range")
+        if expansion.has_error:
+            self._expect(ERROR, "a step is undefined or out of range")
         self.meter.spend((1 + len(expansion.steps)) * (4 + len(state)))
         if expansion.steps:
             self._steps[state, self.chance.choice(expansion.steps)[1]] = None
@@ -175,8 +175,8 @@ class SampledSteps:
             try:
                 if self.interpreter.holds(goal.clauses, state, before) is not goal.is_violation:
                     self._expect(subject, f"`{goal.name}` is {'violated' if goal.is_violation else 'reached'}")
-            except Fault:
-                self._expect(FAULT, f"`{goal.name}` is undefined")
+            except EvaluationError:
+                self._expect(ERROR, f"`{goal.name}` is undefined")
 
     def _expect(self, subject: int, what: str) -> None:
         if subject not in self._found:

@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from quorate.bounds import Bound
-from quorate.explore.answer import DEADLOCK, FAULT, MOST_WITNESSES, Answer, End, Found, TooManyStates
+from quorate.explore.answer import DEADLOCK, ERROR, MOST_WITNESSES, Answer, End, Found, TooManyStates
 from quorate.explore.progress import LEVELS, Growth, OnProgress, Progress
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.frozen import frozen
@@ -28,13 +28,14 @@ class Model(Protocol):
     def expand(self, state: Any) -> Expansion: ...
 
     def may_stop(self, state: Any) -> bool:
-        """Whether a state without steps is allowed, and so is not a deadlock. May raise Fault."""
+        """Whether a state without steps is allowed, and so is not a deadlock. May raise EvaluationError."""
         ...
 
 
 @frozen
 class Watch:
-    """A predicate on states (`on_state`) or steps (`on_step`) to search for until it is true. It may raise Fault.
+    """A predicate on states (`on_state`) or steps (`on_step`) to search for until it is true. It may raise
+    EvaluationError.
 
     With `beyond`, it also applies to the steps that a constraint cuts, and to their new states. One that `is_partial`
     is evaluated to the end of the search, so that its faults do not depend on the order of states.
@@ -61,7 +62,7 @@ class Limits:
     when all of these are found, unless there are none. `target`: a watch on states for which the answer has a run to
     each state of that level in which it is true, up to `MOST_WITNESSES`.
 
-    `view`: of the states for which it has one value, only the first is visited. The value None is a fault.
+    `view`: of the states for which it has one value, only the first is visited. The value None is an error.
     """
 
     depth: int | None = None
@@ -170,8 +171,8 @@ class _Search:
         self.transitions += len(expansion.steps)
         for bound in expansion.cut:
             self.bounds[bound] = self.bounds.get(bound, 0) + 1
-        if expansion.faulty:
-            self.hit(FAULT, state)
+        if expansion.has_error:
+            self.hit(ERROR, state)
         if expansion.stuck and self.limits.deadlock:
             self.look_for_deadlock(state)
 
@@ -193,46 +194,46 @@ class _Search:
 
     def look(self, state: Any) -> None:
         if self.limits.view is not None and None in self.views and self.limits.view(state) is None:
-            self.hit(FAULT, state)
+            self.hit(ERROR, state)
         for i, on_state in self.on_states:
             try:
                 if on_state(state):
                     self.hit(i, state)
-            except Fault:
-                self.hit(FAULT, state)
+            except EvaluationError:
+                self.hit(ERROR, state)
 
     def look_at_step(self, state: Any, successor: Any) -> None:
         for i, on_step in self.on_steps:
             try:
                 if on_step(state, successor):
                     self.hit(i, state, successor)
-            except Fault:
-                self.hit(FAULT, state, successor)
+            except EvaluationError:
+                self.hit(ERROR, state, successor)
 
     def look_beyond(self, state: Any, successor: Any) -> None:
         for i, watch in enumerate(self.watches):
             try:
                 if watch.beyond and self.is_watched(i) and watch.shows(state, successor):
                     self.hit(i, state, successor)
-            except Fault:
-                self.hit(FAULT, state, successor)
+            except EvaluationError:
+                self.hit(ERROR, state, successor)
 
     def look_for_deadlock(self, state: Any) -> None:
         try:
             if not self.model.may_stop(state):
                 self.hit(DEADLOCK, state)
-        except Fault:
-            self.hit(FAULT, state)
+        except EvaluationError:
+            self.hit(ERROR, state)
 
     def hit(self, subject: int, state: Any, *successor: Any) -> None:
         """Record the shortest run to a finding of a subject. `successor` is the last state if the finding is a step.
 
-        A shorter run is found later only for a fault in a state, after one in a step of the same level.
+        A shorter run is found later only for an error in a state, after one in a step of the same level.
         """
         known = self.found.get(subject)
         if known is not None and subject == self.limits.target and len(self.witnesses) + 1 < MOST_WITNESSES:
             self.witnesses.append(Found(subject, self.run_to(state)))
-        if known is not None and (subject != FAULT or len(known) <= self.depth + 1):
+        if known is not None and (subject != ERROR or len(known) <= self.depth + 1):
             return
         run = self.run_to(state)
         if known is not None and len(known) <= len(run) + len(successor):

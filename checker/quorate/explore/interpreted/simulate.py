@@ -12,7 +12,7 @@ from itertools import islice
 from typing import TypeAlias
 
 from quorate.bounds import Bound
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, to_verdict
 from quorate.explore.interpreted.history_errors import unchecked_history
@@ -20,7 +20,7 @@ from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.progress import OnProgress, Progress
 from quorate.explore.reporting.unchecked import with_unchecked_liveness
-from quorate.interpret.evaluation_errors import Fault, shallow
+from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -168,8 +168,8 @@ class _Walker:
                     self._hit(subject, [*run, after])
             if expansion.stuck and self.question.deadlock:
                 self._stuck(run)
-            if expansion.faulty:
-                self._hit(FAULT, run)
+            if expansion.has_error:
+                self._hit(ERROR, run)
                 return
             moves = _moves(run[-1], expansion)
             if not moves or self.question.last_level(self.found) is not None:
@@ -201,8 +201,8 @@ class _Walker:
         try:
             if not self.question.interpreter.may_stop(run[-1]):
                 self._hit(DEADLOCK, run)
-        except Fault:
-            self._hit(FAULT, run)
+        except EvaluationError:
+            self._hit(ERROR, run)
 
     def _hit(self, subject: int, run: list[State]) -> None:
         self.found.setdefault(subject, tuple(run))

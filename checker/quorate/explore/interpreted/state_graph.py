@@ -12,7 +12,7 @@ from quorate.explore.answer import TooManyStates
 from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.problem import Goal, Options, problem
 from quorate.explore.progress import Progress
-from quorate.interpret.evaluation_errors import Fault, shallow
+from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
@@ -112,7 +112,7 @@ class _Walk:
     def may_stop(self, state: State) -> bool:
         try:
             return self.interpreter.may_stop(state)
-        except Fault:
+        except EvaluationError:
             return False
 
     def broken(self, state: State) -> set[str]:
@@ -125,5 +125,5 @@ class _Walk:
         """Whether a property holds. A property that is undefined in a state does not hold there."""
         try:
             return self.interpreter.holds(goal.clauses, state, old)
-        except Fault:
+        except EvaluationError:
             return False

@@ -13,7 +13,7 @@ from typing import assert_never
 
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
@@ -32,7 +32,7 @@ def values_of(interpreter: Interpreter, clause: ir.LeadsTo) -> dict[int, list[Va
 
     def collect(binders: Sequence[ir.Binder], state: State, names: Env) -> None:
         if any(binder.uid in found for binder in binders):
-            with suppress(Fault):
+            with suppress(EvaluationError):
                 for value in interpreter.choices(binders[0], state, names):
                     found.get(binders[0].uid, {})[value] = None
                     collect(binders[1:], state, {**names, binders[0].uid: value})

@@ -19,7 +19,7 @@ from quorate.explore.liveness.confirmation import Confirmation
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, FoundRun, Question, Undefined, Unfinished
 from quorate.explore.liveness.reference import ReferenceRuns
-from quorate.explore.liveness.results import known, of_fault
+from quorate.explore.liveness.results import known, of_error
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import place, text
@@ -195,7 +195,7 @@ def _on_graph(
                 vacuous += checker.vacuous
     except Undefined as undefined:
         found += (unknown(property_, "an operation is undefined") for property_ in small.liveness)
-        found.append(of_fault(steps.interpreter, undefined.run, undefined.fault))
+        found.append(of_error(steps.interpreter, undefined.run, undefined.error))
     except TooManyStates as many:
         cut, states = "states", many.seen
     except STOPS as stop:
@@ -233,7 +233,7 @@ class _Checker:
             yield self.result()
         except Undefined as undefined:
             yield unknown(self.property_, "an operation is undefined")
-            yield of_fault(self.confirmation.steps.interpreter, undefined.run, undefined.fault)
+            yield of_error(self.confirmation.steps.interpreter, undefined.run, undefined.error)
 
     def result(self) -> PropertyResult:
         property_, endless = self.property_, self.confirmation.endless

@@ -8,7 +8,7 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.bounds import EndOf
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.liveness import fair_leaders
@@ -60,7 +60,7 @@ class FairSteps:
         return fairness is not None and fairness.strength == "strong"
 
     def enabled(self, state: State) -> Enabled:
-        """All steps from a state that change it. Raises Fault if a step or its fairness is undefined."""
+        """All steps from a state that change it. Raises EvaluationError if a step or its fairness is undefined."""
         steps, cut, bounded = [], set(), False
         for step in self.interpreter.steps(state):
             match step:
@@ -73,7 +73,7 @@ class FairSteps:
                     if step.bound not in self._real_ends and (group := self._group(state, step)) is not None:
                         cut.add(group)
                 case FailedStep():
-                    raise step.fault
+                    raise step.error
         return Enabled(tuple(steps), frozenset(cut), bounded)
 
     def _is_change(self, before: State, after: State) -> bool:
@@ -92,7 +92,7 @@ class FairSteps:
             try:
                 if not self.interpreter.evaluate(action.fairness.where, state, chosen):
                     return None
-            except (Fault, KeyError):
+            except (EvaluationError, KeyError):
                 if isinstance(step, Taken):
                     raise
         known = takewhile(lambda binder: binder.uid in chosen, action.fair_parameters)

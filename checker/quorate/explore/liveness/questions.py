@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import Protocol
 
 from quorate.interpret.closures import Env
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.support.budget import Budget, Limit, Stopped
@@ -38,9 +38,9 @@ class FoundRun:
 class Undefined(Exception):
     """A formula is undefined in the last state of a run."""
 
-    def __init__(self, run: tuple[State, ...], fault: Fault) -> None:
-        super().__init__(fault.message)
-        self.run, self.fault = run, fault
+    def __init__(self, run: tuple[State, ...], error: EvaluationError) -> None:
+        super().__init__(error.message)
+        self.run, self.error = run, error
 
 
 class Unfinished(Stopped):

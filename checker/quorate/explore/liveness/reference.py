@@ -12,7 +12,7 @@ from quorate.explore.liveness.questions import FoundRun, Question, Undefined
 from quorate.explore.liveness.state_space import state_space
 from quorate.explore.progress import Progress
 from quorate.interpret.closures import Env
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
@@ -95,8 +95,8 @@ class ReferenceRuns:
                 binders = () if clause is None else clause.binders
                 try:
                     found = [*bindings(self._interpreter, binders, self._space.states[world[0]], {})]
-                except Fault as fault:
-                    raise Undefined(self._path_to(world[0]), fault) from None
+                except EvaluationError as error:
+                    raise Undefined(self._path_to(world[0]), error) from None
                 yield from ((names, world) for names in found)
 
     def _violation(self, clause: ir.LeadsTo | None, names: Env) -> tuple[Callable[[int], bool], Callable[[int], bool]]:
@@ -115,8 +115,8 @@ class ReferenceRuns:
         def of_number(number: int) -> bool:
             try:
                 return holds(self._space.states[number])
-            except Fault as fault:
-                raise Undefined(self._path_to(number), fault) from None
+            except EvaluationError as error:
+                raise Undefined(self._path_to(number), error) from None
 
         return of_number
 

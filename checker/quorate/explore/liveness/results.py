@@ -9,7 +9,7 @@ from quorate.explore.liveness.endless.confirm import ROUNDS, EndlessRun
 from quorate.explore.liveness.replay import check_steps
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
@@ -26,11 +26,11 @@ def known(property_: ir.Liveness, status: Status, message: str = "") -> Property
     return PropertyResult(property_.name, property_.kind, status, place(property_.span), message=message)
 
 
-def of_fault(interpreter: Interpreter, run: Sequence[State], fault: Fault) -> PropertyResult:
+def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
-    name, trace = ERROR_NAMES[fault.kind], trace_from_states(interpreter, run, may_leave=True)
+    name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)
     return PropertyResult(
-        name, fault.kind, Status.VIOLATED, place(fault.span), trace, message=fault.message, code=fault.code
+        name, error.kind, Status.VIOLATED, place(error.span), trace, message=error.message, code=error.code
     )
 
 
@@ -62,7 +62,7 @@ def violated(
 
 
 def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
-    """The steps without the probes of `language.passes.recurrences`, and without the parameters that it adds."""
+    """The steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
     first, found = originals(spec), []
     for step in steps:
         action = spec.actions[step.action]

@@ -11,7 +11,7 @@ from quorate.explore.liveness.fair_runs import Wanted, shortest
 from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.questions import Undefined, counting
 from quorate.explore.progress import Progress
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.frozen import frozen
@@ -62,10 +62,10 @@ def state_space(
                 progress(Progress(len(states), 0, 0, len(states) - at, clock.seconds))
         try:
             found = fair_steps.enabled(state)
-        except Fault as fault:
+        except EvaluationError as error:
             known = FairGraph([*steps, *([] for _ in states[at:])], enabled=(), strong=frozenset())
             path = shortest(known, initial, Wanted(initial.__contains__, lambda _: True), {at})
-            raise Undefined(tuple(states[number] for number in path), fault) from None
+            raise Undefined(tuple(states[number] for number in path), error) from None
         out: dict[GraphStep, None] = {}
         for taken, group in found.steps:
             if taken.state not in numbers:

@@ -6,7 +6,7 @@ from collections import deque
 from contextlib import suppress
 
 from quorate.explore.liveness.replay import Violation
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, Taken
 
 FAULTS = ("crash", "stop", "lie", "lose", "partition")
@@ -23,7 +23,7 @@ def nearest_first(interpreter: Interpreter, steps: list[Taken], violation: Viola
     seen, work = {step.state for step in steps}, 0
     while queue:
         state, first = queue.popleft()
-        with suppress(Fault):  # the check may have ended before it came to this state
+        with suppress(EvaluationError):  # the check may have ended before it came to this state
             if violation.goal(state) or not violation.again(state):
                 return sorted(steps, key=lambda step: step is not first)
             for action, after in interpreter.expand(state).steps if work < _MOST_STEPS else ():

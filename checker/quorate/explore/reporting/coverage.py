@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.answer import FAULT, Answer, End
+from quorate.explore.answer import ERROR, Answer, End
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -43,6 +43,6 @@ def coverage_of(spec: ir.Spec, searched: Marked, answer: Answer) -> Coverage:
 
     written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
     branches = sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column))
-    is_whole = answer.end is End.COMPLETE and all(each.subject != FAULT for each in answer.found)
+    is_whole = answer.end is End.COMPLETE and all(each.subject != ERROR for each in answer.found)
     # Even a view that hides no behaviour can hide a branch that assigns only hidden variables.
     return Coverage(is_whole and answer.view is None, tuple(branches), answer.spread)

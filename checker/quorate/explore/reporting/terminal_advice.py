@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from quorate.explore.answer import DEADLOCK, Answer
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.verdict import Verdict
@@ -36,7 +36,7 @@ def _last_reached(interpreter: Interpreter, run: Sequence[State]) -> ir.Property
     for goal in interpreter.spec.properties:
         has_comment = any("#" in clause.span.text for clause in goal.clauses)  # it would hide the rest of the line
         if goal.kind == "reachable" and not has_comment:
-            with suppress(Fault):
+            with suppress(EvaluationError):
                 values = [interpreter.holds(goal.clauses, state) for state in run]
                 if values[-1] and not values[0]:
                     by_step[values.index(True)] = goal

@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import islice
 
-from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
+from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.interpreted.sample import LEAST_WORK_UNITS
 from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import State
@@ -30,7 +30,7 @@ def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
     """The answer with notes about its view, and with the findings that the view is seen to hide."""
     if answer.view is None or answer.view.doubt is None or answer.end not in (End.COMPLETE, End.DEPTH):
         return answer
-    if FAULT in (known := {each.subject for each in answer.found}):
+    if ERROR in (known := {each.subject for each in answer.found}):
         return answer
     first, meter = _FirstStates(known), Meter(LEAST_WORK_UNITS)
     with suppress(TooCostly, SpecError, RecursionError):
@@ -39,11 +39,11 @@ def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
     found, seen = [*answer.found], []
     for subject, run in first.missed.items():
         when = f"after {count(len(run) - 1, 'step')}"
-        fault = problem.fault_after(run) if subject == FAULT else None
+        error = problem.error_after(run) if subject == ERROR else None
         found.append(Found(subject, run))
-        what = fault.message if fault else _finding(problem, subject)
+        what = error.message if error else _finding(problem, subject)
         seen.append(f"the view hides behaviour: without it, {when}, {what}")
-        if fault is not None and fault.kind == "range":
+        if error is not None and error.kind == "range":
             seen.append("if the view hides a counter without a bound, give it a wide range, such as `0..1000000`")
     if first.differing is not None:
         action = problem.interpreter.spec.actions[first.differing].qualified
@@ -85,7 +85,9 @@ class _FirstStates:
                 continue
             expansion = problem.interpreter.expand(state := run[-1])
             meter.spend((1 + len(expansion.steps)) * (_STEP + len(state) + len(run) // 8))
-            self._note(problem, [FAULT] * expansion.faulty + [DEADLOCK] * (problem.deadlock and expansion.stuck), run)
+            self._note(
+                problem, [ERROR] * expansion.has_error + [DEADLOCK] * (problem.deadlock and expansion.stuck), run
+            )
             for after in expansion.beyond:
                 self._note(problem, problem.cut_findings(state, after), (*run, after))
             own, views = problem.view_of(state), {problem.view_of(after): action for action, after in expansion.steps}

@@ -97,7 +97,7 @@ static bool random_step(Novelty *n)
     Worker *w = &walk->worker;
     w->choice = ANY;
     w->admitted = n->admitted;
-    w->alive = w->faulty = false;
+    w->alive = w->has_error = false;
     bool moved = try_actions(n);
     if (!moved && w->admitted != walk->everyone) {
         w->admitted = n->admitted = walk->everyone;
@@ -105,7 +105,7 @@ static bool random_step(Novelty *n)
     }
     if (!w->alive && walk->wanted[DEADLOCK] && is_deadlock(walk)) note(walk, DEADLOCK);
     inspect_cut_steps(walk);
-    if (w->faulty) note(walk, FAULT);
+    if (w->has_error) note(walk, ERROR);
     return moved;
 }
 

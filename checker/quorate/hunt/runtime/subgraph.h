@@ -94,8 +94,8 @@ static void add_formulas(Subgraph *s, const uint64_t *state)
     w->state = state;
     w->dropped = 0;
     walk_of(s)->model->check_start(w);
-    bool assumed = true, defined = !w->dropped && !is_hit(w, FAULT);
-    *hunted->undefined |= is_hit(w, FAULT);
+    bool assumed = true, defined = !w->dropped && !is_hit(w, ERROR);
+    *hunted->undefined |= is_hit(w, ERROR);
     for (uint32_t i = 0; i < hunted->assumed_count; i++) assumed &= is_hit(w, hunted->first_assumed + i);
     for (const Target *t = hunted->targets; t < hunted->targets + hunted->target_count; t++)
         PUSH(walk_of(s), s->formulas,
@@ -171,7 +171,7 @@ static void visit_fair_step(Worker *w)
     Subgraph *s = (Subgraph *)w;
     uint64_t changed = 0;
     for (uint32_t i = 0; i < walk_of(s)->words; i++) changed |= (w->state[i] ^ w->next[i]) & s->hunted->observed[i];
-    if (w->group & UNDEFINED_GROUP) *s->hunted->undefined = w->faulty = true;
+    if (w->group & UNDEFINED_GROUP) *s->hunted->undefined = w->has_error = true;
     if (!changed || !w->group) return;
     add_move(s, group_key(w), true);
     if (!s->vertices.items[s->here].expanded) add_arc(s, hash_state(walk_of(s), w->next) | 1, w->label.action);
@@ -194,7 +194,7 @@ static void expand_fair_steps(Subgraph *s)
     w->visit = visit_fair_step;
     w->visit_cut = visit_cut_step;
     w->admitted = walk->everyone;
-    w->faulty = false;
+    w->has_error = false;
     for (uint32_t action = 0; action < walk->model->actions; action++)
         if (s->hunted->fair[action]) walk->model->act(w, action);
     w->visit_cut = NULL;
@@ -202,7 +202,7 @@ static void expand_fair_steps(Subgraph *s)
     Vertex *vertex = &s->vertices.items[s->here];
     if (vertex->expanded) return;
     vertex->expanded = true;
-    vertex->lasting = !w->faulty && w->dropped == dropped;
+    vertex->lasting = !w->has_error && w->dropped == dropped;
     s->growth++;
 }
 

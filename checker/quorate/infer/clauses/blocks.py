@@ -119,8 +119,8 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
         if c.name in tables.roots
     ]
     fixed += [(stored, [domains.families[name]] * len(instance.worlds)) for name, stored in tables.members.items()]
-    room = max(1, *(_most_items(value) for _, values in fixed for value in values), 1)
-    encoding = Encoding(instance, domains, sh.Shapes(domains, room), layout, Analysis(spec))
+    capacity = max(1, *(_most_items(value) for _, values in fixed for value in values), 1)
+    encoding = Encoding(instance, domains, sh.Shapes(domains, capacity), layout, Analysis(spec))
     of_world = lay_out((str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed))
     worlds = b"".join(packed(of_world, (values[i] for _, values in fixed)) for i in range(len(instance.worlds)))
     placed = [(tables.roots[field.name], field, False) for field in layout.fields if field.name in tables.roots]
@@ -155,7 +155,7 @@ def _parts(queue: list[tuple[Tabulated, sh.Shape]]) -> Iterator[CPart]:
             part.form, part.count, inner = _Form.MAP, sh.size(shape.key), [shape.value]
         elif isinstance(shape, sh.Sequence):
             part.form, part.count, part.head, inner = _Form.SEQUENCE, shape.longest, sh.length_bits(shape), [shape.item]
-        elif isinstance(shape, sh.Collection) and shape.room is None:
+        elif isinstance(shape, sh.Collection) and shape.capacity is None:
             part.form, part.count = _Form.SLOTS_OF_BITS if stored.parts else _Form.BIT_SET, sh.size(shape.item)
             inner = [shape.item] if stored.parts else []
         elif isinstance(shape, sh.Collection) and stored.parts:

@@ -127,7 +127,7 @@ class CQuery(Structure):
         ("facts", POINTER(c_void_p)),
         ("results", POINTER(CResult)),
         ("most_work", c_uint64),
-        *_integers("other_count penalty unstable max_literal_cost result_count result_room"),
+        *_integers("other_count penalty unstable max_literal_cost result_count result_capacity"),
     )
 
 

@@ -12,7 +12,7 @@ from itertools import combinations_with_replacement, permutations, product
 from typing import TypeAlias
 
 from quorate.interpret.evaluate import Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import reads
 from quorate.language import ir
@@ -54,7 +54,7 @@ def _is_allowed(instance: Instance, families: _Families) -> bool:
     state = (*(None for _ in spec.variables), 0)
     try:
         return all(evaluator.compile(c)(state, {}) for p in spec.properties if p.kind == "assume" for c in p.clauses)
-    except (Fault, CutOff):
+    except (EvaluationError, CutOff):
         return False
 
 

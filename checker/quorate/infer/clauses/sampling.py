@@ -10,13 +10,13 @@ from contextlib import suppress
 from quorate.explore.problem import Problem
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
 from quorate.infer.clauses.core import LANES, CSampling, core
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.native.compiler.state_packing import Layout
-from quorate.native.walks.walker import ALLOWED, Walker, first_room
+from quorate.native.walks.walker import ALLOWED, Walker, first_capacity
 from quorate.source import SpecError
 
 MOST_STARTS = 512
@@ -45,7 +45,7 @@ class InstanceSample:
         starts = interpreter.few_initial(MOST_STARTS)
         starts = interpreter.some_initial(MOST_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
-        self._walker = _ProofWalker.compiled(problem, first_room(instance.spec), starts)
+        self._walker = _ProofWalker.compiled(problem, first_capacity(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
         self._packing = packing_of(circuit.tables, instance, program.layout)
@@ -71,12 +71,12 @@ class InstanceSample:
         count = min(count, MOST_BYTES // size)
         if not task.start_count:
             return []
-        room = ctypes.create_string_buffer(bytes(self._states), size * (known + count))
-        task.states, task.count, task.wanted = ctypes.addressof(room), known, known + count
+        buffer = ctypes.create_string_buffer(bytes(self._states), size * (known + count))
+        task.states, task.count, task.wanted = ctypes.addressof(buffer), known, known + count
         task.seed = self._chance.getrandbits(64)
         if not core().sample(task):
             raise MemoryError
-        self._states = bytearray(room.raw[: size * task.count])
+        self._states = bytearray(buffer.raw[: size * task.count])
         return self._blocks(self._chance.sample(range(known, task.count), task.count - known))
 
     def mutated(self, count: int) -> list[StateBlock]:
@@ -102,7 +102,7 @@ class InstanceSample:
 def interpreted_sample(instance: Instance, chance: random.Random) -> list[State]:
     """A few reachable states of an instance that is not worth compiling, from a random depth-first search."""
     found: dict[State, None] = {}
-    with suppress(SpecError, Fault, CutOff):
+    with suppress(SpecError, EvaluationError, CutOff):
         interpreter = Interpreter(instance)
         open_ = list(interpreter.some_initial(1, chance))
         while open_ and len(found) < _INTERPRETED:

@@ -139,7 +139,7 @@ class CubeSearch:
             MISSED_STATE_COST,
             UNSTABLE_COST,
         )
-        query.max_literal_cost, query.result_room = asked.max_literal_cost, MOST_RESULTS
+        query.max_literal_cost, query.result_capacity = asked.max_literal_cost, MOST_RESULTS
         samples, left, known = self._samples, asked.work, [CProgress(cut=True) for _ in self._templates]
         try:
             for bound in range(2 * BOUND_STEP, MOST_COST, BOUND_STEP):

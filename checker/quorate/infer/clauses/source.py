@@ -23,7 +23,7 @@ from quorate.infer.clauses.tables import Tables, Untabulated
 from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import Wiring
 from quorate.interpret.evaluate import Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State, reads
 from quorate.language import ir
@@ -186,7 +186,7 @@ class ClauseSource:
         if conjecture not in observed.truths:
             try:
                 truth = observed.evaluator.compile(conjecture.formula)(observed.state, {})
-            except (Fault, CutOff):
+            except (EvaluationError, CutOff):
                 truth = False
             observed.truths[conjecture] = truth
         return observed.truths[conjecture]

@@ -60,7 +60,7 @@ class Fallbacks:
         for failure in filter(None, (o.failure for o in failing)):
             self.search.add_scope(self.sizes.named({name: int(size) for name, size in failure.sizes}))
 
-    def probe(self, _: Sequence[ObligationResult]) -> None:
+    def try_larger_scopes(self, _: Sequence[ObligationResult]) -> None:
         """Add larger scopes, where these are cheap. An undecided obligation may be false in one."""
         formulas = [
             *(fact.formula for fact in self.plan.invariants),

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
@@ -79,7 +79,7 @@ class ScopeSolver:
         try:
             instance = decoder.instance()
             state = decoder.state(instance, {name: values(name) for name in plan.state})
-        except (SpecError, NotInLogic, Fault, LookupError, ValueError):
+        except (SpecError, NotInLogic, EvaluationError, LookupError, ValueError):
             return None
         tests = (instance.worlds[0].domains.outside(v.type) for v in plan.spec.variables)
         return (

@@ -9,7 +9,7 @@ from typing import Any, assert_never
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.defaults import default
@@ -23,7 +23,9 @@ def first(expr: ir.First, compiled: Callable[[ir.Expr], Eval], domains: Domains)
     def chosen(s: StateValues, e: Env) -> Value:
         elements = whole(s, e)
         if not elements:
-            raise Fault("Q0615", f"`{expr.span.text}` is undefined, since there is no such element", expr.span)
+            raise EvaluationError(
+                "Q0615", f"`{expr.span.text}` is undefined, since there is no such element", expr.span
+            )
         return min(elements, key=rank)
 
     return chosen

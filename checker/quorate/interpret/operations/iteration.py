@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Sequence
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Value, all_subsets, too_many
-from quorate.interpret.evaluation_errors import CutOff, Fault, try_the_rest
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError, try_the_rest
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
 from quorate.support.nesting import stack_limit
@@ -39,7 +39,7 @@ def subsets(expr: ir.Subsets, whole: Eval, ordered: Callable[[Collection[Value]]
         items = ordered(whole(s, e))
         if len(items) > ir.MOST_IN_SUBSETS:
             what = f"`{expr.operand.span.text}` has {len(items)} elements, too many to enumerate its subsets"
-            raise Fault("Q0612", f"{what}: the limit is {ir.MOST_IN_SUBSETS}", expr.span)
+            raise EvaluationError("Q0612", f"{what}: the limit is {ir.MOST_IN_SUBSETS}", expr.span)
         return [*all_subsets(items)]
 
     return listed
@@ -104,7 +104,7 @@ class Recursion:
             old, new = limit(s, e), self._measure(s, inner)
             if not 0 <= new < old:
                 what = f"`{expr.span.text}` changes the measure `{self._text}` from {old} to {new}"
-                raise Fault("Q0611", f"{what}; it must decrease, and cannot be negative", expr.span)
+                raise EvaluationError("Q0611", f"{what}; it must decrease, and cannot be negative", expr.span)
             return self.body(s, inner)
 
         return call

@@ -1,4 +1,4 @@
-"""Partial operations: their values, and the faults (Q0601 to Q0610) that they raise where they are undefined."""
+"""Partial operations: their values, and the errors (Q0601 to Q0610) that they raise where they are undefined."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import TypeAlias
 from quorate.bounds import EndOf
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import CutOff, Fault, try_the_rest
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError, try_the_rest
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.verdict.check import FAILED_ASSERTION
@@ -33,7 +33,7 @@ def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
     def the(s: StateValues, e: Env) -> Value:
         value = option(s, e)
         if value is None:
-            raise Fault(code, what, expr.span)
+            raise EvaluationError(code, what, expr.span)
         return value
 
     return the
@@ -49,7 +49,9 @@ def map_place(position: Callable[[Value], int | None], expr: ir.At | ir.WithAt) 
             assert isinstance(expr.operand.type, ty.Map)
             keys = ty.show(expr.operand.type.key)
             number = f" is {key}, which" if isinstance(key, int) else ""
-            raise Fault("Q0602", f"`{expr.key.span.text}`{number} is not a key: the keys are {keys}", expr.span)
+            raise EvaluationError(
+                "Q0602", f"`{expr.key.span.text}`{number} is not a key: the keys are {keys}", expr.span
+            )
         return at
 
     return place
@@ -59,7 +61,7 @@ def sequence_place(expr: ir.At | ir.WithAt) -> PositionOf:
     def place(whole: tuple[Value, ...], position: Value) -> int:
         if not 1 <= position <= len(whole):
             what = f"`{expr.operand.span.text}` has no position {position}: its length is {len(whole)}"
-            raise Fault("Q0602", what, expr.span)
+            raise EvaluationError("Q0602", what, expr.span)
         at: int = position - 1
         return at
 
@@ -90,11 +92,11 @@ def with_at(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Ev
     return changed
 
 
-def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.Concat | ir.SeqLiteral) -> Fault | CutOff:
+def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.Concat | ir.SeqLiteral) -> EvaluationError | CutOff:
     if isinstance(index, ty.Order):
         return CutOff(EndOf(index.name), expr.span)
     message = f"`{expr.span.text}` is longer than {longest}, the greatest length that {ty.show(expr.type)} allows"
-    return Fault("Q0608", message, expr.span, "range")
+    return EvaluationError("Q0608", message, expr.span, "range")
 
 
 def sequence(items: list[Eval], longest: tuple[int, ty.Type], expr: ir.SeqLiteral) -> Eval:
@@ -128,7 +130,7 @@ def prefix(whole: Eval, end: Eval, expr: ir.Prefix) -> Eval:
         items, last = whole(s, e), end(s, e)
         if not 0 <= last <= len(items):
             what = f"`{expr.operand.span.text}` has no prefix up to {last}: its length is {len(items)}"
-            raise Fault("Q0606", what, expr.span)
+            raise EvaluationError("Q0606", what, expr.span)
         kept: tuple[Value, ...] = items[:last]
         return kept
 
@@ -142,7 +144,7 @@ def suffix(whole: Eval, start: Eval, expr: ir.Suffix) -> Eval:
         items, first = whole(s, e), start(s, e)
         if not 1 <= first <= len(items) + 1:
             what = f"`{expr.span.text}` cannot start at position {first}: the length of the sequence is {len(items)}"
-            raise Fault("Q0606", what, expr.span)
+            raise EvaluationError("Q0606", what, expr.span)
         kept: tuple[Value, ...] = items[first - 1 :]
         return kept
 
@@ -171,7 +173,9 @@ def divide(left: Eval, right: Eval, expr: ir.Divide) -> Eval:
     def divided(s: StateValues, e: Env) -> int:
         dividend, divisor = left(s, e), right(s, e)
         if divisor <= 0:
-            raise Fault("Q0610", f"`{expr.right.span.text}` is {divisor}, but a divisor must be positive", expr.span)
+            raise EvaluationError(
+                "Q0610", f"`{expr.right.span.text}` is {divisor}, but a divisor must be positive", expr.span
+            )
         result: int = divmod(dividend, divisor)[part]
         return result
 
@@ -201,7 +205,9 @@ def preceding(operand: Eval, expr: ir.Previous) -> Eval:
     def before(s: StateValues, e: Env) -> int:
         value: int = operand(s, e) - 1
         if value < 0:
-            raise Fault("Q0605", f"`{expr.operand.span.text}` is zero, which has no previous element", expr.span)
+            raise EvaluationError(
+                "Q0605", f"`{expr.operand.span.text}` is zero, which has no previous element", expr.span
+            )
         return value
 
     return before
@@ -224,12 +230,14 @@ def extreme(expr: ir.Extreme, choices: Eval, where: Eval | None, key: Eval) -> E
             try_the_rest(rest, uid, e, lambda: (where is None or where(s, e)) and key(s, e))
             raise
         if not found:
-            raise Fault("Q0603", f"`{expr.span.text}` is undefined, since there are no elements to compare", expr.span)
+            raise EvaluationError(
+                "Q0603", f"`{expr.span.text}` is undefined, since there are no elements to compare", expr.span
+            )
         most = (max if greatest else min)(measure for measure, _ in found)
         winners = [value for measure, value in found if measure == most]
         if len(winners) > 1:
             what = f"{len(winners)} elements have the same {expr.kind} of `{expr.key.span.text}`; it must be unique"
-            raise Fault("Q0604", what, expr.span)
+            raise EvaluationError("Q0604", what, expr.span)
         return winners[0]
 
     return best

@@ -26,7 +26,9 @@ def endless_orders(spec: ir.Spec) -> frozenset[str]:
     compared |= {part.key.type for part in steps if isinstance(part, ir.Extreme)}
     compared |= {part.type for part in steps if isinstance(part, ir.First)}
     moving = {part for type_ in compared for part in ty.types_in(type_, spec)} & _chosen(spec, steps)
-    protocol = tuple(replace(action, history=()) for action in spec.actions)  # ghost code must not make an order end
+    protocol = tuple(
+        replace(action, ghost_updates=()) for action in spec.actions
+    )  # ghost code must not make an order end
     moving -= node_types(spec) | counted_types(spec, protocol)
     return frozenset(
         order.name

@@ -78,7 +78,7 @@ class _Sizes:
         for procedure in self.spec.procedures:
             self.body(procedure.name, procedure.body, procedure.span)
         for action in self.spec.actions:
-            self.body(action.qualified, (*action.body, *action.history), action.span)
+            self.body(action.qualified, (*action.body, *action.ghost_updates), action.span)
         for property_ in self.spec.properties:
             for clause in property_.clauses:
                 if self.uses(clause).total() > MOST_OPERATIONS:

@@ -16,7 +16,7 @@ _STRICT = (ir.Lift, ir.FieldOf, ir.WithField, ir.Construct, ir.SetLiteral, ir.Ba
 """Operations that evaluate all their operands from left to right, and are always defined."""
 
 
-def probe(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
+def definedness_test(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
     """A condition that is undefined or passes a bound exactly where the expression does, and is true elsewhere.
 
     It reads as little as possible. None if the expression is total.
@@ -26,7 +26,7 @@ def probe(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
     span, true = expr.span, ir.Const(True, type=t.Bool(), span=expr.span)
 
     def inner(part: ir.Expr) -> ir.Expr:
-        return probe(analysis, part) or true
+        return definedness_test(analysis, part) or true
 
     match expr:
         case ir.If(condition, then, otherwise) if not analysis.total(then) or not analysis.total(otherwise):
@@ -38,7 +38,7 @@ def probe(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
         case ir.SetOf(binders, where, item):
             return ir.Quantified("forall", binders, where, inner(item), type=t.Bool(), span=span)
         case _ if _is_strict(analysis, expr):
-            parts = tuple(filter(None, (probe(analysis, child) for child in children(expr))))
+            parts = tuple(filter(None, (definedness_test(analysis, child) for child in children(expr))))
             return parts[0] if len(parts) == 1 else ir.And(parts, type=t.Bool(), span=span)
         case _:
             return ir.Binary("==", expr, expr, type=t.Bool(), span=span)

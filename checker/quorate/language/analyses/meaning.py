@@ -42,7 +42,7 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
     protocol = replace(
         spec,
         variables=tuple(v for v in spec.variables if v.name not in ghosts),
-        actions=tuple(replace(action, history=()) for action in spec.actions),
+        actions=tuple(replace(action, ghost_updates=()) for action in spec.actions),
         properties=tuple(p for p in spec.properties if p.kind != "lemma"),
         initially=tuple(formula for formula in initially if formula not in of_ghosts),
     )
@@ -55,7 +55,7 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
     unused: dict[tuple[type, str], object] = {(ir.Call, d.name): d for d in spec.definitions}
     unused |= {(ty.Record, r.name): r for r in spec.records} | {(ty.Enum, e.name): e for e in spec.enums}
     unused |= {(ir.Read, v.name): v for v in spec.variables if v.name in ghosts}
-    todo: list[object] = [*found.values(), *(_updates(action.history, set(), set()) for action in spec.actions)]
+    todo: list[object] = [*found.values(), *(_updates(action.ghost_updates, set(), set()) for action in spec.actions)]
     while todo:
         for part in everything(todo.pop()):
             if (key := (type(part), getattr(part, "name", ""))) in unused:
@@ -64,12 +64,12 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
                 if isinstance(used, ir.VariableDecl):
                     todo.append(start := tuple(formula for formula in of_ghosts if used.name in reads(formula)))
                     found[f"`{used.name}`"] += start
-                    todo += [_updates(action.history, {used.name}, set()) for action in spec.actions]
+                    todo += [_updates(action.ghost_updates, {used.name}, set()) for action in spec.actions]
     needed = {name for name in ghosts if (ir.Read, name) not in unused}
     return found | {
         f"`after {action.qualified}`": (action.parameters, updates)
         for action in spec.actions
-        if (updates := _updates(action.history, needed, set()))
+        if (updates := _updates(action.ghost_updates, needed, set()))
     }
 
 

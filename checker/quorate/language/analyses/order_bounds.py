@@ -13,7 +13,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.failures import probe
+from quorate.language.analyses.failures import definedness_test
 from quorate.language.analyses.preconditions import Preconditions, given
 from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, free, freshened, reached
@@ -54,7 +54,7 @@ class _Evaluated(OrderBounds):
         if rest:
             inner = self._for_each(rest, where, body)
         else:
-            inner = (*self.conditions(body), probe(self.analysis, body) or build.truth(True, body.span))
+            inner = (*self.conditions(body), definedness_test(self.analysis, body) or build.truth(True, body.span))
             inner = inner if where is None else (*self.conditions(where), *given(where, [build.all_of(inner)]))
         return (*domain, build.quantified("forall", (first,), build.all_of(inner)))
 

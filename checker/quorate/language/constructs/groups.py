@@ -100,7 +100,7 @@ DECLARATIONS = (
     | named(ir.UnionDecl, "fields cases untagged")
     | named((ir.RoleDecl, ir.ConstantDecl), "type")
     | named(ir.VariableDecl, "type initial role", kind="state durable volatile ghost limit")
-    | named(ir.ActionDecl, "role parameters body history", kind="action timeout", ignored="fairness")
+    | named(ir.ActionDecl, "role parameters body ghost_updates", kind="action timeout", ignored="fairness")
     | named(ir.ProcedureDecl, "parameters body")
     | named(ir.DefinitionDecl, "parameters type body")
     | named(ir.Property, "clauses asserted", kind="invariant lemma step reachable terminal assume", ignored="explicit")

@@ -261,7 +261,7 @@ class Symbols:
     # the variables for the state of links, by sender and receiver, created on demand
     links: dict[tuple[NodeType, NodeType], tuple[ir.VariableDecl, ...]] = field(default_factory=dict)
     # kinds of messages that some formula mentions with `sent`
-    history: frozenset[str] = frozenset()
+    remembered: frozenset[str] = frozenset()
     # kinds of messages for which one lie at a time is enough: only handlers see them, and nothing else sends a lie
     single_lies: frozenset[str] = frozenset()
     # whether a constraint or a liveness property has `old`, and so may forbid that a step happens later

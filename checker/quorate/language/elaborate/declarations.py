@@ -345,7 +345,7 @@ class Declarations:
         handlers = [m for role in self._of(s.RoleItem) for m in role.members if isinstance(m, s.HandlerItem)]
         symbols.handled = frozenset(h.message.text for h in handlers)
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
-        symbols.history = frozenset(tree.message.text for tree in trees if not tree.flying)
+        symbols.remembered = frozenset(tree.message.text for tree in trees if not tree.flying)
         symbols.single_lies = self._single_lies()
         of_runs = s.walk((*self._of(s.InstanceItem), *self._of(s.LivenessItem)))
         symbols.orders_steps = any(isinstance(tree, s.Apply) and tree.name.text == "old" for tree in of_runs)

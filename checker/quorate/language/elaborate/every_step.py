@@ -23,4 +23,8 @@ def is_after_any(symbols: Symbols, item: s.AfterItem) -> bool:
 
 def with_updates(symbols: Symbols, action: ir.ActionDecl, updates: tuple[ir.Statement, ...]) -> ir.ActionDecl:
     """The action with these ghost updates after its own."""
-    return replace(action, history=(*action.history, *renamed_body(updates, {}, symbols.uids))) if updates else action
+    return (
+        replace(action, ghost_updates=(*action.ghost_updates, *renamed_body(updates, {}, symbols.uids)))
+        if updates
+        else action
+    )

@@ -214,7 +214,7 @@ class ActionDecl(Declared, HasOrigin):
     last one is the message. `qualified` is the unique name, which reports show: `prepare`, `Acceptor.on Prepare`,
     `Acceptor.crash`, `Acceptor.stop`, `Acceptor.lie Promise`, `lose Prepare`.
 
-    `history` holds the ghost updates: `Let`, `Assign` and `Choice`. They run after the body and cannot disable the
+    `ghost_updates` are `Let`, `Assign` and `Choice`. They run after the body and cannot disable the
     step. In them, a step past the end of an order is an undefined operation.
 
     `fairness` is None if the action need never be taken. Only liveness properties depend on it.
@@ -230,7 +230,7 @@ class ActionDecl(Declared, HasOrigin):
     parameters: tuple[Binder, ...]
     body: tuple[Statement, ...]
     message: str | None = None
-    history: tuple[Statement, ...] = ()
+    ghost_updates: tuple[Statement, ...] = ()
     fairness: Fairness | None = None
     interrupts: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
     needs_two_crashes: bool = field(repr=False, default=False)

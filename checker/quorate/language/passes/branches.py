@@ -66,7 +66,7 @@ class _Marker:
 
     def action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         first = self._marks(binder.domain for binder in action.parameters)
-        return replace(action, body=(*first, *self.body(action.body)), history=self.body(action.history))
+        return replace(action, body=(*first, *self.body(action.body)), ghost_updates=self.body(action.ghost_updates))
 
     def body(self, body: Iterable[ir.Statement]) -> tuple[ir.Statement, ...]:
         return tuple(each for statement in body for each in self._statement(statement))

@@ -11,7 +11,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.failures import Ranges, probe
+from quorate.language.analyses.failures import Ranges, definedness_test
 from quorate.language.analyses.liveness import formulas, watched_steps
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.constructs import groups
@@ -79,10 +79,10 @@ def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
                 yield update
 
     def without(action: ir.ActionDecl) -> ir.ActionDecl:
-        rest = tuple(kept(action.history))
-        if rest == action.history:
+        rest = tuple(kept(action.ghost_updates))
+        if rest == action.ghost_updates:
             return action
-        return replace(action, history=_needed(rest, set(), lambda value: not total(value)))
+        return replace(action, ghost_updates=_needed(rest, set(), lambda value: not total(value)))
 
     return replace(
         spec,
@@ -99,9 +99,9 @@ def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]
 
     def without(action: ir.ActionDecl) -> ir.ActionDecl:
         checked = history.errors is not HistoryErrors.OF_SENDS
-        updates = history.without(action.history, dropped, checked)
+        updates = history.without(action.ghost_updates, dropped, checked)
         updates = _needed(updates, set(), lambda value: history.stays(value, checked))
-        return replace(action, body=history.without(action.body, dropped, True), history=updates)
+        return replace(action, body=history.without(action.body, dropped, True), ghost_updates=updates)
 
     open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
     uids = unused_uids(spec if open_ else ())
@@ -156,7 +156,7 @@ class _History:
             for binder in action.parameters:
                 self._choose(binder)
             self._collect(action.body, frozenset(), True)
-            self._collect(action.history, frozenset(), errors is HistoryErrors.ALL)
+            self._collect(action.ghost_updates, frozenset(), errors is HistoryErrors.ALL)
         for procedure in spec.procedures:
             self._collect(procedure.body, frozenset(), True)
 
@@ -214,7 +214,7 @@ class _History:
                     target = self.sources[variable] if variable in self.names else self.read
                     target |= self._reads(value) | conditions
                     if checked and variable in self.names - self._copies:
-                        self._evaluate(probe(self._analysis, value), conditions)
+                        self._evaluate(definedness_test(self._analysis, value), conditions)
                         if self.errors is HistoryErrors.ALL and not self._ranges.fits(value, self._types[variable]):
                             self.read.add(variable)
                 case ir.Choice(branches, otherwise):
@@ -263,7 +263,7 @@ class _History:
         for statement in body:
             match statement:
                 case ir.Assign(variable, value, span) if variable in dropped:
-                    test = probe(self._analysis, value) if checked and variable not in self._copies else None
+                    test = definedness_test(self._analysis, value) if checked and variable not in self._copies else None
                     if test is not None and not self._reads(test) & dropped:
                         kept.append(ir.Let(ir.Binder("defined", next(self._uids), t.Bool(), None, span), test, span))
                 case ir.Let(binder, _) if self.locals[binder.uid] & dropped:

@@ -92,11 +92,11 @@ def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -
         reads = (bag.store if isinstance(bag, ir.InTransit) else bag for bag in bags)
         return sum(isinstance(read, ir.Read) and read.name in transit for read in reads)
 
-    if any(lie.history or any(step.is_of(lie) for step in watched) for lie in lies):
+    if any(lie.ghost_updates or any(step.is_of(lie) for step in watched) for lie in lies):
         return False
     if uses(of_states) > (0 if decl.constraints else uses_as_set(of_states)):
         return False
-    if uses((others, [*formulas(spec)], decl.formulas, [action.history for action in spec.actions])):
+    if uses((others, [*formulas(spec)], decl.formulas, [action.ghost_updates for action in spec.actions])):
         return False
     sees_steps = any(p.kind == "step" for p in others)
     if not sees_steps and all(v.kind != "channels" for v in stores):

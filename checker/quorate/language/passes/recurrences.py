@@ -1,10 +1,10 @@
 """Recurrences as weak fairness, so that each search for fair runs handles them.
 
-A *probe* is an added step that changes only an observer. It is weakly fair where the goal is false, and the property
+A *tick* is an added step that changes only an observer. It is weakly fair where the goal is false, and the property
 excludes it. A fair run must then disable it again and again, so the goal is true infinitely often.
 
-If the goal is to take some steps, the probe is always enabled, and forms a fair choice with copies of these steps. So
-one of them is taken infinitely often. The bound names are parameters of the probe and of the copies.
+If the goal is to take some steps, the tick is always enabled, and forms a fair choice with copies of these steps. So
+one of them is taken infinitely often. The bound names are parameters of the tick and of the copies.
 """
 
 from __future__ import annotations
@@ -18,18 +18,18 @@ from quorate.language.analyses.liveness import originals
 from quorate.language.ir import build
 from quorate.language.passes.step_tests import StepTests
 
-_PROBED = "is probed"
-_OF_VIOLATION = "probe of the violation"
+_TICKED = "has ticked"
+_OF_VIOLATION = "tick of the violation"
 
 
 def as_fairness(spec: ir.Spec, violation: ir.Recurrence | None = None) -> ir.Spec:
-    """The spec whose only property has probes in place of its recurrences, and one for what a `violation` repeats."""
+    """The spec whose only property has ticks in place of its recurrences, and one for what a `violation` repeats."""
     (property_,) = spec.liveness
-    named = {f"probe {number}": each for number, each in enumerate(property_.recurring)}
+    named = {f"tick {number}": each for number, each in enumerate(property_.recurring)}
     named |= {} if violation is None else {_OF_VIOLATION: violation}
     if not named:
         return spec
-    observer = ir.VariableDecl(_PROBED, spec.span, t.Bool(), build.truth(False, spec.span), "observer")
+    observer = ir.VariableDecl(_TICKED, spec.span, t.Bool(), build.truth(False, spec.span), "observer")
     return replace(
         spec,
         variables=(*spec.variables, observer),
@@ -39,12 +39,12 @@ def as_fairness(spec: ir.Spec, violation: ir.Recurrence | None = None) -> ir.Spe
 
 
 def as_stated(property_: ir.Liveness) -> ir.Liveness:
-    """The property with only its own assumptions. A probe that a run may take demands nothing."""
+    """The property with only its own assumptions. A tick that a run may take demands nothing."""
     return replace(property_, excluded=tuple(name for name in property_.excluded if name != _OF_VIOLATION))
 
 
 def is_added(action: ir.ActionDecl) -> bool:
-    """Whether the action is a probe, or a copy in its choice."""
+    """Whether the action is a tick, or a copy in its choice."""
     return action.fairness is not None and action.fairness.of_recurrence
 
 
@@ -58,9 +58,9 @@ def _choice(spec: ir.Spec, name: str, recurrence: ir.Recurrence) -> Iterator[ir.
         fairness = ir.Fairness("weak", where, span, choice, of_recurrence=True)
         return replace(action, parameters=parameters, fairness=fairness)
 
-    negate = ir.Assign(_PROBED, build.not_(ir.Read(_PROBED, type=t.Bool(), span=span)), span)
-    probe, pending = ir.ActionDecl(name, span, "action", None, (), (negate,)), build.not_(recurrence.goal)
-    yield fair(probe, pending)
+    negate = ir.Assign(_TICKED, build.not_(ir.Read(_TICKED, type=t.Bool(), span=span)), span)
+    tick, pending = ir.ActionDecl(name, span, "action", None, (), (negate,)), build.not_(recurrence.goal)
+    yield fair(tick, pending)
     tests = StepTests(spec, recurrence.taken)
     for action in (spec.actions[number] for number in originals(spec).values()):
         if tests.concern(action):

@@ -14,7 +14,7 @@ from typing import TypeAlias, assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis, has_range
-from quorate.language.analyses.failures import probe
+from quorate.language.analyses.failures import definedness_test
 from quorate.language.analyses.order_bounds import LAST, OrderBounds, has_elements_after
 from quorate.language.analyses.ranges import is_some, within
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
@@ -121,7 +121,7 @@ class _Relation:
     def _defined(self, expr: ir.Expr) -> ir.Expr:
         """Like `_evaluated`, and the formula evaluates what can be undefined, even if nothing uses the value."""
         expr = self._evaluated(expr)
-        self._require(*filter(None, [probe(self.abstract, expr)]))
+        self._require(*filter(None, [definedness_test(self.abstract, expr)]))
         return expr
 
     def _assigned(self, name: str, value: ir.Expr) -> None:

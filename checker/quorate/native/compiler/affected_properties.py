@@ -13,7 +13,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Sequence, Set
 
-from quorate.explore.answer import FAULT
+from quorate.explore.answer import ERROR
 from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
@@ -69,7 +69,7 @@ class Touch:
         whole = whole or bool(self.obstacles)
         forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
         self.partial = frozenset(i for i, goal in enumerate(goals) if goal.is_partial(analysis))
-        hiding = {i for i in self.partial if FAULT in passed or (i in passed and len(goals[i].clauses) > 1)}
+        hiding = {i for i in self.partial if ERROR in passed or (i in passed and len(goals[i].clauses) > 1)}
         self.local: dict[int, Local] = {i: form for i, form in forms if form and i not in hiding}
 
     def bit(self, goal: int) -> int:

@@ -56,7 +56,7 @@ class Program:
     layout: Layout
     bounds: tuple[Bound, ...]
     sorts: tuple[Permuted, ...]
-    room: int
+    capacity: int
     unreduced: tuple[str, ...]
     nodes: Nodes | None = None
     unoptimised: tuple[str, ...] = ()
@@ -76,14 +76,16 @@ def optimised(function: c.Function) -> c.Function:
     return replace(function, body=body)
 
 
-def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = False, walks: bool = False) -> Program:
-    """The program for a problem. `room`: the capacity of lists. With `fairness`, it can also search for fair runs, and
+def generate(
+    problem: Problem, capacity: int, symmetric: bool, *, fairness: bool = False, walks: bool = False
+) -> Program:
+    """The program for a problem. Its lists have this `capacity`. With `fairness`, it can also search for fair runs, and
     evaluates the goals only for them. With `walks`, it is a model for a kernel that takes one step at a time.
 
     Raises Unsupported if only the interpreter can solve the problem, and SpecError if an initial value is undefined.
     """
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
-    encoding = encoding_of(problem.interpreter.instance, room)
+    encoding = encoding_of(problem.interpreter.instance, capacity)
     compared, view = encoding, None if problem.view is None else compiled_view(encoding, problem.view)
     if view is not None:
         compared = replace(encoding, layout=view.layout)
@@ -122,7 +124,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     unreduced = tuple(why_unreduced(compared, problem.evaluated, sorts)) if symmetric and not fairness else ()
     unoptimised = tuple(f"the search is slower: {each}" for each in (*touch.obstacles, unknown) if each)
     return Program(
-        text, encoding.layout, bounds, sorts, room, unreduced, nodes, unoptimised, view.layout if view else None
+        text, encoding.layout, bounds, sorts, capacity, unreduced, nodes, unoptimised, view.layout if view else None
     )
 
 

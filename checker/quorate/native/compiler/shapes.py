@@ -96,11 +96,14 @@ class Mapping(Sized):
 
 @frozen
 class Collection(Sized):
-    """A set. If `room` is None, it has one bit for each code of an item, else it is a sorted list of at most `room`
-    items."""
+    """A set.
+
+    If `capacity` is None, it has one bit for each code of an item, else it is a sorted list of at most `capacity`
+    items.
+    """
 
     item: Shape
-    room: int | None
+    capacity: int | None
 
 
 @frozen
@@ -117,7 +120,7 @@ class Multiset(Sized):
     """A bag: a sorted list in which items can be repeated."""
 
     item: Shape
-    room: int
+    capacity: int
 
 
 @frozen
@@ -125,7 +128,7 @@ class Line(Sized):
     """A queue of messages of several kinds. The head comes first."""
 
     kinds: tuple[Tuple, ...]
-    room: int
+    capacity: int
 
     @cached_property
     def item(self) -> Tagged:
@@ -179,9 +182,9 @@ def _codes(shape: Shape) -> int | None:
                     return None
                 product *= inside
             return _bearable(product)
-        case Collection(item, room):
+        case Collection(item, capacity):
             inside = codes(item)
-            return None if inside is None or room is not None else _power_of_two(inside)
+            return None if inside is None or capacity is not None else _power_of_two(inside)
         case Mapping(_, value):
             return None if is_wide(value) else _power_of_two(_row_bits(shape))
         case Sequence(_, item, _):
@@ -229,16 +232,16 @@ def _row_bits(shape: Shape) -> int:
             return size(item)
         case Sequence(_, item, longest):
             return length_bits(shape) + longest * bits(item)
-        case Collection(item, int(room)) | Multiset(item, room):
-            return length_bits(shape) + room * bits(item)
+        case Collection(item, int(capacity)) | Multiset(item, capacity):
+            return length_bits(shape) + capacity * bits(item)
         case Line():
-            return length_bits(shape) + shape.room * bits(shape.item)
+            return length_bits(shape) + shape.capacity * bits(shape.item)
         case Tagged(kinds):
             return shape.payload + max(0, len(kinds) - 1).bit_length()
         case Nothing() | Finite() | Integer():
             raise AssertionError("always a code")
         case Collection():
-            raise AssertionError("room is None or a number")
+            raise AssertionError("capacity is None or a number")
         case _:
             assert_never(shape)
 
@@ -253,7 +256,7 @@ def size(shape: Shape) -> int:
 
 def length_bits(shape: Sequence | List) -> int:
     """The number of bits for the length of a list."""
-    most = shape.longest if isinstance(shape, Sequence) else shape.room
+    most = shape.longest if isinstance(shape, Sequence) else shape.capacity
     assert most is not None
     return most.bit_length()
 
@@ -272,8 +275,8 @@ def is_dense(shape: Shape) -> bool:
             return is_dense(item)
         case Tuple(_, fields):
             return not shape.cases and all(is_dense(part) for _, part in fields)
-        case Collection(item, room):
-            return room is None and is_dense(item)
+        case Collection(item, capacity):
+            return capacity is None and is_dense(item)
         case Mapping() | Sequence() | Multiset() | Line() | Tagged():
             return False
         case _:
@@ -285,10 +288,10 @@ def is_dense(shape: Shape) -> bool:
 
 @frozen
 class Shapes:
-    """The shapes of types. `room`: the capacity of lists."""
+    """The shapes of types. Lists have this `capacity`."""
 
     domains: Domains
-    room: int
+    capacity: int
 
     def of(self, type_: ty.Type) -> Shape:
         """The shape for a variable or part of this type."""
@@ -311,18 +314,18 @@ class Shapes:
             case ty.Seq(index, item):
                 return Sequence(self.of(index), self.of(item), self.domains.longest(type_))
             case ty.Bag(item):
-                return Multiset(self.of(item), self.room)
+                return Multiset(self.of(item), self.capacity)
             case ty.Queue(kinds):
                 tuples = tuple(self.of(ty.Message(kind)) for kind in kinds)
-                return Line(tuple(t for t in tuples if isinstance(t, Tuple)), self.room)
+                return Line(tuple(t for t in tuples if isinstance(t, Tuple)), self.capacity)
             case ty.Int():
                 raise Unsupported("an integer without bounds is stored")
             case _:
                 assert_never(type_)
 
-    def set_of(self, item: Shape, room: int | None = None) -> Collection:
+    def set_of(self, item: Shape, capacity: int | None = None) -> Collection:
         """The shape of sets of these items: a bit set or a list, see BIT_SET."""
-        count, listed = codes(item), Collection(item, room or self.room)
+        count, listed = codes(item), Collection(item, capacity or self.capacity)
         if count is not None and (count <= BIT_SET or count <= bits(listed)):
             return Collection(item, None)
         return listed
@@ -352,19 +355,19 @@ def join(left: Shape, right: Shape) -> Shape:
         case Collection(), Collection():
             return _joined_sets(left, right)
         case Multiset(), Multiset():
-            return Multiset(join(left.item, right.item), max(left.room, right.room))
+            return Multiset(join(left.item, right.item), max(left.capacity, right.capacity))
         case Line(), Line():
-            return replace(left, room=max(left.room, right.room))
+            return replace(left, capacity=max(left.capacity, right.capacity))
         case _:
             raise AssertionError(f"{left} and {right} have no values in common")
 
 
 def _joined_sets(left: Collection, right: Collection) -> Collection:
     item = join(left.item, right.item)
-    count, rooms = codes(item), [room for room in (left.room, right.room) if room is not None]
-    if count is not None and (not rooms or count <= BIT_SET):
+    count, capacities = codes(item), [capacity for capacity in (left.capacity, right.capacity) if capacity is not None]
+    if count is not None and (not capacities or count <= BIT_SET):
         return Collection(item, None)
-    return Collection(item, max(rooms, default=BIT_SET))
+    return Collection(item, max(capacities, default=BIT_SET))
 
 
 def parts(shape: Shape) -> Iterator[Shape]:

@@ -237,8 +237,8 @@ def encode(shape: sh.Shape, value: Value) -> int:
 
 
 def _encode_items(shape: sh.Collection | sh.Multiset | sh.Line, item: sh.Shape, listed: list[int]) -> int:
-    if shape.room is not None and len(listed) > shape.room:
-        raise TooLong(f"{len(listed)} items in a list with room for {shape.room}")
+    if shape.capacity is not None and len(listed) > shape.capacity:
+        raise TooLong(f"{len(listed)} items in a list with room for {shape.capacity}")
     head, width = sh.length_bits(shape), sh.bits(item)
     return len(listed) | sum(code << head + i * width for i, code in enumerate(listed))
 

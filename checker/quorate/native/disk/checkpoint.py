@@ -126,8 +126,8 @@ class SearchIdentity:
 class Manifest:
     """A search whose `files` have the levels up to `depth`. The last of them is the frontier, and may be empty.
 
-    `totals` are those of the levels before it. `room`: the capacity of lists. `sequence` grows with each checkpoint.
-    `finished`: the search has its verdict.
+    `totals` are those of the levels before it. `room`: the capacity of lists, by its name in stored checkpoints.
+    `sequence` grows with each checkpoint. `finished`: the search has its verdict.
     """
 
     identity: SearchIdentity

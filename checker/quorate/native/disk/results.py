@@ -33,12 +33,12 @@ class DiskResults:
         sighting = self._sightings.get(number)
         return None if sighting is None else (sighting.depth, sighting.is_step)
 
-    def run_to(self, number: int, room: int) -> list[bytes]:
+    def run_to(self, number: int, capacity: int) -> list[bytes]:
         sighting = self._sightings[number]
         run = [self._stored(sighting)]
         while run[-1].depth > 0:
             run.append(self._parent(run[-1]))
-        states = [*(each.words for each in reversed(run)), sighting.after][:room]
+        states = [*(each.words for each in reversed(run)), sighting.after][:capacity]
         return [packed(words)[: self._shape.state_bytes] for words in states if words]
 
     def samples(self) -> list[LevelSample]:

@@ -104,9 +104,9 @@ def refusal(stored: Manifest, now: SearchIdentity, program: Program, depth: int 
         return (CHANGED,)
     if depth is not None and depth < stored.depth:
         return (f"it is already deeper than `--depth {depth}`",)
-    if program.room < stored.room:
+    if program.capacity < stored.room:
         return ()
-    if program.room > stored.room or was.layout not in ("", now.layout):
+    if program.capacity > stored.room or was.layout not in ("", now.layout):
         if (was.engine, was.version) == (now.engine, now.version):  # the layout also has the constraints
             return (CHANGED,)
         return f"Quorate {was.version} packed its states in another way", "use the Quorate that started it"

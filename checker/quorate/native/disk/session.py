@@ -77,12 +77,12 @@ class DiskSession:
         identity = resuming.identify(problem, options, program)
         try:
             if self._resumed is None:
-                return self._begin(task, Manifest(identity, program.room, len(self._shards.members)))
+                return self._begin(task, Manifest(identity, program.capacity, len(self._shards.members)))
             if resuming.lacks_states(self._resumed.identity, identity, problem):
                 return self._begin_again(task, identity)
             if refusal := resuming.refusal(self._resumed, identity, program, options.depth):
                 raise not_resumable(self._storage.directory, *refusal)
-            return self._resume(task, self._resumed, identity) if program.room == self._resumed.room else None
+            return self._resume(task, self._resumed, identity) if program.capacity == self._resumed.room else None
         except ListsTooShort:
             self._resumed = None
             return None
@@ -97,7 +97,7 @@ class DiskSession:
 
     def _begin_again(self, task: _Task, identity: SearchIdentity) -> Answer:
         self._resumed = None
-        answer = self._begin(task, Manifest(identity, task.program.room, len(self._shards.members)))
+        answer = self._begin(task, Manifest(identity, task.program.capacity, len(self._shards.members)))
         return replace(answer, notes=(_CORRECTED, *answer.notes))
 
     def _resume(self, task: _Task, stored: Manifest, identity: SearchIdentity) -> Answer:

@@ -67,7 +67,7 @@ static inline void overflow(Worker *w)
 
 static inline void pursue(Pursuit *pursuit, const Candidate *c)
 {
-    if (pursuit->all && pursuit->count++ < pursuit->room)
+    if (pursuit->all && pursuit->count++ < pursuit->capacity)
         memcpy(pursuit->all + (pursuit->count - 1) * STATE_WORDS, &c->state, sizeof(State));
     if (pursuit->all || c->hash != pursuit->hash) return;
     if (pursuit->target && memcmp(pursuit->target, &c->state, sizeof(State)) != 0) return;
@@ -87,7 +87,7 @@ static __attribute__((noinline)) void flush(Worker *w)
         if (!settle(w, c)) continue;
         check_new_state(w, &local->memo, c->touched & sought(w), &c->state);
 #ifdef VIEW_AT
-        if (c->state.w[STATE_WORDS - 1] & UNDEFINED_VIEW) found(w, FAULT, &c->state);
+        if (c->state.w[STATE_WORDS - 1] & UNDEFINED_VIEW) found(w, ERROR, &c->state);
 #endif
     }
 }

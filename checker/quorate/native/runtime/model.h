@@ -51,7 +51,7 @@
 
 #define UNDEFINED_GROUP (UINT64_C(1) << 63) /* see `fair` */
 
-enum { DEADLOCK, FAULT, FIRST_GOAL }; /* numbers of findings */
+enum { DEADLOCK, ERROR, FIRST_GOAL }; /* numbers of findings */
 
 /* For functions that run for each step. Quick compilation does not inline functions by itself. */
 #define HOT static inline __attribute__((always_inline, unused))

@@ -334,12 +334,12 @@ void search_progress(const Search *search, Progress *progress)
     progress->seconds = now() - search->start;
 }
 
-uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t room)
+uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t capacity)
 {
     pthread_mutex_lock(&search->mutex);
     uint32_t complete = search->level_count; /* a search that was stopped has a part of its last level */
     if (complete && __atomic_load_n(&search->stopped, __ATOMIC_RELAXED)) complete--;
-    uint32_t count = complete < room ? complete : room;
+    uint32_t count = complete < capacity ? complete : capacity;
     const uint64_t *first = search->levels + complete - count;
     for (uint32_t i = 0; i < count; i++) sizes[i] = first[i + 1] - first[i];
     pthread_mutex_unlock(&search->mutex);
@@ -384,9 +384,9 @@ bool search_state(const Search *search, uint64_t number, uint64_t *state)
     return true;
 }
 
-uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t room)
+uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t capacity)
 {
-    Pursuit pursuit = {.all = out, .room = room};
+    Pursuit pursuit = {.all = out, .capacity = capacity};
     search->workers->pursuit = &pursuit;
     search->kernel.expand_one(search->workers, state);
     search->kernel.flush(search->workers);
@@ -402,12 +402,12 @@ bool search_choose_witness(Search *search, uint32_t finding, uint32_t number)
     return true;
 }
 
-int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room)
+int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t capacity)
 {
     const Record *record = record_at(search->records, finding, search->kernel.state_words);
     uint32_t words = search->kernel.state_words, length = record->depth + 1 + record->is_step;
     size_t bytes = search->kernel.shape.state_bytes;
-    if (!record->found || length > room) return 0;
+    if (!record->found || length > capacity) return 0;
     uint64_t *path = calloc((size_t)length * (words + 1), sizeof *path); /* the states, then a hash for each */
     Worker scratch = {0};
     bool allocated = new_worker(&scratch, search) && path, whole = allocated;

@@ -48,13 +48,13 @@ enum { IN_EXPANDED = 0, IN_STORED = 1 };
 
 /* The state to look for when a trace is built. New states are then not stored. Instead, the least one with this hash is
  * kept in `best`. If `target` is set, the state must also be equal to it. If `all` is set, every state is counted instead,
- * and kept there if there is `room`. */
+ * and kept there, up to `capacity`. */
 typedef struct {
     uint64_t hash;
     const uint64_t *target;
     uint64_t *best;
     bool hit;
-    uint64_t *all, count, room;
+    uint64_t *all, count, capacity;
 } Pursuit;
 
 /* Keep a state in a table of samples (`search_samples`), if its hash is less than that of the one in its place. */

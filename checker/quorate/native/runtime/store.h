@@ -298,10 +298,10 @@ bool take_block(Worker *w)
     Search *search = w->search;
     pthread_mutex_lock(&search->mutex);
     uint64_t first = search->used, bytes = bytes_for(search, search->mask + 1, first + BLOCK);
-    bool room = first + BLOCK <= search->capacity && bytes <= search->options.max_bytes
+    bool fits = first + BLOCK <= search->capacity && bytes <= search->options.max_bytes
                 && !(search->full && first + BLOCK > search->limit);
-    if (!room) halt(search, STOPPED_MEMORY);
-    if (room) {
+    if (!fits) halt(search, STOPPED_MEMORY);
+    if (fits) {
         w->next = first;
         w->end = first + BLOCK;
         __atomic_store_n(&search->used, w->end, __ATOMIC_RELAXED);
@@ -309,7 +309,7 @@ bool take_block(Worker *w)
         if (!search->full && w->end > search->limit) __atomic_store_n(&search->growing, 1, __ATOMIC_RELEASE);
     }
     pthread_mutex_unlock(&search->mutex);
-    return room;
+    return fits;
 }
 
 void look_at_clock(Search *search)

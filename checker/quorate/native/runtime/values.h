@@ -180,11 +180,11 @@ HOT bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width,
 }
 
 /* Insert an item before a position; false if the list is full. */
-SHARED bool list_insert(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, unsigned position,
+SHARED bool list_insert(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, unsigned position,
                         const uint64_t *item, unsigned start)
 {
     unsigned count = (unsigned)load(w, at, head), first = at + head;
-    if (count >= room) return false;
+    if (count >= capacity) return false;
     for (unsigned gap = first + position * width, end = first + count * width, n; end > gap; end -= n) {
         n = end - gap < 64 ? end - gap : 64;
         store(w, end - n + width, n, load(w, end - n, n));
@@ -203,33 +203,33 @@ SHARED void list_remove(uint64_t *w, unsigned at, unsigned head, unsigned width,
 }
 
 /* Add an item to a set (unless it is there), to a bag, or to the end of a queue; false if the list is full. */
-HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
 {
     unsigned position = list_seek(w, at, head, width, item, start);
     return list_at(w, at, head, width, position, item, start)
-           || list_insert(w, at, head, width, room, position, item, start);
+           || list_insert(w, at, head, width, capacity, position, item, start);
 }
 
 /* Like `set_put`, for the entries of a map. A model has many such calls, and most of them add the greatest item. */
 static __attribute__((noinline, unused)) bool
-entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
 {
     unsigned count = (unsigned)load(w, at, head), end = at + head + count * width;
-    if (count >= room || (count > 0 && compare_rows(w, end - width, item, start, width) >= 0))
-        return set_put(w, at, head, width, room, item, start);
+    if (count >= capacity || (count > 0 && compare_rows(w, end - width, item, start, width) >= 0))
+        return set_put(w, at, head, width, capacity, item, start);
     copy_row(w, end, item, start, width);
     store(w, at, head, count + 1);
     return true;
 }
 
-HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
 {
-    return list_insert(w, at, head, width, room, list_seek(w, at, head, width, item, start), item, start);
+    return list_insert(w, at, head, width, capacity, list_seek(w, at, head, width, item, start), item, start);
 }
 
-HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
 {
-    return list_insert(w, at, head, width, room, (unsigned)load(w, at, head), item, start);
+    return list_insert(w, at, head, width, capacity, (unsigned)load(w, at, head), item, start);
 }
 
 /* Remove one occurrence of an item, if there is one. */

@@ -1,8 +1,8 @@
 /* Arrays that grow, for one thread.
  *
  * Their memory belongs to an `owner`, such as a worker or a walk. A file that uses them defines
- *     void *enlarged(Owner *owner, void *items, size_t *room, size_t needed, size_t size)
- * which returns a copy of the `room` items with space for at least `needed`, and sets `room`. If there is no memory, it
+ *     void *enlarged(Owner *owner, void *items, size_t *capacity, size_t needed, size_t size)
+ * which returns a copy of the `capacity` items with space for at least `needed`, and sets `capacity`. If there is no memory, it
  * does not return.
  */
 #ifndef VECTOR_H
@@ -11,13 +11,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define VECTOR(T) struct { T *items; size_t count, room; }
+#define VECTOR(T) struct { T *items; size_t count, capacity; }
 
 #define RESERVE(owner, vector, more) \
     do { \
         size_t needed_ = (vector).count + (more); \
-        if (needed_ > (vector).room) \
-            (vector).items = enlarged(owner, (vector).items, &(vector).room, needed_, sizeof *(vector).items); \
+        if (needed_ > (vector).capacity) \
+            (vector).items = enlarged(owner, (vector).items, &(vector).capacity, needed_, sizeof *(vector).items); \
     } while (0)
 
 #define PUSH(owner, vector, ...) \

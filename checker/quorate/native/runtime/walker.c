@@ -15,7 +15,7 @@
 HOT bool admits(const Worker *w, uint64_t node) { return w->admitted[node]; }
 HOT bool accepts(const Worker *w) { return w->choice == EACH || w->rank < w->least; }
 HOT void begin_step(Worker *w) { w->building = true; }
-static inline bool wanted(const Worker *w, uint32_t finding) { return w->wanted[finding] || w->wanted[FAULT]; }
+static inline bool wanted(const Worker *w, uint32_t finding) { return w->wanted[finding] || w->wanted[ERROR]; }
 
 static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly)
 {
@@ -64,7 +64,7 @@ static void emit(Worker *w, uint32_t action UNUSED, uint64_t touched, const Stat
 
 static inline void undefined(Worker *w, uint32_t finding UNUSED, uint32_t action UNUSED)
 {
-    if (finish(w)) w->faulty = true;
+    if (finish(w)) w->has_error = true;
 }
 
 static inline void cut(Worker *w, uint32_t bound)
@@ -103,7 +103,7 @@ static inline void found_step(Worker *w, uint32_t finding, const State *s, uint3
 static void evaluate(Worker *w, uint64_t touched, const uint64_t *before, const uint64_t *after)
 {
     w->hit_count = 0;
-    touched &= w->goals | (w->wanted[FAULT] ? PARTIAL_GOALS : 0);
+    touched &= w->goals | (w->wanted[ERROR] ? PARTIAL_GOALS : 0);
     if (!(touched & ALL_TOUCHED)) return;
     bool spoiled = w->spoiled;
     w->spoiled = false;

@@ -14,7 +14,7 @@ from quorate.explore.progress import OnProgress
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY, nothing
 from quorate.native.library import SearchEnd, in_thread
-from quorate.native.walks.walker import Walker, Walking, WalkResult, WalkTask, first_room
+from quorate.native.walks.walker import Walker, Walking, WalkResult, WalkTask, first_capacity
 from quorate.support.budget import STOPS, Budget, Stopwatch
 
 _ENDS = {SearchEnd.STEPS: End.COMPLETE, SearchEnd.FOUND: End.FOUND, SearchEnd.MEMORY: End.MEMORY}
@@ -40,14 +40,14 @@ def _compiled(question: Problem, walks: Walks, options: Options, progress: OnPro
     chance, interpreter = random.Random(walks.seed), question.interpreter
     starts = interpreter.few_initial(MOST_STARTS) or interpreter.some_initial(min(walks.number, MOST_STARTS), chance)
     memory = options.budget.memory_left
-    task, room = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_room(interpreter.spec)
+    task, capacity = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_capacity(interpreter.spec)
     while True:
-        walker = Walker.compiled(question, room, starts)
+        walker = Walker.compiled(question, capacity, starts)
         walking = walker.sample(task, walks.number)
         result = _watched(walking, progress, clock, options.budget)
         if walking.stopped or result.ending is not SearchEnd.CAPACITY:
             break
-        room = 2 * walker.program.room
+        capacity = 2 * walker.program.capacity
     end = _ENDS.get(result.ending) or End(walking.stopped)
     return WalkSample(_answer(walker, result, end), result.walks + (end is End.FOUND))
 

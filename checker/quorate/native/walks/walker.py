@@ -23,7 +23,7 @@ from quorate.native.build import SOURCES, WALKER, Work
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.engine import QUICK, state_of
-from quorate.native.kernels import TooManyItems, compiling, rooms, with_runtime
+from quorate.native.kernels import TooManyItems, capacities, compiling, with_runtime
 from quorate.native.library import SearchEnd, Stop
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
 from quorate.support.budget import Cause
@@ -35,7 +35,7 @@ ALLOWED = Allowlist(
 
 _UNLIMITED = 1 << 60
 """Steps, walks or bytes that no search reaches. The runtime can multiply them by a small factor without overflow."""
-_FIRST_QUEUE_ROOM, _FIRST_LIST_ROOM = 8, 32
+_FIRST_QUEUE_CAPACITY, _FIRST_LIST_CAPACITY = 8, 32
 """Longer lists make each step slower. Shorter ones make it more likely that the model must be compiled again."""
 
 
@@ -94,10 +94,10 @@ class WalkResult:
     """The first run to each subject that was found."""
 
 
-def first_room(spec: ir.Spec) -> int:
+def first_capacity(spec: ir.Spec) -> int:
     """The capacity of lists to begin with. There is a queue for each pair of nodes, so queues are shorter."""
     has_queues = any(variable.kind == "channels" for variable in spec.variables)
-    return _FIRST_QUEUE_ROOM if has_queues else _FIRST_LIST_ROOM
+    return _FIRST_QUEUE_CAPACITY if has_queues else _FIRST_LIST_CAPACITY
 
 
 def _packed(program: Program, state: State) -> bytes:
@@ -114,10 +114,13 @@ class Walker:
     """Whether the model gives the fairness group of each step."""
 
     @classmethod
-    def compiled(cls, problem: Problem, room: int, starts: Sequence[State]) -> Self:
-        """The walker with the least `room`, doubled as needed, for these states. Raises Unavailable and SpecError."""
+    def compiled(cls, problem: Problem, capacity: int, starts: Sequence[State]) -> Self:
+        """The walker with the least `capacity`, doubled as needed, for these states.
+
+        Raises Unavailable and SpecError.
+        """
         require(cls.ALLOWED, problem)
-        for each in rooms(room):
+        for each in capacities(capacity):
             with compiling(), suppress(TooLong):
                 program = generate(problem, each, symmetric=False, fairness=cls.FAIRNESS, walks=True)
                 for state in starts:

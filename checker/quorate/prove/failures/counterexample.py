@@ -14,7 +14,7 @@ from dataclasses import replace
 from quorate.explore.answer import End
 from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, place, trace_from_states
@@ -82,7 +82,7 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
             broken = RankingInState(claim, interpreter, names).refutes(o, state)
             return None if broken is None else Counterexample(instance, interpreter, state, *broken)
         return _confirm(plan, o, instance, interpreter, state)
-    except (SpecError, NotInLogic, NotARun, Fault, IndexError, KeyError, ValueError):
+    except (SpecError, NotInLogic, NotARun, EvaluationError, IndexError, KeyError, ValueError):
         return None  # the structure does not represent a state; a number may be outside its range, for example
 
 
@@ -100,8 +100,8 @@ def _confirm(
         why = _why(interpreter, clauses, state)
         return Counterexample(instance, interpreter, state, None, why) if why else None
     if o.kind in ("defined", "range"):
-        fault = _no_ghost_value(interpreter, state, o) or _fault(interpreter, state, o, clauses)
-        return Counterexample(instance, interpreter, state, None, fault) if fault else None
+        error = _no_ghost_value(interpreter, state, o) or _error(interpreter, state, o, clauses)
+        return Counterexample(instance, interpreter, state, None, error) if error else None
     for taken in _steps(interpreter, state, o.action):
         old = state if o.kind == "step" else None
         why = _why(interpreter, clauses, taken.state, old)
@@ -114,8 +114,8 @@ def _why(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old
     """Why a clause is false or undefined in a state."""
     try:
         found = why_false(interpreter, clauses, state, old)
-    except Fault as fault:
-        return Clause(fault.message, (), place(fault.span))
+    except EvaluationError as error:
+        return Clause(error.message, (), place(error.span))
     if len(found) < 2:
         return next(iter(found), None)
     image, closest = found[:2]  # of a step that breaks a refinement
@@ -137,7 +137,7 @@ def _steps(interpreter: Interpreter, state: State, action: str) -> Iterator[Take
             yield taken
 
 
-def _fault(interpreter: Interpreter, state: State, o: Obligation, clauses: Sequence[ir.Expr]) -> Clause | None:
+def _error(interpreter: Interpreter, state: State, o: Obligation, clauses: Sequence[ir.Expr]) -> Clause | None:
     """The undefined operation or value out of range that the state leads to."""
     if clauses and o.kind == "defined":
         if not o.action:
@@ -146,7 +146,7 @@ def _fault(interpreter: Interpreter, state: State, o: Obligation, clauses: Seque
         return next((found for found in after if found), None)
     for stop in interpreter.steps(state):
         if isinstance(stop, FailedStep):
-            return Clause(stop.fault.message, (), place(stop.fault.span))
+            return Clause(stop.error.message, (), place(stop.error.span))
     return None
 
 
@@ -163,8 +163,8 @@ def _no_ghost_value(interpreter: Interpreter, state: State, o: Obligation) -> Cl
 def _undefined(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None) -> Clause | None:
     try:
         interpreter.holds(clauses, state, old)
-    except Fault as fault:
-        return Clause(fault.message, (), place(fault.span))
+    except EvaluationError as error:
+        return Clause(error.message, (), place(error.span))
     return None
 
 
@@ -236,7 +236,7 @@ def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[
 
     for p in stated(plan.spec):
         if p.name not in named and p.name not in plan.refused and not (o.kind == "derived" and rests_on_it(p.name)):
-            with suppress(Fault):
+            with suppress(EvaluationError):
                 if not found.interpreter.holds(p.clauses, found.before):
                     yield p.name
 
@@ -293,7 +293,7 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
         decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
         try:
             violated, run = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
-        except (SpecError, Fault):
+        except (SpecError, EvaluationError):
             continue  # majorities may not satisfy the assumptions at this size, for example
         if violated is None:
             break

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
@@ -36,7 +36,7 @@ def satisfies_premises(plan: ProofPlan, o: Obligation, interpreter: Interpreter,
             return False
     try:
         return interpreter.holds(_clauses(plan, o), state)
-    except Fault:
+    except EvaluationError:
         return False
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import closing
 
-from quorate.explore.answer import FAULT, Answer, End, Found
+from quorate.explore.answer import ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.problem import Options, Problem
@@ -94,8 +94,8 @@ class _BoundedSearch:
                 unrolling.extend()
                 fact = unrolling.formula(Statement(Says.ENTERED, number))
                 if number:
-                    faulty = t.not_(unrolling.formula(Statement(Says.DEFINED, number)))
-                    self.look(unrolling, assumed, FAULT, faulty, number - 1)
+                    has_error = t.not_(unrolling.formula(Statement(Says.DEFINED, number)))
+                    self.look(unrolling, assumed, ERROR, has_error, number - 1)
                 self.look_at_goals(unrolling, [*assumed, unrolling.literal(fact)], number)
                 if number and unrolling.cut_paths:
                     cut = unrolling.literal(unrolling.beyond(number))
@@ -115,7 +115,7 @@ class _BoundedSearch:
                 defined, holds = unrolling.defined(goal.clauses, number), unrolling.holds(goal.clauses, number)
                 target = t.and_(defined, t.not_(holds)) if goal.is_violation else holds
                 self.look(unrolling, run, subject, target, number)
-                self.look(unrolling, run, FAULT, t.not_(defined), number)
+                self.look(unrolling, run, ERROR, t.not_(defined), number)
 
     def look(self, unrolling: Unrolling, assumed: list[int], subject: int, target: Term, last: int) -> None:
         """Search for a run that ends in `target`, and keep it if it is the shortest for its subject."""

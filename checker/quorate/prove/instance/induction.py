@@ -14,7 +14,7 @@ from itertools import count
 from quorate.explore.check import undefined
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.reporting.unchecked import with_unchecked_liveness
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
@@ -239,11 +239,11 @@ class _Induction:
             raise NotARun("a state of the counterexample to induction violates an invariant")
         about = [item.clause] if item.clause else ()
         trace = trace_from_states(self.interpreter, states, about, from_anywhere=not real, may_leave=True)
-        fault, clause = self.why(item, states)
+        error, clause = self.why(item, states)
         if real:
             clauses = () if clause is None else (clause,)
             found = PropertyResult(item.property, item.kind, Status.VIOLATED, item.place, trace, clauses)
-            found = found if fault is None else undefined(self.question, states)
+            found = found if error is None else undefined(self.question, states)
             self.violations.setdefault(found.name, found)
         sizes = self.interpreter.instance.sizes
         return InductionFailure(trace, sizes, (), clause, real or None, trace if real else None)
@@ -251,21 +251,21 @@ class _Induction:
     def satisfies_invariants(self, states: tuple[State, ...]) -> bool:
         try:
             return all(self.interpreter.holds(self.invariants, state) for state in states)
-        except Fault:
+        except EvaluationError:
             return False
 
-    def why(self, item: InductionClaim, states: tuple[State, ...]) -> tuple[Fault | None, Clause | None]:
+    def why(self, item: InductionClaim, states: tuple[State, ...]) -> tuple[EvaluationError | None, Clause | None]:
         """The undefined operation at the end of a run, if any, and an explanation of it or of the false clause."""
         old = states[-2] if item.kind == "step" else None
         if item.clause is None:
             steps = (*self.interpreter.steps(states[-1]), *self.interpreter.steps_beyond(states[-1]))
-            fault = next((x.fault for x in steps if isinstance(x, FailedStep)), None)
+            error = next((x.error for x in steps if isinstance(x, FailedStep)), None)
         else:
             try:
                 return None, next(iter(why_false(self.interpreter, [item.clause], states[-1], old)), None)
-            except Fault as met:
-                fault = met
-        return fault, None if fault is None else Clause(fault.message, (), place(fault.span))
+            except EvaluationError as met:
+                error = met
+        return error, None if error is None else Clause(error.message, (), place(error.span))
 
 
 def _result(

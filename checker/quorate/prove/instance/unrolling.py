@@ -152,7 +152,7 @@ class Unrolling:
             case Says.RANGES:
                 return self.well_typed(number)
             case Says.DEFINED:
-                return t.not_(self.faulty(number))
+                return t.not_(self.has_error(number))
             case Says.CLAUSE:
                 name, i = statement.clause
                 (named,) = (p for p in self.spec.properties if p.name == name)
@@ -243,7 +243,7 @@ class Unrolling:
             parts.append(self.e.signature.equal(v.type, self.states[number][v.name], way.after.state(v.name)))
         return t.and_(*parts)
 
-    def faulty(self, number: int) -> Term:
+    def has_error(self, number: int) -> Term:
         """The formula stating that a step from the previous state is undefined."""
         return t.or_(
             *(

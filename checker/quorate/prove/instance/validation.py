@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import replace
 from random import Random
 
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
@@ -132,7 +132,7 @@ class _RunRules:
         """An instance has no axioms: its constants have their values."""
 
     def initial(self) -> None:
-        with suppress(Fault):  # `Unrolling.initial` reports it
+        with suppress(EvaluationError):  # `Unrolling.initial` reports it
             self.state = self.reference.with_initial_values(self.state)
             if all(self.reference.value(formula, self.state) for formula in self.spec.initially):
                 seen = {"an initial state": self._all([self._literal(says, 0) for says in self.entering])}
@@ -163,7 +163,7 @@ class _RunRules:
 
     def failure(self, step: FailedStep) -> None:
         n, action = self.chance.randint(1, self.last), self.spec.actions[step.action].qualified
-        seen = {f"an undefined step of `{action}` ({step.fault.message})": -self._literal(Says.DEFINED, n)}
+        seen = {f"an undefined step of `{action}` ({step.error.message})": -self._literal(Says.DEFINED, n)}
         self._require(seen, {n - 1: self.state}, step.choices)
 
     def _clauses(self, n: int, state: State, old: State | None = None) -> dict[str, int]:

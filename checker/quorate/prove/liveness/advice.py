@@ -1,11 +1,11 @@
-"""Advice for liveness properties that are not proved: faults of their rankings on instances, and suggested rankings."""
+"""Advice for liveness properties that are not proved: flaws of their rankings on instances, and suggested rankings."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
@@ -25,10 +25,10 @@ CHECKED_STATES, SEARCHED_STATES = 500, 3_000
 MOST_SETS = 12
 
 
-def ranking_fault(spec: ir.Spec, property_: ir.Liveness, seconds: float) -> str:
+def ranking_flaw(spec: ir.Spec, property_: ir.Liveness, seconds: float) -> str:
     """A sentence about a reachable state or step in which the ranking fails. Empty if none is found in time."""
     claim = claims(spec).get(property_.name)
-    return "" if claim is None else next(filter(None, _on_instances(spec, claim, CHECKED_STATES, seconds, _fault)), "")
+    return "" if claim is None else next(filter(None, _on_instances(spec, claim, CHECKED_STATES, seconds, _flaw)), "")
 
 
 def suggested_ranking(spec: ir.Spec, property_: ir.Liveness, seconds: float) -> str:
@@ -50,7 +50,7 @@ def _on_instances(
     budget = Budget(seconds)
     for decl in spec.instances:
         if seconds > 0 and (decl.only is None or claim.liveness.name in decl.only):
-            with suppress(SpecError, Fault), budget.optional():
+            with suppress(SpecError, EvaluationError), budget.optional():
                 budget.check()
                 limited = for_stepping(spec, decl)
                 sample = Sample(claim, Interpreter(instantiate(limited, decl)), most, budget)
@@ -62,7 +62,7 @@ def _written(sample: Sample) -> list[Measured]:
     return [sample.measure(one_line(each), sample.claim.clause.binders, each) for each in sample.claim.ranking.sets]
 
 
-def _fault(sample: Sample) -> str:
+def _flaw(sample: Sample) -> str:
     ranking, where = _written(sample), f"in a reachable state of the instance {sample.interpreter.instance.decl.name}"
     if (found := sample.growth(ranking)) is not None:
         return f"{where}, `{found[1].action}` makes `{found[0].text}` larger, so a lemma cannot repair the proof"
@@ -89,7 +89,7 @@ def _candidates(sample: Sample) -> Iterator[Measured]:
     head = "".join(f"{binder.name} in {ty.show(binder.type)}, " for binder in clause.binders)
     for binders, condition in Candidates(spec, clause).all():
         sample.budget.check()
-        with suppress(SpecError, Fault):
+        with suppress(SpecError, EvaluationError):
             whole = read(f"exists {head}{binders}: {condition}", ty.Bool())
             assert isinstance(whole, ir.Quantified)
             each = ir.RankingSet(whole.binders[names:], whole.body, whole.span)

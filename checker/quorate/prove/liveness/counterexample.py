@@ -190,4 +190,4 @@ class RankingInState:
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
     """The variables that an action can write, without ghost state."""
-    return frozenset[str]().union(*(path.writes for path in paths(spec, replace(action, history=()))))
+    return frozenset[str]().union(*(path.writes for path in paths(spec, replace(action, ghost_updates=()))))

@@ -43,7 +43,7 @@ def fair_step(spec: ir.Spec, action: ir.ActionDecl) -> FairAction | None:
     """The action if it is fair."""
     if action.fairness is None or not action.is_fair_alone:
         return None
-    return FairAction(action, action.fairness, paths(spec, replace(action, history=())))
+    return FairAction(action, action.fairness, paths(spec, replace(action, ghost_updates=())))
 
 
 @frozen

@@ -60,7 +60,7 @@ def some_states(interpreter: Interpreter, most: int, budget: Budget) -> Iterator
 
 
 class Sample:
-    """The steps from states that satisfy the assumptions but not the goal. Raises Fault and Stopped.
+    """The steps from states that satisfy the assumptions but not the goal. Raises EvaluationError and Stopped.
 
     `waiting`: the points that need a helpful step. `pending`: the moves in which the ranking must not grow.
     """

@@ -2,7 +2,7 @@
 in which the operation is undefined.
 
 Proofs depend on the agreement of interpreter and logic. A test therefore runs the examples: in every small state, it
-compares the interpreter's value or fault with the prover's formulas. The test fails for an operation without an entry.
+compares the interpreter's value or error with the prover's formulas. The test fails for an operation without an entry.
 """
 
 from __future__ import annotations

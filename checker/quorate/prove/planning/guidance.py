@@ -127,14 +127,16 @@ class Guide:
 
     def _conditions(self, action: str, variable: str | None) -> tuple[ir.Expr, ...]:
         """The condition of an `assert` as it is written. On a path, definitions may be replaced by their bodies."""
-        updates = (each for each in statements(self._action(action).history) if isinstance(each, ir.Assign))
+        updates = (each for each in statements(self._action(action).ghost_updates) if isinstance(each, ir.Assign))
         return tuple(each.value for each in updates if each.variable == variable)
 
     def _called_by(self, name: str) -> set[str]:
         """The definitions that an action calls, other than in its assertions."""
         action = self._action(name)
         updates = (
-            s for s in statements(action.history) if not (isinstance(s, ir.Assign) and s.variable in self.assertions)
+            s
+            for s in statements(action.ghost_updates)
+            if not (isinstance(s, ir.Assign) and s.variable in self.assertions)
         )
         return self._calls((action.parameters, action.body, *(expr for each in updates for expr in expressions(each))))
 

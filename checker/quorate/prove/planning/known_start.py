@@ -41,7 +41,7 @@ def with_known_steps(spec: ir.Spec) -> ir.Spec:
         return spec
     never = (ir.Require(build.truth(False, spec.span), spec.span),)
     actions = (
-        a if is_step_known(spec, a) else replace(a, parameters=(), body=never, history=(), fairness=None)
+        a if is_step_known(spec, a) else replace(a, parameters=(), body=never, ghost_updates=(), fairness=None)
         for a in spec.actions
     )
     return replace(spec, actions=tuple(actions))

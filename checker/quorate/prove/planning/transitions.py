@@ -115,7 +115,7 @@ def transition(
     written: dict[str, SymbolicValue] = {}
     for update in path.updates:
         with placed(update.span):
-            written[update.variable] = taking.assigned(update.variable, update.value, update.span, update.history)
+            written[update.variable] = taking.assigned(update.variable, update.value, update.span, update.is_ghost)
     after = Environment({}, {**state, **written}.__getitem__, state.__getitem__)
     return Transition(path, tuple(taking.facts), after, tuple(taking.checks), taking.env)
 
@@ -135,22 +135,22 @@ class _Taking:
 
     def item(self, item: Item) -> None:
         match item:
-            case Guard(condition, span, history):
-                self.must_be_defined(condition, span, history)
+            case Guard(condition, span, is_ghost):
+                self.must_be_defined(condition, span, is_ghost)
                 self.guard(condition)
             case Bound(condition, _, span):
                 self.must_be_defined(condition, span)
                 self.guard(condition)
-            case Define(binder, value, span, history):
-                self.must_be_defined(value, span, history)
+            case Define(binder, value, span, is_ghost):
+                self.must_be_defined(value, span, is_ghost)
                 self.env = self.env.bind(binder.uid, self.e.value(value, self.env))
             case Choose(binder, where, span):
                 self.parameter(binder)
                 if where is not None:
                     self.must_be_defined(where, span)
                     self.guard(where)
-            case Check(variable, value, span, history):
-                self.assigned(variable, value, span, history)
+            case Check(variable, value, span, is_ghost):
+                self.assigned(variable, value, span, is_ghost)
 
     def guard(self, condition: ir.Expr) -> None:
         self.fact("guard", self.e.truth(condition, self.env))
@@ -159,11 +159,11 @@ class _Taking:
         self.named[name] += 1
         self.facts.append(Assumption(f"{name} {self.named[name]}", formula))
 
-    def must_be_defined(self, expr: ir.Expr, span: Span, history: bool = False) -> None:
+    def must_be_defined(self, expr: ir.Expr, span: Span, is_ghost: bool = False) -> None:
         """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""
         self.check(span, defined(expr, self.env, self.e), "defined", DEFINEDNESS, ir.is_assertion(expr))
         edge = inside(expr, self.env, self.e)
-        if history:
+        if is_ghost:
             self.check(span, edge, "defined", DEFINEDNESS)
         elif edge.op != "true":
             self.fact("edge", edge)
@@ -172,12 +172,12 @@ class _Taking:
         if condition.op != "true":
             self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner, is_assertion))
 
-    def assigned(self, variable: str, expr: ir.Expr, span: Span, history: bool) -> SymbolicValue:
+    def assigned(self, variable: str, expr: ir.Expr, span: Span, is_ghost: bool) -> SymbolicValue:
         """The assigned value. It must be defined and within the variable's range, even if it is overwritten later."""
         known = self.latest.get(variable)
         if known is not None and known[0] == expr:
             return known[1]
-        self.must_be_defined(expr, span, history)
+        self.must_be_defined(expr, span, is_ghost)
         value = self.e.value(expr, self.env)
         type_ = next(v.type for v in self.e.spec.variables if v.name == variable)
         if has_range(type_, self.e.signature):

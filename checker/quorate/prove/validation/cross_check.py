@@ -16,7 +16,7 @@ from itertools import islice, product
 from types import FrameType
 from typing import assert_never
 
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance, default_instance, instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.language import ir
@@ -72,7 +72,7 @@ class _Comparison:
                 self.require(name, holds, state)
             yield state
             expansion = self.interpreter.expand(state)
-            if expansion.faulty and self.complete and self.has_undefined_step(state):
+            if expansion.has_error and self.complete and self.has_undefined_step(state):
                 raise self.difference("all steps were proved to be defined, but one is undefined or out of range")
             for _, after in expansion.steps:
                 for name, keeps in self.steps:
@@ -83,14 +83,14 @@ class _Comparison:
 
     def has_undefined_step(self, state: State) -> bool:
         steps = (*self.interpreter.steps(state), *self.interpreter.steps_beyond(state))
-        return any(isinstance(step, FailedStep) and step.fault.code != _TOO_MANY_SUBSETS for step in steps)
+        return any(isinstance(step, FailedStep) and step.error.code != _TOO_MANY_SUBSETS for step in steps)
 
     def require(self, name: str, holds: Callable[..., bool], *states: State) -> None:
         try:
             if not holds(*states):
                 raise self.difference(f"`{name}` was proved, but is violated")
-        except Fault as fault:
-            if self.complete and fault.code != _TOO_MANY_SUBSETS:
+        except EvaluationError as error:
+            if self.complete and error.code != _TOO_MANY_SUBSETS:
                 raise self.difference(f"`{name}` was proved, but is undefined") from None
 
     def difference(self, what: str) -> FalseProof:

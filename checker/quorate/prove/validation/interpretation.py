@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import TypeAlias, assert_never
 
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 from quorate.prove.logic.symbols import (
@@ -127,7 +127,7 @@ class Interpretation:
             row[: len(row) - len(scalars)],
         )
         if call not in self._unfolded:
-            with suppress(Fault):
+            with suppress(EvaluationError):
                 self.write(*call, definition.type, self.reference.value(definition.body, self.state, names))
             self._unfolded.add(call)
         return self.tables[symbol].get(row, 0)

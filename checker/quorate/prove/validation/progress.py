@@ -24,7 +24,7 @@ class Help(Enum):
 
 @frozen
 class RankingValues:
-    """A property for these values of its `names`. All methods raise Fault, CutOff and TooCostly."""
+    """A property for these values of its `names`. All methods raise EvaluationError, CutOff and TooCostly."""
 
     claim: Claim
     reference: Reference

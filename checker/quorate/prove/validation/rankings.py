@@ -15,7 +15,7 @@ from typing import TypeAlias
 
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.interpreter import Taken
 from quorate.language import ir
 from quorate.language import types as ty
@@ -77,7 +77,7 @@ class RankingRules(Rules):
             return
         claim = self.chance.choice(self.planned)
         name, own = claim.liveness.name, self.own[claim.liveness.name, id(step and step.path)]
-        with self.meter.at_most(_AT_A_TIME * self.one_test), suppress(Fault, CutOff, NoValue):
+        with self.meter.at_most(_AT_A_TIME * self.one_test), suppress(EvaluationError, CutOff, NoValue):
             names = self._drawn(claim.clause.binders, {}, partial(Quantified, name))
             progress = RankingValues(claim, self.reference, names)
             if step is None:
@@ -91,7 +91,7 @@ class RankingRules(Rules):
                 left.remove(o)
                 pairs[o] = condition
             for o in self._least_tried(pairs, _AT_A_TIME):
-                with self.meter.at_most(self.one_test), suppress(Fault, CutOff, NoValue):
+                with self.meter.at_most(self.one_test), suppress(EvaluationError, CutOff, NoValue):
                     self._obligation(o, step, *pairs[o]())
 
     def _obligation(self, o: Obligation, step: Transition | None, premises: bool, conclusion: bool) -> None:
@@ -118,7 +118,7 @@ class RankingRules(Rules):
                 p.true(formula, self.state)
             for each in ranking.sets if p.is_pending(self.state) else ():
                 p.elements(each, self.state)
-        except (Fault, CutOff):
+        except (EvaluationError, CutOff):
             self._some_fails(obligations, f"a formula of `{p.claim.liveness.name}` is undefined")
 
     def _bounds(self, p: RankingValues, obligations: Sequence[Obligation]) -> None:

@@ -14,8 +14,8 @@ from quorate.bounds import EndOf
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD, Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
-from quorate.interpret.execute import BodyEnd, CompiledBody, Executor, ends, range_fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
+from quorate.interpret.execute import BodyEnd, CompiledBody, Executor, ends, range_error
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, State, Taken, defined, reads
 from quorate.language import ir
@@ -44,7 +44,7 @@ class Reference:
         self._actions: dict[int, tuple[Sequence[Eval], CompiledBody]] = {}
 
     def value(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Value:
-        """The value of an expression outside of steps. Raises Fault."""
+        """The value of an expression outside of steps. Raises EvaluationError."""
         self._meter.spend(5)
         if id(expr) not in self._expressions:
             self._expressions[id(expr)] = expr, defined(self._evaluator.compile(expr))
@@ -54,7 +54,7 @@ class Reference:
         """Whether a clause is true in a state, or for the step from `old` to it. None if it is undefined."""
         try:
             return bool(self.value(clause, state, names, old))
-        except Fault:
+        except EvaluationError:
             return None
 
     @cached_property
@@ -70,20 +70,20 @@ class Reference:
         return with_known_start(self.spec)
 
     def choices(self, binder: ir.Binder, state: State, names: Env) -> Sequence[Value]:
-        """All values of a binder. Raises Fault and CutOff."""
+        """All values of a binder. Raises EvaluationError and CutOff."""
         if id(binder) not in self._domains:
             self._domains[id(binder)] = binder, self._evaluator.choices(binder)
         values: Sequence[Value] = self._domains[id(binder)][1](state, {**names, OLD: state})
         return values
 
     def with_initial_values(self, state: State) -> State:
-        """The state with all declared initial values. Raises Fault if one is undefined or out of range."""
+        """The state with all declared initial values. Raises EvaluationError if one is undefined or out of range."""
         values = list(state)
         for i, v in enumerate(self.start.variables):
             if v.initial is not None:
                 values[i], outside = self.value(v.initial, state), self.domains.outside(v.type)
                 if found := outside and outside(values[i]):
-                    raise range_fault(v.name, found, v)
+                    raise range_error(v.name, found, v)
         return tuple(values)
 
     def steps(self, action: int, state: State, first: Choices = ()) -> Iterator[Taken | FailedStep]:
@@ -102,7 +102,7 @@ class Reference:
                 return
             try:
                 values = parameters[position](state, env)
-            except (CutOff, Fault) as stop:
+            except (CutOff, EvaluationError) as stop:
                 yield stop
                 return
             for env[decl.parameters[position].uid] in values:
@@ -117,11 +117,14 @@ class Reference:
         )
 
     def outcomes(self, action: int, state: State, parameters: Env) -> list[State | None]:
-        """The states after all steps with these parameters; None for one past the end of an order. Raises Fault."""
+        """The states after all steps with these parameters; None for one past the end of an order.
+
+        Raises EvaluationError.
+        """
         self._meter.spend(2 * _CHOICE)
         found: list[State | None] = []
         for end in ends(self._action(action)[1], list(state), {**parameters, OLD: state, _TRAIL: [], _FIRST: None}):
-            if isinstance(end, Fault):
+            if isinstance(end, EvaluationError):
                 raise end
             if isinstance(end, tuple):
                 found.append(tuple(end[0]))

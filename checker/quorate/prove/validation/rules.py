@@ -16,7 +16,7 @@ from functools import cache
 from typing import TypeAlias, TypeVar
 
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.language import types as ty
 from quorate.prove.counting.first_order import has_count
@@ -97,9 +97,9 @@ class Rules:
         try:
             self.enter(self.reference, self.reference.with_initial_values(self.state))
             is_initial = all(self.reference.value(formula, self.state) for formula in self.reference.start.initially)
-        except Fault as fault:
+        except EvaluationError as error:
             if self.plan.refused.keys().isdisjoint([DEFINEDNESS, *(range_of(v.name) for v in self.spec.variables)]):
-                self._some_fails(start.checks, fault.message)
+                self._some_fails(start.checks, error.message)
             return
         self._load_after(self.state, self.plan.start)
         for v in self.spec.variables:
@@ -146,7 +146,7 @@ class Rules:
         action = self.spec.actions[step.action].qualified
         if action not in self._incomplete:
             checks = [o for path in self._paths(action, step.choices) for o in path.checks]
-            self._some_fails(checks, f"a step of `{action}` is undefined ({step.fault.message})")
+            self._some_fails(checks, f"a step of `{action}` is undefined ({step.error.message})")
 
     def _paths(self, action: str, choices: Choices) -> list[Situation]:
         """Give values to the symbols of the choices. Returns the paths that begin with such choices."""

@@ -11,7 +11,7 @@ from typing import assert_never
 from quorate.interpret.closures import Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
-from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance, World, default_instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
@@ -85,7 +85,7 @@ class Sampler:
             world = World({c.name: constant(c.name) for c in spec.constants}, domains)
             for range_ in self._ranges:
                 bounds(range_)
-        except (SpecError, NoValue, Fault, CutOff):
+        except (SpecError, NoValue, EvaluationError, CutOff):
             return None
         decl = replace(default_instance(spec), name="random", sizes=tuple(sizes.items()))
         return Instance(spec, decl, (world,), frozenset(world.constants)) if self.is_small(domains) else None

@@ -130,5 +130,5 @@ class StateSampling:
 def _kind(state: State, step: Taken | FailedStep) -> object:
     """Steps of different kinds are likely to take different paths."""
     if isinstance(step, FailedStep):
-        return step.fault.span.line
+        return step.error.span.line
     return tuple(old == new for old, new in zip(state, step.state, strict=True))

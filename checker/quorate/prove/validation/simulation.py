@@ -14,7 +14,7 @@ from random import Random
 from typing import TypeAlias, TypeVar
 
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.language import ir
@@ -101,9 +101,9 @@ class _Simulation:
     def initial(self, state: State, image: State) -> _Pair:
         """Compare the states with their initial values. Returns these if they are initial, and else the arguments."""
         ours, theirs = _started(self.declared, state), _started(self.proof, image)
-        if isinstance(theirs, Fault) or ours is None:
+        if isinstance(theirs, EvaluationError) or ours is None:
             return state, image
-        if isinstance(ours, Fault):
+        if isinstance(ours, EvaluationError):
             raise self._alarm(f"an initial state is undefined ({ours.message}), but not in the proof", state)
         if theirs is None or not self.images.is_image(ours, theirs):
             raise self._alarm("an initial state is missing in the proof", ours)
@@ -118,7 +118,7 @@ class _Simulation:
                 return []
             if isinstance(step, Taken) and isinstance(other, Taken) and self.images.is_image(step.state, other.state):
                 return [(step.state, other.state)]
-        what = "is missing" if isinstance(step, Taken) else f"is undefined ({step.fault.message}), but not"
+        what = "is missing" if isinstance(step, Taken) else f"is undefined ({step.error.message}), but not"
         raise self._alarm(f"a step of `{name}` {what} in the proof", state, step.choices)
 
     def properties(self, now: _Pair, old: _Pair | tuple[None, None] = (None, None)) -> None:
@@ -140,7 +140,7 @@ def _agree(ours: Choices, theirs: Choices) -> bool:
     return all(value in others for value, others in alike if others)
 
 
-def _started(reference: Reference, state: State) -> State | Fault | None:
+def _started(reference: Reference, state: State) -> State | EvaluationError | None:
     """The state with the initial values and messages, or None if it violates `initially`.
 
     Initial messages that depend on the state are given by an equation, which few random states would satisfy.
@@ -155,7 +155,7 @@ def _started(reference: Reference, state: State) -> State | Fault | None:
                     values[unknown[name]] = reference.value(messages, tuple(values))
         state = tuple(values)
         is_initial = all(reference.value(formula, state) for formula in spec.initially)
-    except Fault as fault:
-        return fault
+    except EvaluationError as error:
+        return error
     in_range = all(reference.domains.has(spec.variables[i].type, state[i]) for i in unknown.values())
     return state if is_initial and in_range else None

@@ -62,10 +62,10 @@ class Alone:
         """The action without the centre. It is equal to the given one if this never uses the centre."""
         for i, parameter in enumerate(action.parameters):
             if parameter.domain is not None and self._reads_centre(parameter.domain):
-                return replace(action, parameters=action.parameters[:i], body=_stop(action.span), history=())
-        whole = (*action.body, *action.history)
+                return replace(action, parameters=action.parameters[:i], body=_stop(action.span), ghost_updates=())
+        whole = (*action.body, *action.ghost_updates)
         body = self._body(whole)
-        return action if body == whole else replace(action, body=body, history=())
+        return action if body == whole else replace(action, body=body, ghost_updates=())
 
     def procedures(self) -> Iterator[ir.ProcedureDecl]:
         """The procedures that these actions invoke, in addition to those of the spec."""

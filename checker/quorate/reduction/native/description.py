@@ -162,8 +162,8 @@ def _entry(field: Field, key: int) -> Field:
 def _kind(field: Field) -> library.KindRow:
     shape = field.shape
     assert isinstance(shape, sh.Collection)
-    head = 0 if shape.room is None else sh.length_bits(shape)
-    return library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.room or sh.bits(shape))
+    head = 0 if shape.capacity is None else sh.length_bits(shape)
+    return library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.capacity or sh.bits(shape))
 
 
 def _words(numbers: Iterable[int], each: int) -> Array[c_uint64]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.explore.answer import FAULT, End, Found
+from quorate.explore.answer import ERROR, End, Found
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress, Progress
@@ -15,7 +15,7 @@ from quorate.interpret.replay import NotARun
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler.lower.encoding import WORLD
-from quorate.native.kernels import FIRST_ROOM, MOST_ROOM, TooManyItems, compiling
+from quorate.native.kernels import FIRST_CAPACITY, MOST_CAPACITY, TooManyItems, compiling
 from quorate.native.library import SearchEnd
 from quorate.reduction.native import coverage, parts
 from quorate.reduction.native.description import Description
@@ -48,11 +48,13 @@ def search(
     """
     require(ALLOWED, problem)
     require(parts.ALLOWED, problem)
-    clock, room, careful = clock or Stopwatch(), FIRST_ROOM, False
-    while room <= MOST_ROOM:
+    clock, capacity, careful = clock or Stopwatch(), FIRST_CAPACITY, False
+    while capacity <= MOST_CAPACITY:
         try:
             with compiling():
-                program = generate(problem, split, room, symmetric=Reductions.SYMMETRY in reductions, careful=careful)
+                program = generate(
+                    problem, split, capacity, symmetric=Reductions.SYMMETRY in reductions, careful=careful
+                )
                 description = Description(problem, split, program)
                 task = description.task(careful=careful)
                 libraries = compiled(program.text)
@@ -67,11 +69,11 @@ def search(
             if ending not in (SearchEnd.CAPACITY, SearchEnd.CAREFUL):
                 searched = _results(description, running, ending.end)
                 found = {each.subject for each in searched.found}
-                if searched.end is not End.COMPLETE or FAULT in found or census:
+                if searched.end is not End.COMPLETE or ERROR in found or census:
                     return searched
                 ending = coverage.compare(description, running, found, task.renaming_count)
                 return replace(searched, end=ending.end)
-        room *= 2 if ending is SearchEnd.CAPACITY else 1
+        capacity *= 2 if ending is SearchEnd.CAPACITY else 1
         careful |= ending is SearchEnd.CAREFUL
     raise TooManyItems
 

@@ -33,7 +33,7 @@ def _words(names: str) -> list[tuple[str, type[c_uint64]]]:
 
 
 class KindRow(ctypes.Structure):
-    _fields_ = _words("word words width head room watchers closes")
+    _fields_ = _words("word words width head capacity watchers closes")
 
 
 class ActionRow(ctypes.Structure):

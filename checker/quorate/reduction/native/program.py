@@ -32,7 +32,7 @@ from quorate.reduction.native.summary_functions import summary_functions
 from quorate.reduction.native.task import Observed, Split
 from quorate.support.frozen import frozen
 
-OBSERVED_ROOM = 16
+OBSERVED_CAPACITY = 16
 """The centre has all observed messages, and so their lists are this many times as long as others."""
 
 
@@ -96,12 +96,14 @@ def node_types(spec: ir.Spec, split: Split) -> tuple[ty.Type, ...]:
     return tuple(dict.fromkeys((*keys, *owners)))
 
 
-def generate(problem: Problem, split: Split, room: int, *, symmetric: bool, careful: bool = False) -> ReducedProgram:
-    """The program for a problem. `room`: the capacity of lists. `careful`: each goal is one part.
+def generate(
+    problem: Problem, split: Split, capacity: int, *, symmetric: bool, careful: bool = False
+) -> ReducedProgram:
+    """The program for a problem. Its lists have this `capacity`. `careful`: each goal is one part.
 
     Raises Unsupported and SpecError.
     """
-    plain = encoding_of(problem.interpreter.instance, room)
+    plain = encoding_of(problem.interpreter.instance, capacity)
     spec, regions = plain.analysis.spec, _regions(plain, split)
     alone = Alone(plain.analysis, split.local)
     encoding = replace(
@@ -148,8 +150,8 @@ def _regions(plain: Encoding, split: Split) -> Regions:
     observed = {each.message for each in split.observed}
     sent, word = [], variables.state_words
     for name, message in sets.items():
-        room = shapes.room * (OBSERVED_ROOM if message in observed else 1)
-        sent.append(Field(name, shapes.set_of(shapes.of(ty.Message(message)), room), 64 * word))
+        capacity = shapes.capacity * (OBSERVED_CAPACITY if message in observed else 1)
+        sent.append(Field(name, shapes.set_of(shapes.of(ty.Message(message)), capacity), 64 * word))
         word += sh.words(sent[-1].shape)
     inputs = [(acting(nodes, spec.span), word) for nodes in node_types(spec, split)]
     inputs += [(handled(message, spec.span), word + 1) for message in sets.values()]

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.report.html.diagram import end
-from quorate.report.text.style import Look, printable
+from quorate.report.text.style import Style, printable
 from quorate.report.text.trace import effects, event, forever, message
 from quorate.verdict import Step, Trace
 
@@ -19,7 +19,7 @@ MOST_STEPS = 60
 
 _MOST_CHARACTERS = 90
 _ENVIRONMENT = "environment"
-_LOOK = Look(200)
+_LOOK = Style(200)
 _ESCAPES = {"#": "#35;", ";": "#59;", "<": "#lt;", ">": "#gt;"}
 
 

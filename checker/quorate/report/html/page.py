@@ -25,7 +25,7 @@ from quorate.report.text import exploration, proof
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
 from quorate.report.text.state_table import Table, tables
-from quorate.report.text.style import TIED, Look, printable
+from quorate.report.text.style import TIED, Style, printable
 from quorate.report.text.trace import View, changed, event, forever, sends
 from quorate.report.text.verdicts import is_proof, verdict_line
 from quorate.report.text.watches import watch_lines
@@ -53,7 +53,7 @@ if TYPE_CHECKING:
     from jinja2 import Environment
     from markupsafe import Markup
 
-_WIDE = Look(width=1_000_000)  # the browser wraps lines
+_WIDE = Style(width=1_000_000)  # the browser wraps lines
 
 
 @frozen
@@ -329,7 +329,7 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         "as expected": "good",
         "not as expected": "bad",
     }
-    coverage = "\n\n".join(coverage_blocks(verdict, Look(100), full=True))
+    coverage = "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
     return Summary(_about(verdict), printable(line), tones.get(head, "warn"), tuple(rows), coverage)
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.report.formats.json import encode
 from quorate.report.text.exploration import labelled, witnesses
-from quorate.report.text.style import TIED, Look, Tone, named_sentence, printable, seconds, table, wrap
+from quorate.report.text.style import TIED, Style, Tone, named_sentence, printable, seconds, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -30,28 +30,28 @@ _TONES: dict[Conforms, Tone] = {Conforms.YES: "good", Conforms.NO: "bad", Confor
 _LONGEST = 240  # characters of an event that is quoted
 
 
-def report(found: Conformance, look: Look, view: View = DEFAULT_VIEW) -> str:
+def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
     """The complete report: the answer, the last accepted steps, the rejected event with the reasons, and statistics."""
-    blocks = [_title(found, look), "\n".join(_answer(found, look))]
+    blocks = [_title(found, style), "\n".join(_answer(found, style))]
     if found.trace is not None:
         earlier = f"after {count(found.earlier, 'step')}, " if found.earlier else ""
         last = f"  {earlier}the last accepted steps:"
-        blocks.append(look.paint(last, "soft") + "\n\n" + render_trace(found.trace, look, view))
+        blocks.append(style.paint(last, "soft") + "\n\n" + render_trace(found.trace, style, view))
     if found.fault is not None:
-        blocks.append("\n".join(_fault(found.fault, look)))
+        blocks.append("\n".join(_fault(found.fault, style)))
     if _rejected(found) > 1:
-        blocks += _deviations(found, look)
+        blocks += _deviations(found, style)
     if found.actions and found.answer is Conforms.YES:
         rows = [[(name, "plain"), (f"{taken:,}", "plain")] for name, taken in found.actions]
-        blocks.append(table([[("action", "soft"), ("taken", "soft")], *rows], look, right=frozenset({1})))  # type: ignore[list-item]
-    blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", look.width, indent=4)))
-    blocks.append(look.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
+        blocks.append(table([[("action", "soft"), ("taken", "soft")], *rows], style, right=frozenset({1})))  # type: ignore[list-item]
+    blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", style.width, indent=4)))
+    blocks.append(style.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
     return "\n\n".join(block for block in blocks if block)
 
 
-def quiet_report(found: Conformance, look: Look) -> str:
+def quiet_report(found: Conformance, style: Style) -> str:
     """Only the answer, with the name of the spec."""
-    return named_sentence(printable(found.spec), (printable(sentence(found)), _TONES[found.answer]), look)
+    return named_sentence(printable(found.spec), (printable(sentence(found)), _TONES[found.answer]), style)
 
 
 def _notes(found: Conformance) -> tuple[str, ...]:
@@ -60,11 +60,11 @@ def _notes(found: Conformance) -> tuple[str, ...]:
     return found.notes
 
 
-def _title(found: Conformance, look: Look) -> str:
+def _title(found: Conformance, style: Style) -> str:
     sizes = ", ".join(TIED.join(map(printable, pair)) for pair in found.sizes)
     files = printable(", ".join(found.files))
     text = f"{printable(found.spec)}, trace {files}" + (f": {sizes}" if sizes else "")
-    return "\n".join(look.paint(line, "strong") for line in wrap(text, look.width, indent=2))
+    return "\n".join(style.paint(line, "strong") for line in wrap(text, style.width, indent=2))
 
 
 def sentence(found: Conformance) -> str:
@@ -89,10 +89,10 @@ def sentence(found: Conformance) -> str:
             return f"inconclusive: {found.reason}"
 
 
-def _answer(found: Conformance, look: Look) -> Iterator[str]:
+def _answer(found: Conformance, style: Style) -> Iterator[str]:
     head, colon, rest = sentence(found).partition(":")
-    lines = wrap(printable(head + colon + rest), look.width, indent=2)
-    yield look.paint(head, _TONES[found.answer]) + lines[0][len(head) :]
+    lines = wrap(printable(head + colon + rest), style.width, indent=2)
+    yield style.paint(head, _TONES[found.answer]) + lines[0][len(head) :]
     yield from lines[1:]
 
 
@@ -111,36 +111,36 @@ def headline(deviation: Deviation) -> str:
     return printable(f"{first.file}:{first.line}: {deviation.action}: {deviation.cause}{code}{doubt}")
 
 
-def _deviations(found: Conformance, look: Look) -> Iterator[str]:
+def _deviations(found: Conformance, style: Style) -> Iterator[str]:
     """A block for each kind of rejected events, with the reason for the first one."""
     title = f"  {_rejected(found):,} rejected events, by kind; a later one can be a result of an earlier one:"
-    yield "\n".join(look.paint(line, "soft") for line in wrap(title, look.width, indent=2))
+    yield "\n".join(style.paint(line, "soft") for line in wrap(title, style.width, indent=2))
     for each in found.deviations:
         head = printable(f"  {each.count:,} x {each.action}: {each.cause}")
-        lines = [look.paint(line, "warn" if each.doubt else "bad") for line in wrap(head, look.width, indent=4)]
-        places = [f"{file}:{line}" for file, line in each.lines] + [look.dots] * (each.count > len(each.lines))
+        lines = [style.paint(line, "warn" if each.doubt else "bad") for line in wrap(head, style.width, indent=4)]
+        places = [f"{file}:{line}" for file, line in each.lines] + [style.dots] * (each.count > len(each.lines))
         details = {"in": ", ".join(places), "logged at": ", ".join(each.code), "undecided:": each.doubt}
         for label, text in details.items():
-            lines += wrap(printable(f"    {label} {text}"), look.width, indent=6) if text else ()
+            lines += wrap(printable(f"    {label} {text}"), style.width, indent=6) if text else ()
         if each.first != found.fault:
-            narrow = replace(look, width=look.width - 2)
+            narrow = replace(style, width=style.width - 2)
             lines += [f"  {line}" for line in obstacle_lines(each.first.obstacles[0], narrow)]
         yield "\n".join(lines)
 
 
-def _fault(fault: EventAtFault, look: Look) -> Iterator[str]:
+def _fault(fault: EventAtFault, style: Style) -> Iterator[str]:
     what = " ".join(part for part in (fault.node, fault.action) if part) or "an event"
     code = f", logged at {fault.code}" if fault.code else ""
-    yield look.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")
-    text = fault.text if len(fault.text) <= _LONGEST else fault.text[: _LONGEST - 1] + look.dots
-    for line in wrap(printable(text), look.width - 4):
-        yield "    " + look.paint(line, "soft")
+    yield style.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")
+    text = fault.text if len(fault.text) <= _LONGEST else fault.text[: _LONGEST - 1] + style.dots
+    for line in wrap(printable(text), style.width - 4):
+        yield "    " + style.paint(line, "soft")
     for obstacle in fault.obstacles:
         yield ""
-        yield from obstacle_lines(obstacle, look)
+        yield from obstacle_lines(obstacle, style)
 
 
-def obstacle_lines(obstacle: Obstacle, look: Look) -> Iterator[str]:
+def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
     """The reason why a step is impossible, with the values of the condition that is false."""
     arguments = ", ".join(f"{name}: {_short(show(value))}" for name, value in obstacle.arguments)
     who = f"{obstacle.action}({arguments})" if arguments else obstacle.action
@@ -151,13 +151,13 @@ def obstacle_lines(obstacle: Obstacle, look: Look) -> Iterator[str]:
         "undefined": "is undefined here",
     }[obstacle.kind]
     more = f" (and for {count(obstacle.others, 'other choice')})" if obstacle.others else ""
-    for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), look.width - 4, indent=2)):
-        yield "  " + (look.paint(line, "strong") if i == 0 else line)
+    for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), style.width - 4, indent=2)):
+        yield "  " + (style.paint(line, "strong") if i == 0 else line)
     for difference in obstacle.differences:
-        yield from (f"    {line}" for line in wrap(printable(difference), look.width - 4, indent=2))
+        yield from (f"    {line}" for line in wrap(printable(difference), style.width - 4, indent=2))
     if obstacle.clause is not None:
-        yield from (f"  {line}" for line in labelled("fails:", obstacle.clause.text, obstacle.clause.place, look))
-        yield from witnesses(obstacle.clause, look, 13)
+        yield from (f"  {line}" for line in labelled("fails:", obstacle.clause.text, obstacle.clause.place, style))
+        yield from witnesses(obstacle.clause, style, 13)
     elif obstacle.place is not None:
         yield f"    at {obstacle.place.file}:{obstacle.place.line}"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.report.text.style import Cell, Look, Tone, printable, table, wrap
+from quorate.report.text.style import Cell, Style, Tone, printable, table, wrap
 from quorate.support.plurals import count
 from quorate.verdict import Census, Verdict
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread
@@ -19,58 +19,58 @@ _BRANCHES = {
 }
 
 
-def coverage_blocks(verdict: Verdict, look: Look, *, full: bool = False) -> Iterator[str]:
+def coverage_blocks(verdict: Verdict, style: Style, *, full: bool = False) -> Iterator[str]:
     """The paragraphs about coverage, if it was measured. With `full`, the table has all variables."""
     if verdict.coverage is not None:
-        yield "\n".join(_branches(verdict.coverage, look))
-        yield "\n".join(_spread(verdict.coverage.spread, verdict.census, look, full))
+        yield "\n".join(_branches(verdict.coverage, style))
+        yield "\n".join(_spread(verdict.coverage.spread, verdict.census, style, full))
 
 
-def _lines(text: str, look: Look, tone: Tone = "plain") -> Iterator[str]:
-    return ("  " + look.paint(line, tone) for line in wrap(text, look.width - 2, indent=2))
+def _lines(text: str, style: Style, tone: Tone = "plain") -> Iterator[str]:
+    return ("  " + style.paint(line, tone) for line in wrap(text, style.width - 2, indent=2))
 
 
-def _branches(coverage: Coverage, look: Look) -> Iterator[str]:
+def _branches(coverage: Coverage, style: Style) -> Iterator[str]:
     taken, missed, unknown = ([b for b in coverage.branches if b.taken is each] for each in (True, False, None))
     share = f"{len(taken):,} of {len(coverage.branches):,} taken" if coverage.branches else "the steps have no `if`"
-    yield from _lines(f"branches: {share}", look)
+    yield from _lines(f"branches: {share}", style)
     if missed:
         never = "never taken in a step that completes within the bounds:"
         so_far = "not taken so far in a step that completes within the bounds:"
-        yield from _lines(never if coverage.complete else so_far, look, "warn")
-        yield from _listed(missed, look)
+        yield from _lines(never if coverage.complete else so_far, style, "warn")
+        yield from _listed(missed, style)
     if unknown:
-        yield from _lines("not measured (as in unused ghost state, a sparse map, a fold or a `reach`):", look)
-        yield from _listed(unknown, look)
+        yield from _lines("not measured (as in unused ghost state, a sparse map, a fold or a `reach`):", style)
+        yield from _listed(unknown, style)
 
 
-def _listed(branches: Sequence[BranchCoverage], look: Look) -> Iterator[str]:
+def _listed(branches: Sequence[BranchCoverage], style: Style) -> Iterator[str]:
     for branch in branches:
         where = printable(f"{branch.place.file}:{branch.place.line}")
         what = printable(_BRANCHES[branch.kind].format(branch.condition))
-        if len(where) + len(what) + 6 <= look.width:
-            yield f"    {look.paint(where, 'soft')}  {what}"
+        if len(where) + len(what) + 6 <= style.width:
+            yield f"    {style.paint(where, 'soft')}  {what}"
         else:
-            yield f"    {look.paint(where, 'soft')}"
-            yield from (f"      {line}" for line in wrap(what, look.width - 6, indent=2))
+            yield f"    {style.paint(where, 'soft')}"
+            yield from (f"      {line}" for line in wrap(what, style.width - 6, indent=2))
 
 
-def _spread(spread: Spread | None, census: Census, look: Look, full: bool) -> Iterator[str]:
+def _spread(spread: Spread | None, census: Census, style: Style, full: bool) -> Iterator[str]:
     if spread is None:
-        yield from _lines("variables: not measured; this needs whole states in memory (no `--hash-compact`)", look)
+        yield from _lines("variables: not measured; this needs whole states in memory (no `--hash-compact`)", style)
         return
     states = ("the first " if spread.states < census.states else "") + count(spread.states, "state")
-    yield from _lines(f"variables in {states}{' (large counts are estimates)' * spread.estimated}:", look)
+    yield from _lines(f"variables in {states}{' (large counts are estimates)' * spread.estimated}:", style)
     shown = spread.variables if full else spread.variables[:_MOST_VARIABLES]
     rows: list[list[Cell]] = [[(title, "soft") for title in ("variable", "values", "states without it", "")]]
     for each in shown:
         share = f"{round(100 * each.without / spread.states) or '<1'}%"
         cells = (printable(each.name), f"{each.values:,}", f"{each.without:,}", share)
         rows.append([(cell, "plain") for cell in cells])
-    yield table(rows, look, indent=4, right=frozenset({1, 2, 3}))
+    yield table(rows, style, indent=4, right=frozenset({1, 2, 3}))
     if more := len(spread.variables) - len(shown):
-        yield "    " + look.paint(f"and {more:,} more, which `--full` shows", "soft")
+        yield "    " + style.paint(f"and {more:,} more, which `--full` shows", "soft")
     legend = "states without it: those that still differ if the variable is ignored; shrink the one with the fewest"
-    yield from _lines(legend, look, "soft")
+    yield from _lines(legend, style, "soft")
     if census.symmetry:
-        yield from _lines("symmetry reduction distorts these counts; `--no-symmetry` turns it off", look, "soft")
+        yield from _lines("symmetry reduction distorts these counts; `--no-symmetry` turns it off", style, "soft")

@@ -11,7 +11,7 @@ from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.shared_runs import SharedRun, shared_runs
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
-from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap, wrap_advice
+from quorate.report.text.style import TIED, Cell, Style, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.report.text.unchecked import entry_names, not_checked
 from quorate.source import is_option
@@ -39,28 +39,28 @@ _MOST_NAMES = 6
 PART_OF_A_PROOF: Cell = ("the selected obligations hold: this is not a proof of the spec", "warn")
 
 
-def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
+def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
     """The complete report: violations with their traces, the verdict line, tables, and statistics.
 
     `witness` names the `reachable` properties whose witnesses are shown as traces too.
     """
     against = (*verdict.violations, *verdict.doubts)
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
-    blocks = render_results(traced, verdict, look, view) or [_title(verdict, look)]
-    blocks.append(sentence(answer(verdict), look))
+    blocks = render_results(traced, verdict, style, view) or [_title(verdict, style)]
+    blocks.append(sentence(answer(verdict), style))
     if verdict.contributions or any(p not in traced for p in verdict.properties):
-        blocks.append(_properties(verdict, look))
+        blocks.append(_properties(verdict, style))
     counted = verdict.census.actions and verdict.census.states and not verdict.census.reduced
     if counted and (view.full or verdict.assurance is not Assurance.VIOLATED):
-        blocks.append(_actions(verdict, look))
-    blocks += coverage_blocks(verdict, look, full=view.full)
-    blocks.append("\n".join(_remarks(verdict, look)))
-    blocks.append("\n".join(look.paint(look.fitted(line), "soft") for line in _numbers(verdict)))
+        blocks.append(_actions(verdict, style))
+    blocks += coverage_blocks(verdict, style, full=view.full)
+    blocks.append("\n".join(_remarks(verdict, style)))
+    blocks.append("\n".join(style.paint(style.fitted(line), "soft") for line in _numbers(verdict)))
     return "\n\n".join(block for block in blocks if block)
 
 
-def _title(verdict: Verdict, look: Look) -> str:
-    return "\n".join(look.paint(line, "strong") for line in wrap(instance(verdict), look.width, indent=2))
+def _title(verdict: Verdict, style: Style) -> str:
+    return "\n".join(style.paint(line, "strong") for line in wrap(instance(verdict), style.width, indent=2))
 
 
 def instance(verdict: Verdict) -> str:
@@ -243,45 +243,45 @@ def _when(result: PropertyResult) -> str:
 # --- one property -----------------------------------------------------------------------------------
 
 
-def render_result(result: PropertyResult, verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
+def render_result(result: PropertyResult, verdict: Verdict, style: Style, view: View = DEFAULT_VIEW) -> str:
     """The report for one property: a headline, its trace, and the clauses that fail."""
-    return _render_run(SharedRun(result.trace, (result,)), verdict, look, view)
+    return _render_run(SharedRun(result.trace, (result,)), verdict, style, view)
 
 
 def render_results(
-    results: Sequence[PropertyResult], verdict: Verdict, look: Look, view: View = DEFAULT_VIEW
+    results: Sequence[PropertyResult], verdict: Verdict, style: Style, view: View = DEFAULT_VIEW
 ) -> list[str]:
     """The reports for several properties. Those that the same run violates share a report."""
-    return [_render_run(run, verdict, look, view) for run in shared_runs(results)]
+    return [_render_run(run, verdict, style, view) for run in shared_runs(results)]
 
 
-def _render_run(run: SharedRun, verdict: Verdict, look: Look, view: View) -> str:
-    parts = ["\n".join(_headlines(run, verdict, look))]
+def _render_run(run: SharedRun, verdict: Verdict, style: Style, view: View) -> str:
+    parts = ["\n".join(_headlines(run, verdict, style))]
     if run.trace is not None:
         mentioned = " ".join(text for result in run.results for text in texts(result.clauses))
-        parts.append(render_trace(run.trace, look, view, mentioned))
+        parts.append(render_trace(run.trace, style, view, mentioned))
         ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
-        parts += [_state(run.trace, n, look, view) for n in sorted(ends)]
+        parts += [_state(run.trace, n, style, view) for n in sorted(ends)]
     for result in run.results:
-        if why := list(_why(result, look)):
-            label = ["  " + look.paint(printable(run.label(result)), "strong")] if len(run.results) > 1 else []
+        if why := list(_why(result, style)):
+            label = ["  " + style.paint(printable(run.label(result)), "strong")] if len(run.results) > 1 else []
             parts.append("\n".join(label + why))
     return "\n\n".join(parts)
 
 
-def _headlines(run: SharedRun, verdict: Verdict, look: Look) -> Iterator[str]:
+def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:
     for result in run.results:
         expected = result in verdict.violations and result not in verdict.failures
         about = f" ({instance(verdict)})" if result is run.results[-1] else ""
         opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
         good = expected or result.status is Status.REACHED
-        yield from (look.paint(line, "good" if good else "bad") for line in wrap(opening, look.width, indent=2))
+        yield from (style.paint(line, "good" if good else "bad") for line in wrap(opening, style.width, indent=2))
 
 
-def _state(trace: Trace, n: int, look: Look, view: View) -> str:
+def _state(trace: Trace, n: int, style: Style, view: View) -> str:
     last = "state before and after the loop" if trace.loop and not trace.repeats else "last state"
     which = last if n == len(trace.steps) else f"state after step {n}"
-    return "\n".join([f"  The {which}:", *state_lines(trace, n, look, view, indent=4)])
+    return "\n".join([f"  The {which}:", *state_lines(trace, n, style, view, indent=4)])
 
 
 def _needs_last_state(result: PropertyResult) -> bool:
@@ -328,32 +328,32 @@ def texts(clauses: tuple[Clause, ...]) -> Iterator[str]:
         yield from texts(clause.because)
 
 
-def _why(result: PropertyResult, look: Look) -> Iterator[str]:
+def _why(result: PropertyResult, style: Style) -> Iterator[str]:
     """The clauses that fail, with their witnesses; for an error in the spec, its message and place."""
     if result.kind in _ERRORS:
         code = f" [{result.code}]" if result.code else ""
-        yield from labelled("error:", result.message + code, result.place, look)
+        yield from labelled("error:", result.message + code, result.place, style)
         if result.place and result.place.text:
-            yield look.fitted(" " * 11 + look.paint(printable(result.place.text.strip()), "soft"))
+            yield style.fitted(" " * 11 + style.paint(printable(result.place.text.strip()), "soft"))
     elif result.message and result.kind != "step":
-        yield from labelled("note:", result.message, None, look)
+        yield from labelled("note:", result.message, None, style)
     for clause in result.clauses:
         yield from labelled(
-            "reached:" if result.status is Status.REACHED else "fails:", clause.text, clause.place, look
+            "reached:" if result.status is Status.REACHED else "fails:", clause.text, clause.place, style
         )
-        yield from witnesses(clause, look, indent=11)
+        yield from witnesses(clause, style, indent=11)
 
 
-def labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
+def labelled(label: str, text: str, place: Place | None, style: Style) -> Iterator[str]:
     """A label and a text in columns, with the place at the end of the line or on its own line."""
-    pieces = wrap(printable(text), look.width - 11, indent=2)
-    lines = [f"  {label:<9}" + look.paint(pieces[0], "strong")]
-    lines += [" " * 11 + look.paint(piece, "strong") for piece in pieces[1:]]
+    pieces = wrap(printable(text), style.width - 11, indent=2)
+    lines = [f"  {label:<9}" + style.paint(pieces[0], "strong")]
+    lines += [" " * 11 + style.paint(piece, "strong") for piece in pieces[1:]]
     where = location(place)
-    if where and len(pieces) == 1 and 11 + len(pieces[0]) + 4 + len(where) <= look.width:
-        lines[0] += " " * min(8, look.width - 11 - len(pieces[0]) - len(where)) + look.paint(where, "soft")
+    if where and len(pieces) == 1 and 11 + len(pieces[0]) + 4 + len(where) <= style.width:
+        lines[0] += " " * min(8, style.width - 11 - len(pieces[0]) - len(where)) + style.paint(where, "soft")
     elif where:
-        lines.append(" " * 11 + look.paint(f"at {where}", "soft"))
+        lines.append(" " * 11 + style.paint(f"at {where}", "soft"))
     yield from lines
 
 
@@ -364,24 +364,24 @@ def location(place: Place | None) -> str:
     return place.file if is_option(place.file) else printable(f"{place.file}:{place.line}")
 
 
-def witnesses(clause: Clause, look: Look, indent: int) -> Iterator[str]:
+def witnesses(clause: Clause, style: Style, indent: int) -> Iterator[str]:
     def bound(part: Clause) -> str:
         return ", ".join(f"{name} = {brief(value)}" for name, value in part.witnesses)
 
     if clause.witnesses:
-        for line in wrap(f"with {bound(clause)}", look.width - indent, indent=5):
+        for line in wrap(f"with {bound(clause)}", style.width - indent, indent=5):
             yield " " * indent + printable(line)
     for part in clause.because:
         text = f"{part.text}: {bound(part)}" if part.witnesses else part.text
-        for line in wrap(text, look.width - indent, indent=2):
+        for line in wrap(text, style.width - indent, indent=2):
             yield " " * indent + printable(line)
-        yield from witnesses(Clause(part.text, (), None, part.because), look, indent + 2)
+        yield from witnesses(Clause(part.text, (), None, part.because), style, indent + 2)
 
 
 # --- tables -----------------------------------------------------------------------------------------
 
 
-def _properties(verdict: Verdict, look: Look) -> str:
+def _properties(verdict: Verdict, style: Style) -> str:
     rows: list[list[Cell]] = []
     for p in verdict.properties:
         if p.kind in _ERRORS:
@@ -391,7 +391,7 @@ def _properties(verdict: Verdict, look: Look) -> str:
         by = "" if p.status is Status.UNKNOWN else f"engine {printable(verdict.source(p).engine)}"
         source: list[Cell] = [(by, "soft")] if verdict.contributions else []
         rows.append([(printable(p.name), "plain"), (kind, "soft"), *source, (text, tone)])
-    return table(rows, look)
+    return table(rows, style)
 
 
 def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
@@ -449,44 +449,44 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
             return f"holds in all {count(census.states, 'state')}"
 
 
-def _actions(verdict: Verdict, look: Look) -> str:
+def _actions(verdict: Verdict, style: Style) -> str:
     rows: list[list[Cell]] = [[("action", "soft"), ("taken", "soft"), ("new states", "soft"), ("", "plain")]]
     for a in verdict.census.actions:
         never = "never taken" if verdict.assurance is Assurance.EXHAUSTIVE and not verdict.assumes_view else "not taken"
         dead: Cell = (never, "warn") if a.taken == 0 else ("", "plain")
         rows.append([(printable(a.name), "plain"), (f"{a.taken:,}", "plain"), (f"{a.discovered:,}", "plain"), dead])
-    return table(rows, look, right=frozenset({1, 2}))
+    return table(rows, style, right=frozenset({1, 2}))
 
 
-def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
+def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
     """Remarks that qualify the verdict: bounds that were reached, vacuous implications, and expectations."""
     if _assertions_hold(verdict):
-        yield from _remark("the assertions were checked in each step", look, "plain")
+        yield from _remark("the assertions were checked in each step", style, "plain")
     stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
     for name, states in verdict.census.bounds:
         if states and not stopped:
-            yield from _remark(_bound(stored_bound(name), states, verdict), look, "warn")
+            yield from _remark(_bound(stored_bound(name), states, verdict), style, "warn")
     idle = [action.name for action in verdict.census.actions if not action.taken]
     if idle and verdict.census.reduced and verdict.assurance is Assurance.EXHAUSTIVE:
-        yield from _remark(f"never taken: {', '.join(idle)}", look, "warn")
+        yield from _remark(f"never taken: {', '.join(idle)}", style, "warn")
     for clause in verdict.census.vacuous:
         at = f" ({location(clause.place)})" if clause.place else ""
-        yield from _remark(f"vacuous: the left side of `{clause.text}` was never true{at}", look, "warn")
+        yield from _remark(f"vacuous: the left side of `{clause.text}` was never true{at}", style, "warn")
     violated = {p.name for p in verdict.violations}
     for expectation in verdict.expectations:
         if expectation.met and expectation.about in violated:  # its headline says "as expected"
             continue
         tone: Tone = "plain" if expectation.met else "warn" if expectation.met is None else "bad"
-        yield from _remark(_expectation(expectation), look, tone)
+        yield from _remark(_expectation(expectation), style, tone)
     for note in verdict.notes:
-        yield from (f"  {line}" for line in wrap_advice(printable(note), look.width - 2))
+        yield from (f"  {line}" for line in wrap_advice(printable(note), style.width - 2))
     if entries := unchecked(verdict):
-        yield from _remark(f"warning: {not_checked(entries, verdict)}", look, "warn")
+        yield from _remark(f"warning: {not_checked(entries, verdict)}", style, "warn")
 
 
-def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:
-    for line in wrap(printable(text), look.width - 2, indent=2):
-        yield "  " + look.paint(line, tone)
+def _remark(text: str, style: Style, tone: Tone) -> Iterator[str]:
+    for line in wrap(printable(text), style.width - 2, indent=2):
+        yield "  " + style.paint(line, tone)
 
 
 def _bound(bound: Bound, states: int, verdict: Verdict) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from quorate.report.text.style import Look, Tone, printable, seconds, wrap
+from quorate.report.text.style import Style, Tone, printable, seconds, wrap
 from quorate.source import Diagnostic
 from quorate.support.plurals import count
 from quorate.verdict import Anomaly, Answered, Consistency
@@ -33,17 +33,17 @@ _MOST = 24
 """The most operations that are shown."""
 
 
-def report(found: Consistency, look: Look) -> str:
+def report(found: Consistency, style: Style) -> str:
     """The complete report: one sentence, and the timeline of the inconsistent part or the anomalies."""
     head, rest = sentence(found)
-    lines = wrap(printable(f"{head}: {rest}"), look.width, indent=2)
-    blocks = ["\n".join([look.paint(head, _TONES[found.answer]) + lines[0][len(head) :], *lines[1:]])]
+    lines = wrap(printable(f"{head}: {rest}"), style.width, indent=2)
+    blocks = ["\n".join([style.paint(head, _TONES[found.answer]) + lines[0][len(head) :], *lines[1:]])]
     if found.part:
-        blocks.append("\n".join(timeline(found.part, look)))
-    blocks += ["\n".join(_anomaly(anomaly, look)) for anomaly in found.anomalies]
-    notes = [line for note in found.notes for line in _indented(f"note: {note}", 2, look)]
+        blocks.append("\n".join(timeline(found.part, style)))
+    blocks += ["\n".join(_anomaly(anomaly, style)) for anomaly in found.anomalies]
+    notes = [line for note in found.notes for line in _indented(f"note: {note}", 2, style)]
     size = "" if found.cut and not found.operations else f"{_size(found)}, "
-    blocks.append("\n".join([*notes, look.paint(f"  {size}{seconds(found.seconds)}", "soft")]))
+    blocks.append("\n".join([*notes, style.paint(f"  {size}{seconds(found.seconds)}", "soft")]))
     return "\n\n".join(blocks)
 
 
@@ -52,17 +52,17 @@ def _size(found: Consistency) -> str:
     return count(found.operations, "transaction" if found.are_transactions else "operation") + keys
 
 
-def _anomaly(anomaly: Anomaly, look: Look) -> Iterator[str]:
+def _anomaly(anomaly: Anomaly, style: Style) -> Iterator[str]:
     more = f" (one of {anomaly.count:,} found)" if anomaly.count > 1 else ""
-    yield f"  {look.paint(anomaly.name, 'bad')}: {anomaly.meaning}{more}"
+    yield f"  {style.paint(anomaly.name, 'bad')}: {anomaly.meaning}{more}"
     for number, text in enumerate(anomaly.transactions, start=1):
-        yield from _indented(f"T{number}: {text}", 4, look)
+        yield from _indented(f"T{number}: {text}", 4, style)
     for reason in anomaly.reasons:
-        yield from _indented(reason, 4, look)
+        yield from _indented(reason, 4, style)
 
 
-def _indented(text: str, by: int, look: Look) -> list[str]:
-    return [" " * by + line for line in wrap(printable(text), look.width - by, indent=4)]
+def _indented(text: str, by: int, style: Style) -> list[str]:
+    return [" " * by + line for line in wrap(printable(text), style.width - by, indent=4)]
 
 
 def sentence(found: Consistency) -> tuple[str, str]:
@@ -80,30 +80,30 @@ def sentence(found: Consistency) -> tuple[str, str]:
             return "inconclusive", f"{found.reason}; {found.file} may or may not be {adjective}"
 
 
-def timeline(part: tuple[Answered, ...], look: Look) -> Iterator[str]:
+def timeline(part: tuple[Answered, ...], style: Style) -> Iterator[str]:
     """One line for each operation: its process, its text and its interval. Time runs from left to right.
 
     If there are too many operations, only the last ones are shown.
     """
     if len(part) > _MOST:
-        yield look.paint(f"  ({len(part) - _MOST:,} operations that began before these are not shown)", "soft")
+        yield style.paint(f"  ({len(part) - _MOST:,} operations that began before these are not shown)", "soft")
         part = part[-_MOST:]
     moments = sorted({m for o in part for m in (o.begin, o.end) if m is not None})
     names = [f"process {o.process if o.name is None else o.name}" for o in part]
     width = max(map(len, names))
-    widths = width, min(60, max(len(o.text) for o in part), max(_LEAST, look.width - width - _LEAST - 12))
-    room = max(_LEAST, look.width - sum(widths) - 12)
+    widths = width, min(60, max(len(o.text) for o in part), max(_LEAST, style.width - width - _LEAST - 12))
+    room = max(_LEAST, style.width - sum(widths) - 12)
     each = max(1, min(_WIDEST, room // (len(moments) + 1)))
     scale = min(1.0, room / (len(moments) * each))
     place = {moment: int(i * each * scale) for i, moment in enumerate(moments)}
     over = int(len(moments) * each * scale)
-    line = "─" if look.unicode else "-"
+    line = "─" if style.unicode else "-"
     for name, o in zip(names, part, strict=True):
         begin, end = place[o.begin], place[o.end] if o.end is not None else over
         bar = " " * begin + "|" + line * max(0, end - begin - 1) + ("|" if o.end is not None else line * 2 + "?")
-        text = o.text if len(o.text) <= widths[1] else o.text[: widths[1] - 1] + look.dots[:1]
+        text = o.text if len(o.text) <= widths[1] else o.text[: widths[1] - 1] + style.dots[:1]
         label = printable(f"  {name:<{widths[0]}}  {text:<{widths[1]}}  ")
-        yield (look.paint(label, "bad" if o.at_fault else "plain") + bar + ("  <" if o.at_fault else "")).rstrip()
+        yield (style.paint(label, "bad" if o.at_fault else "plain") + bar + ("  <" if o.at_fault else "")).rstrip()
 
 
 def to_json(found: Sequence[Consistency], errors: Sequence[Diagnostic] = ()) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.state_changes import brief
-from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
+from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -41,24 +41,24 @@ _CAUSES = {
 _PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that the spec does not name
 
 
-def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, *, names_only: bool = False) -> str:
+def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, *, names_only: bool = False) -> str:
     """The report: counterexamples to induction, the verdict line, properties, dependencies, and statistics.
 
     Without `view.full`, the report of a failed proof is short: one counterexample, and no dependencies.
     With `names_only`, it names the obligations that fail, and shows no counterexample to induction.
     """
-    blocks = [_failing(verdict, look)] if names_only else counterexamples(verdict, look, view)
+    blocks = [_failing(verdict, style)] if names_only else counterexamples(verdict, style, view)
     if not blocks and not verdict.violations:
-        blocks.append(look.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
-    blocks += [render_result(p, verdict, look, view) for p in verdict.violations if not verdict.obligations]
-    blocks.append("\n".join(_undecided(verdict, look, view)))
-    blocks.append(sentence(answer(verdict), look))
-    blocks.append(_properties(verdict, look, view))
-    blocks.append(_graph(verdict, look, view))
-    blocks.append("\n".join(_remarks(verdict, look)))
+        blocks.append(style.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
+    blocks += [render_result(p, verdict, style, view) for p in verdict.violations if not verdict.obligations]
+    blocks.append("\n".join(_undecided(verdict, style, view)))
+    blocks.append(sentence(answer(verdict), style))
+    blocks.append(_properties(verdict, style, view))
+    blocks.append(_graph(verdict, style, view))
+    blocks.append("\n".join(_remarks(verdict, style)))
     if view.full and verdict.validation is not None:
-        blocks.append("\n".join(look.paint(line, "soft") for line in _validation(verdict.validation, look)))
-    blocks.append(look.paint(look.fitted(_numbers(verdict)), "soft"))
+        blocks.append("\n".join(style.paint(line, "soft") for line in _validation(verdict.validation, style)))
+    blocks.append(style.paint(style.fitted(_numbers(verdict)), "soft"))
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -83,31 +83,31 @@ def answer(verdict: Verdict) -> Cell:
 # --- obligations that fail or are undecided ---------------------------------------------------------
 
 
-def counterexamples(verdict: Verdict, look: Look, view: View, option: str = "--full") -> list[str]:
+def counterexamples(verdict: Verdict, style: Style, view: View, option: str = "--full") -> list[str]:
     """All counterexamples to induction, or the clearest one with the names of the others and the `option` for them."""
     broken = [o for o in verdict.obligations if o.failure is not None]
     if view.full or len(broken) < 2:
-        return [render_failure(o, look, view) for o in broken]
+        return [render_failure(o, style, view) for o in broken]
     first, *rest = sorted(broken, key=_clearest_first)
     others = [headline(o) for o in distinct([first, *rest])[1:]]
-    return [render_failure(first, look, view), *filter(None, ["\n".join(_others("also:", others, look, option))])]
+    return [render_failure(first, style, view), *filter(None, ["\n".join(_others("also:", others, style, option))])]
 
 
-def _failing(verdict: Verdict, look: Look) -> str:
+def _failing(verdict: Verdict, style: Style) -> str:
     broken = distinct(o for o in verdict.obligations if o.failure is not None)
-    return "\n".join(_others("fails:", [headline(o) for o in broken], look, "`quorate prove --full`"))
+    return "\n".join(_others("fails:", [headline(o) for o in broken], style, "`quorate prove --full`"))
 
 
 def distinct(failures: Iterable[ObligationResult]) -> list[ObligationResult]:
     """The first of each group of failures that differ only in the clause, or in the branch or line of an action."""
     groups: dict[object, ObligationResult] = {}
     for o in failures:
-        fault = _fault_in_step(o)
-        groups.setdefault((o.action, fault.text) if fault else headline(o) if o.failure else o.name, o)
+        error = _error_in_step(o)
+        groups.setdefault((o.action, error.text) if error else headline(o) if o.failure else o.name, o)
     return list(groups.values())
 
 
-def _fault_in_step(o: ObligationResult) -> Clause | None:
+def _error_in_step(o: ObligationResult) -> Clause | None:
     """The first undefined operation that the interpreter has met, if the obligation is that a statement is defined."""
     is_statement = o.kind == "defined" and o.action and o.name.endswith(" is defined")
     return o.failure.clause if is_statement and o.failure else None
@@ -119,20 +119,20 @@ def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
     return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range")
 
 
-def _others(label: str, texts: list[str], look: Look, option: str = "--full") -> Iterator[str]:
+def _others(label: str, texts: list[str], style: Style, option: str = "--full") -> Iterator[str]:
     """Failures that a short report only names or counts."""
     for text in texts[:_MOST_NAMED]:
-        yield from _labelled(label, text, None, look)
+        yield from _labelled(label, text, None, style)
     if texts:
         more = f"and {len(texts) - _MOST_NAMED} more; " if len(texts) > _MOST_NAMED else ""
-        yield look.fitted(" " * 11 + look.paint(f"{more}{option} shows each of them", "soft"))
+        yield style.fitted(" " * 11 + style.paint(f"{more}{option} shows each of them", "soft"))
 
 
 def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:
     return ", ".join(f"{name} {size}" for name, size in readable_sizes(sizes))
 
 
-def render_failure(o: ObligationResult, look: Look, view: View = DEFAULT_VIEW) -> str:
+def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW) -> str:
     """A counterexample to induction: the state, the step, the clause that fails, and whether the state is reachable."""
     failure = o.failure
     assert failure is not None
@@ -140,22 +140,22 @@ def render_failure(o: ObligationResult, look: Look, view: View = DEFAULT_VIEW) -
     only_run = run is not None and not view.full
     sizes = _sizes(failure.larger if only_run and failure.larger else failure.sizes)
     opening = headline(o) + (f" ({sizes})" if sizes else "")
-    parts = ["\n".join(look.paint(line, "bad") for line in wrap(printable(opening), look.width, indent=2))]
+    parts = ["\n".join(style.paint(line, "bad") for line in wrap(printable(opening), style.width, indent=2))]
     if run is not None and only_run:  # the witnesses of the clause belong to the state that is left out
         failure = replace(failure, clause=failure.clause and replace(failure.clause, witnesses=()))
-        return "\n\n".join([*parts, _run(run, look, view), "\n".join(_why(o, failure, look))])
+        return "\n\n".join([*parts, _run(run, style, view), "\n".join(_why(o, failure, style))])
     if failure.relevant:
-        parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, look)]))
+        parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, style)]))
     if failure.trace.steps or failure.trace.watched:
-        parts.append(render_trace(failure.trace, look, view))
-    parts.append("\n".join(_why(o, failure, look)))
+        parts.append(render_trace(failure.trace, style, view))
+    parts.append("\n".join(_why(o, failure, style)))
     if run is not None:
-        parts.append(_run(run, look, view))
+        parts.append(_run(run, style, view))
     return "\n\n".join(parts)
 
 
-def _run(run: Trace, look: Look, view: View) -> str:
-    return "  A run from an initial state that violates it:\n\n" + render_trace(run, look, view)
+def _run(run: Trace, style: Style, view: View) -> str:
+    return "  A run from an initial state that violates it:\n\n" + render_trace(run, style, view)
 
 
 def headline(o: ObligationResult) -> str:
@@ -186,10 +186,10 @@ def headline(o: ObligationResult) -> str:
             if o.action:
                 return f"{o.action} can put {variable} out of its range{where}"
             return f"the initial value of {variable} can be out of its range"
-        case "defined" if (fault := _fault_in_step(o)) and o.place:
+        case "defined" if (error := _error_in_step(o)) and o.place:
             # An operation in another line may belong to another action.
-            is_here = fault.place and (fault.place.file, fault.place.line) == (o.place.file, o.place.line)
-            return f"{o.action}: line {o.place.line} can be undefined" + (f": {fault.text}" if is_here else "")
+            is_here = error.place and (error.place.file, error.place.line) == (o.place.file, o.place.line)
+            return f"{o.action}: line {o.place.line} can be undefined" + (f": {error.text}" if is_here else "")
         case "defined" if (denial := _undefined(o.name)) != o.name:
             return denial
         case _:
@@ -212,24 +212,24 @@ def in_brief(o: ObligationResult) -> str:
     return text if o.diagnosis is None else f"{text}; try: {o.diagnosis.advice}"
 
 
-def _facts(failure: InductionFailure, look: Look) -> Iterator[str]:
+def _facts(failure: InductionFailure, style: Style) -> Iterator[str]:
     for fact in failure.relevant:
-        for line in wrap(printable(fact), look.width - 7, indent=2):
-            yield "       " + look.paint(line, "strong")
+        for line in wrap(printable(fact), style.width - 7, indent=2):
+            yield "       " + style.paint(line, "strong")
 
 
-def _why(o: ObligationResult, failure: InductionFailure, look: Look) -> Iterator[str]:
+def _why(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterator[str]:
     clause = failure.clause
     if clause is not None:
-        yield from _labelled("fails:", clause.text, clause.place, look)
+        yield from _labelled("fails:", clause.text, clause.place, style)
         if clause.witnesses:
             names = ", ".join(f"{name} = {brief(value)}" for name, value in clause.witnesses)
-            yield from (" " * 11 + line for line in wrap(printable(f"with {names}"), look.width - 11, indent=5))
+            yield from (" " * 11 + line for line in wrap(printable(f"with {names}"), style.width - 11, indent=5))
     if o.action_place is not None:
-        yield from _labelled("step:", o.action, o.action_place, look)
-    yield from _labelled("means:", meaning(o, failure), None, look)
+        yield from _labelled("step:", o.action, o.action_place, style)
+    yield from _labelled("means:", meaning(o, failure), None, style)
     for suggestion in failure.suggestions:
-        yield from _labelled("try:", suggestion, None, look)
+        yield from _labelled("try:", suggestion, None, style)
 
 
 def meaning(o: ObligationResult, failure: InductionFailure) -> str:
@@ -258,18 +258,18 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     return f"it is unknown whether {what} is reachable: the lemmas are too weak, or the protocol is wrong"
 
 
-def _undecided(verdict: Verdict, look: Look, view: View) -> Iterator[str]:
+def _undecided(verdict: Verdict, style: Style, view: View) -> Iterator[str]:
     # After a cut, obligations that were not tried are only counted.
     undecided = [o for o in verdict.obligations if o.status is Status.UNKNOWN and (o.tried or not verdict.cut)]
     shown = undecided if view.full else undecided[:1]
     for o in shown:
-        yield from _labelled("unknown:", o.name, o.place, look)
+        yield from _labelled("unknown:", o.name, o.place, style)
         for label, text in _diagnosis(o):
-            yield from _labelled(label, text, None, look)
+            yield from _labelled(label, text, None, style)
         if o.tried and view.full:
             tried = f"tried: {'; '.join(o.tried)}"
-            yield from (" " * 11 + look.paint(line, "soft") for line in wrap(tried, look.width - 11, indent=2))
-    yield from _others("unknown:", [o.name for o in undecided[len(shown) :]], look)
+            yield from (" " * 11 + style.paint(line, "soft") for line in wrap(tried, style.width - 11, indent=2))
+    yield from _others("unknown:", [o.name for o in undecided[len(shown) :]], style)
 
 
 def why_undecided(o: ObligationResult) -> str:
@@ -294,19 +294,19 @@ def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
     yield "try:", found.advice
 
 
-def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
-    yield from labelled(label, text, None, look)
+def _labelled(label: str, text: str, place: Place | None, style: Style) -> Iterator[str]:
+    yield from labelled(label, text, None, style)
     if place is not None:
-        yield " " * 11 + look.paint(f"at {location(place)}", "soft")
+        yield " " * 11 + style.paint(f"at {location(place)}", "soft")
 
 
 # --- properties -------------------------------------------------------------------------------------
 
 
-def _properties(verdict: Verdict, look: Look, view: View) -> str:
+def _properties(verdict: Verdict, style: Style, view: View) -> str:
     """A row for each property. The short report of a failed proof only counts those of many that have no failure."""
     if view.full or not _has_failed(verdict) or len(verdict.properties) <= _MOST_ROWS:
-        return table([_row(p, verdict) for p in verdict.properties], look)
+        return table([_row(p, verdict) for p in verdict.properties], style)
     failing = {o.property for o in verdict.obligations if o.failure is not None}
     by_result: dict[Cell, list[PropertyResult]] = {}
     for p in sorted(verdict.properties, key=lambda p: (p.status is not Status.VIOLATED, p.status is Status.HOLDS)):
@@ -319,8 +319,8 @@ def _properties(verdict: Verdict, look: Look, view: View) -> str:
             rows += [_row(p, verdict) for p in same]
         else:
             rows.append([(f"{len(same)} properties", "plain"), ("", "soft"), (printable(text), tone)])
-    hidden = "  " + look.paint("--full lists all properties, and the dependencies of their proofs", "soft")
-    return f"{table(rows[:_MOST_ROWS], look)}\n{hidden}"
+    hidden = "  " + style.paint("--full lists all properties, and the dependencies of their proofs", "soft")
+    return f"{table(rows[:_MOST_ROWS], style)}\n{hidden}"
 
 
 def _has_failed(verdict: Verdict) -> bool:
@@ -348,7 +348,7 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
             return f"not proved: {p.message}" if p.message else "not proved", "warn"
 
 
-def _graph(verdict: Verdict, look: Look, view: View) -> str:
+def _graph(verdict: Verdict, style: Style, view: View) -> str:
     """A tree of dependencies for each property, except lemmas, that is not part of another tree."""
     if verdict.graph is None or not any(below for _, below in verdict.graph.needs):
         return ""
@@ -363,7 +363,7 @@ def _graph(verdict: Verdict, look: Look, view: View) -> str:
     if len(lines) == 1:
         return ""
     if len(lines) > _MOST_DEPENDENCIES and not view.full:
-        return "  " + look.paint("--full shows the dependencies of the proofs", "soft")
+        return "  " + style.paint("--full shows the dependencies of the proofs", "soft")
     return "\n".join(lines)
 
 
@@ -395,22 +395,22 @@ def dot(graph: ProofGraph, name: str) -> str:
     return "\n".join([*lines, "}", ""])
 
 
-def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
+def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
     for name in verdict.graph.unused if verdict.graph else ():
-        yield look.fitted("  " + look.paint(printable(f"this proof did not need the lemma {name}"), "soft"))
+        yield style.fitted("  " + style.paint(printable(f"this proof did not need the lemma {name}"), "soft"))
     for note in (*verdict.notes, *_recalled(verdict)):
-        yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
+        yield from ("  " + style.paint(line, "warn") for line in wrap(printable(note), style.width - 2, indent=2))
 
 
-def _validation(found: Validation, look: Look) -> Iterator[str]:
+def _validation(found: Validation, style: Style) -> Iterator[str]:
     """What the comparison of the formulas with the interpreter has covered, and the paths that it has not."""
     text = f"validated against the interpreter in {count(found.states, 'state')} and {count(found.steps, 'step')}"
     text += f", with cases against {found.refuted} of {count(found.goals, 'goal')}"
     if found.abandoned:
         text += f"; {count(found.abandoned, 'test')} reached the limit of work"
-    yield from ("  " + line for line in wrap(text, look.width - 2, indent=2))
+    yield from ("  " + line for line in wrap(text, style.width - 2, indent=2))
     for path in found.untested:
-        yield from ("    " + line for line in wrap(printable(f"not tested: {path}"), look.width - 4, indent=2))
+        yield from ("    " + line for line in wrap(printable(f"not tested: {path}"), style.width - 4, indent=2))
 
 
 def _recalled(verdict: Verdict) -> Iterator[str]:

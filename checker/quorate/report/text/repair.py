@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
-from quorate.report.text.style import Cell, Look, printable, seconds, sentence, wrap
+from quorate.report.text.style import Cell, Style, printable, seconds, sentence, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.support.plurals import count
 from quorate.verdict import Status, Verdict
@@ -15,27 +15,27 @@ from quorate.verdict.repair import ProofRepair
 _MOST_CANDIDATES = 12  # in a short report
 
 
-def report(found: ProofRepair, look: Look, view: View = DEFAULT_VIEW, written: str = "") -> str:
+def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written: str = "") -> str:
     """The report. `written` is the file that has received the edits, if any."""
     if found.repaired is None:
-        blocks = [_proof(found.verdict, look, view), *_failed_search(found, look, view)]
+        blocks = [_proof(found.verdict, style, view), *_failed_search(found, style, view)]
     else:
-        blocks = list(_false_lemmas(found, look, view))
-        blocks += _declarations(found, look)
-        blocks.append(_proof(found.repaired, look, view) if view.full or not found.proved else "")
-    blocks.append(sentence(answer(found, written), look))
+        blocks = list(_false_lemmas(found, style, view))
+        blocks += _declarations(found, style)
+        blocks.append(_proof(found.repaired, style, view) if view.full or not found.proved else "")
+    blocks.append(sentence(answer(found, written), style))
     blocks.append(
-        "\n".join(f"  {line}" for text in advice(found) for line in wrap(printable(text), look.width - 2, indent=2))
+        "\n".join(f"  {line}" for text in advice(found) for line in wrap(printable(text), style.width - 2, indent=2))
     )
     if found.repaired is not None:
-        blocks.append("\n".join(_remarks(found, look, view)))
+        blocks.append("\n".join(_remarks(found, style, view)))
     return "\n\n".join(block for block in blocks if block)
 
 
-def _proof(verdict: Verdict, look: Look, view: View) -> str:
+def _proof(verdict: Verdict, style: Style, view: View) -> str:
     """A search that is cut short has not worked out the states in which its counterexamples start."""
     lacks_state = any(o.failure and not o.failure.relevant for o in verdict.obligations)
-    return proof.report(verdict, look, view, names_only=bool(verdict.cut) and lacks_state and not verdict.violations)
+    return proof.report(verdict, style, view, names_only=bool(verdict.cut) and lacks_state and not verdict.violations)
 
 
 def advice(found: ProofRepair) -> Iterator[str]:
@@ -112,27 +112,27 @@ def _obstacle(found: ProofRepair) -> str:
             return "the search found no lemmas that complete the proof"
 
 
-def _false_lemmas(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
+def _false_lemmas(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
     """Each false lemma with its run. The usual headline would name the instance of the proof, not that of the run."""
     for lemma in found.false_lemmas:
         opening = printable(f"The lemma {headline(lemma, found.verdict)}")
-        yield "\n".join(look.paint(line, "bad") for line in wrap(opening, look.width, indent=2))
-        yield render_result(lemma, found.verdict, look, view).partition("\n\n")[2]
+        yield "\n".join(style.paint(line, "bad") for line in wrap(opening, style.width, indent=2))
+        yield render_result(lemma, found.verdict, style, view).partition("\n\n")[2]
 
 
-def _declarations(found: ProofRepair, look: Look) -> Iterator[str]:
+def _declarations(found: ProofRepair, style: Style) -> Iterator[str]:
     """The new text. It is neither wrapped nor indented, so that it can be pasted."""
     for text in (*(lemma.text for lemma in found.lemmas), *found.proofs):
         head, *lines = map(printable, text.expandtabs(4).split("\n"))
-        yield "\n".join([look.paint(head, "strong"), *lines])
+        yield "\n".join([style.paint(head, "strong"), *lines])
     yield "\n".join(printable(f"# Delete `proof {head}`.") for head in found.dropped)
 
 
-def _remarks(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
+def _remarks(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
     assert found.repaired is not None
     for note in () if view.full or not found.proved else found.repaired.notes:
-        yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
-    yield "  " + look.paint(_numbers(found), "soft")
+        yield from ("  " + style.paint(line, "warn") for line in wrap(printable(note), style.width - 2, indent=2))
+    yield "  " + style.paint(_numbers(found), "soft")
 
 
 def _numbers(found: ProofRepair) -> str:
@@ -141,17 +141,17 @@ def _numbers(found: ProofRepair) -> str:
     return f"search: {work}, {'' if seed is None else f'seed {seed}, '}{seconds(found.seconds)}"
 
 
-def _failed_search(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
+def _failed_search(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
     verdict = found.verdict
     if found.proved or any(p.kind != "lemma" for p in verdict.violations):
         return
     if verdict.obligations:  # otherwise the report of the proof has shown them
-        yield from _false_lemmas(found, look, view)
+        yield from _false_lemmas(found, style, view)
     shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
-        lines += [f"    {line}" for text in shown for line in wrap(printable(text), look.width - 4, indent=4)]
+        lines += [f"    {line}" for text in shown for line in wrap(printable(text), style.width - 4, indent=4)]
         if more := len(found.candidates) - len(shown):
-            lines.append("    " + look.paint(f"and {more} more; --full shows all", "soft"))
+            lines.append("    " + style.paint(f"and {more} more; --full shows all", "soft"))
         yield "\n".join(lines)
-    yield "  " + look.paint(_numbers(found), "soft")
+    yield "  " + style.paint(_numbers(found), "soft")

@@ -1,6 +1,6 @@
 """Layout of text for terminals and files: colours, wrapping and aligned columns.
 
-The caller describes the terminal with a `Look`.
+The caller describes the terminal with a `Style`.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _ESCAPES: dict[Tone, str] = {"strong": "1", "good": "32;1", "bad": "31;1", "warn
 
 
 @frozen
-class Look:
+class Style:
     """The capabilities of the output: `width` in characters, colours, and characters beyond ASCII.
 
     A `terminal` breaks a longer line within a word.
@@ -61,7 +61,7 @@ anywhere."""
 def clean(text: str, *, color: bool = False) -> str:
     """The text without control characters and commands for CI runners, which names, comments and logs may contain.
 
-    `color`: keep the escape sequences of `Look.paint`.
+    `color`: keep the escape sequences of `Style.paint`.
     """
     return inert(_CONTROL.sub(lambda found: (color and found[1]) or "?", text), "?")
 
@@ -129,7 +129,7 @@ def wrap_advice(text: str, width: int) -> list[str]:
     return [line.replace(TIED, " ") for line in lines]
 
 
-def table(rows: Iterable[Sequence[Cell]], look: Look, *, indent: int = 2, right: frozenset[int] = frozenset()) -> str:
+def table(rows: Iterable[Sequence[Cell]], style: Style, *, indent: int = 2, right: frozenset[int] = frozenset()) -> str:
     """Rows of cells in aligned columns. Columns whose number is in `right` are right-aligned.
 
     The last cell of a row is wrapped within its column. If that is too narrow, the cell is below the others.
@@ -142,33 +142,33 @@ def table(rows: Iterable[Sequence[Cell]], look: Look, *, indent: int = 2, right:
         lead, plain = [" " * indent], indent
         for i, (text, tone) in enumerate(row[:-1]):
             pad = " " * (widths[i] - len(text))
-            lead.append((pad + look.paint(text, tone) if i in right else look.paint(text, tone) + pad) + "  ")
+            lead.append((pad + style.paint(text, tone) if i in right else style.paint(text, tone) + pad) + "  ")
             plain += widths[i] + 2
         text, tone = row[-1]
         if len(row) - 1 in right:
             text = text.rjust(max(len(r[-1][0]) for r in cells if len(r) == len(row)))
-        if look.terminal and look.width - plain < min(_NARROWEST, len(text)):
-            lines.append(look.fitted(" " * indent + "  ".join(cell for cell, _ in row[:-1] if cell)))
-            lines += [" " * (indent + 4) + look.paint(piece, tone) for piece in wrap(text, look.width - indent - 4)]
+        if style.terminal and style.width - plain < min(_NARROWEST, len(text)):
+            lines.append(style.fitted(" " * indent + "  ".join(cell for cell, _ in row[:-1] if cell)))
+            lines += [" " * (indent + 4) + style.paint(piece, tone) for piece in wrap(text, style.width - indent - 4)]
             continue
-        pieces = wrap(text, max(_NARROWEST, look.width - plain))
-        lines.append("".join(lead) + look.paint(pieces[0], tone))
-        lines.extend(" " * plain + look.paint(piece, tone) for piece in pieces[1:])
+        pieces = wrap(text, max(_NARROWEST, style.width - plain))
+        lines.append("".join(lead) + style.paint(pieces[0], tone))
+        lines.extend(" " * plain + style.paint(piece, tone) for piece in pieces[1:])
     return "\n".join(line.rstrip() for line in lines)
 
 
-def sentence(cell: Cell, look: Look) -> str:
+def sentence(cell: Cell, style: Style) -> str:
     """A sentence of the form `answer: details` in lines that fit, with the answer in its tone."""
     text, tone = cell
     head, _, rest = text.partition(":")
-    pieces = wrap(f"{head}:{rest}", look.width, indent=2)
-    pieces[0] = look.paint(pieces[0][: len(head) + 1], tone) + pieces[0][len(head) + 1 :]
+    pieces = wrap(f"{head}:{rest}", style.width, indent=2)
+    pieces[0] = style.paint(pieces[0][: len(head) + 1], tone) + pieces[0][len(head) + 1 :]
     return "\n".join(pieces)
 
 
-def named_sentence(name: str, cell: Cell, look: Look) -> str:
+def named_sentence(name: str, cell: Cell, style: Style) -> str:
     """`name: answer: details`, on one line unless it is for a terminal."""
-    return look.fitted(f"{name}: {sentence(cell, Look(sys.maxsize, look.color))}")
+    return style.fitted(f"{name}: {sentence(cell, Style(sys.maxsize, style.color))}")
 
 
 def count_or_no(number: int, noun: str) -> str:

@@ -6,7 +6,7 @@ from collections import Counter
 
 from quorate.report.results import Report, Result
 from quorate.report.text import exploration, proof
-from quorate.report.text.style import Cell, Look, Tone, count_or_no, printable, seconds, table
+from quorate.report.text.style import Cell, Style, Tone, count_or_no, printable, seconds, table
 from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome
@@ -22,22 +22,22 @@ _TONES: dict[Outcome, Tone] = {
 }
 
 
-def failures(report: Report, look: Look) -> list[str]:
+def failures(report: Report, style: Style) -> list[str]:
     """The report of each result that fails."""
-    return [text for result in report.results if (text := _failure(result, look))]
+    return [text for result in report.results if (text := _failure(result, style))]
 
 
-def _failure(result: Result, look: Look) -> str:
+def _failure(result: Result, style: Style) -> str:
     verdict = result.verdict
     if verdict is None or result.outcome in (Outcome.PASSED, Outcome.KNOWN):
         return ""
-    blocks = exploration.render_results([p for p in verdict.failures if result.is_new(p)], verdict, look)
-    blocks += [exploration.render_result(p, verdict, look) for p in verdict.doubts]
-    blocks += proof.counterexamples(verdict, look, View(), printable(f"`quorate prove --full {result.file}`"))
+    blocks = exploration.render_results([p for p in verdict.failures if result.is_new(p)], verdict, style)
+    blocks += [exploration.render_result(p, verdict, style) for p in verdict.doubts]
+    blocks += proof.counterexamples(verdict, style, View(), printable(f"`quorate prove --full {result.file}`"))
     return "\n\n".join(blocks)
 
 
-def overview(report: Report, look: Look) -> str:
+def overview(report: Report, style: Style) -> str:
     """A table with one line for each result."""
     rows: list[list[Cell]] = []
     for result in report.results:
@@ -50,10 +50,10 @@ def overview(report: Report, look: Look) -> str:
                 (what, tone),
             ]
         )
-    return table(rows, look, indent=0) if rows else ""
+    return table(rows, style, indent=0) if rows else ""
 
 
-def result_line(result: Result, look: Look) -> str:
+def result_line(result: Result, style: Style) -> str:
     """A result on one line, for progress reports."""
     what, _ = result_answer(result)
     return f"{printable(result.title)}: {what} ({seconds(result.seconds)})"
@@ -76,7 +76,7 @@ def duration(result: Result) -> str:
     return seconds(result.seconds) if result.verdict is not None else ""
 
 
-def tally(report: Report, look: Look) -> str:
+def tally(report: Report, style: Style) -> str:
     """One line of totals: what was checked, the outcomes, and how many results came from the cache."""
     results = report.results
     files = len({r.file for r in results if r.file})
@@ -93,4 +93,4 @@ def tally(report: Report, look: Look) -> str:
         tone = "good" if set(outcomes) <= {Outcome.PASSED, Outcome.KNOWN, Outcome.SKIPPED} else "bad"
     cached = sum(r.cached for r in results)
     known = f"; {cached} from the cache" if cached else ""
-    return f"{looked}: {look.paint(text, tone)}{known}"  # type: ignore[arg-type]
+    return f"{looked}: {style.paint(text, tone)}{known}"  # type: ignore[arg-type]

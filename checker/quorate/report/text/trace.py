@@ -12,7 +12,7 @@ from itertools import groupby
 
 from quorate.report.arrivals import marks
 from quorate.report.text.state_changes import brief, changes
-from quorate.report.text.style import Look, flow, printable, wrap
+from quorate.report.text.style import Style, flow, printable, wrap
 from quorate.report.text.watches import WatchLine, watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
@@ -60,14 +60,14 @@ class _Row:
         return bool(self.changed or self.sent or self.watched)
 
 
-def render_trace(trace: Trace, look: Look, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
+def render_trace(trace: Trace, style: Style, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
     """The trace with one event on each line and its effects beside it. Ghosts named in the text `mentioned` are
     shown."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v, mentioned))
-    rows = list(_rows(trace, shown, look, view))
-    lines = _layout(rows if view.full else list(_collapse(rows)), look)
+    rows = list(_rows(trace, shown, style, view))
+    lines = _layout(rows if view.full else list(_collapse(rows)), style)
     if trace.goes_on:
-        lines.append("  " + look.paint(forever(trace), "strong"))
+        lines.append("  " + style.paint(forever(trace), "strong"))
     return "\n".join(lines)
 
 
@@ -85,7 +85,7 @@ def forever(trace: Trace) -> str:
 # --- one step ---------------------------------------------------------------------------------------
 
 
-def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Iterator[_Row]:
+def _rows(trace: Trace, shown: tuple[int, ...], style: Style, view: View) -> Iterator[_Row]:
     full, marked = view.full, marks(trace)
     opening = [(name, value) for name, value in trace.constants]
     opening += [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
@@ -97,7 +97,7 @@ def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Itera
         yield _Row(
             str(n),
             event(step),
-            tuple(_changed(trace, n, shown, look, view)),
+            tuple(_changed(trace, n, shown, style, view)),
             tuple(text for _, text in sends(step)),
             state,
             marked.get(n, ""),
@@ -183,16 +183,16 @@ def sends(step: Step) -> Iterator[tuple[str, str]]:
         yield name, printable(f"sends {text}" + (f" to {', '.join(receivers)}" if receivers else ""))
 
 
-def effects(trace: Trace, n: int, look: Look, view: View = DEFAULT_VIEW) -> list[str]:
+def effects(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW) -> list[str]:
     """The changes of step `n` (from 1) and the messages that it sent, as texts."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
-    return [*_changed(trace, n, shown, look, view), *(text for _, text in sends(trace.steps[n - 1]))]
+    return [*_changed(trace, n, shown, style, view), *(text for _, text in sends(trace.steps[n - 1]))]
 
 
-def _changed(trace: Trace, n: int, shown: tuple[int, ...], look: Look, view: View) -> Iterator[str]:
+def _changed(trace: Trace, n: int, shown: tuple[int, ...], style: Style, view: View) -> Iterator[str]:
     for i in shown:
         if view.only or not trace.variables[i].network:  # shown as sent messages
-            yield from changed(trace, n, i, look.arrow)
+            yield from changed(trace, n, i, style.arrow)
 
 
 def changed(trace: Trace, n: int, i: int, arrow: str = "→") -> Iterator[str]:
@@ -251,24 +251,24 @@ def _collapse(rows: list[_Row]) -> Iterator[_Row]:
             yield _Row(f"{run[0].number}..{run[-1].number}", f"{len(run)} steps without visible effect: {what}")
 
 
-def state_lines(trace: Trace, n: int, look: Look, view: View = DEFAULT_VIEW, indent: int = 2) -> list[str]:
+def state_lines(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW, indent: int = 2) -> list[str]:
     """The complete state `n` of a trace, with one variable on each line."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
-    return _state(_whole_state(trace, n, shown), look, indent)
+    return _state(_whole_state(trace, n, shown), style, indent)
 
 
-def _state(state: tuple[tuple[str, str, bool], ...], look: Look, indent: int) -> list[str]:
+def _state(state: tuple[tuple[str, str, bool], ...], style: Style, indent: int) -> list[str]:
     column = indent + max((len(name) for name, _, _ in state), default=0) + 2
     lines = []
     for name, text, changed in state:
-        pieces = wrap(text, max(24, look.width - column))
+        pieces = wrap(text, max(24, style.width - column))
         head = " " * indent + name.ljust(column - indent)
-        lines.append((head + look.paint(pieces[0], "strong" if changed else "plain")).rstrip())
-        lines.extend(" " * column + look.paint(piece, "strong" if changed else "plain") for piece in pieces[1:])
+        lines.append((head + style.paint(pieces[0], "strong" if changed else "plain")).rstrip())
+        lines.extend(" " * column + style.paint(piece, "strong" if changed else "plain") for piece in pieces[1:])
     return lines
 
 
-def _layout(rows: list[_Row], look: Look) -> list[str]:
+def _layout(rows: list[_Row], style: Style) -> list[str]:
     """Columns for numbers, events, changes and sent messages. If the line is too narrow, messages are below changes.
 
     If the columns are still too narrow for many steps, the effects of each step are below its event.
@@ -276,30 +276,32 @@ def _layout(rows: list[_Row], look: Look) -> list[str]:
     numbers = max((len(row.number) for row in rows), default=1)
     left = 2 + numbers + 2
     events = _widest([[row.event] for row in rows if row.changed or row.sent])
-    changed = left + min(events, max(24, (look.width - left) * 45 // 100)) + 3
+    changed = left + min(events, max(24, (style.width - left) * 45 // 100)) + 3
     sent = changed + _widest([row.changed for row in rows]) + 3
-    three = sent + _widest([row.sent for row in rows]) <= look.width
-    stacked = 4 * sum(_is_cramped(row, changed - left, look.width - changed) for row in rows[1:]) >= max(len(rows), 5)
+    three = sent + _widest([row.sent for row in rows]) <= style.width
+    stacked = 4 * sum(_is_cramped(row, changed - left, style.width - changed) for row in rows[1:]) >= max(len(rows), 5)
     if stacked:
         changed, three = left + 4, False
     lines: list[str] = []
     for row in rows:
-        head = "  " + look.paint(row.number.rjust(numbers), "soft") + "  "
+        head = "  " + style.paint(row.number.rjust(numbers), "soft") + "  "
         # An event without effects can use the whole line. If an event is longer than its column, its effects are below.
-        event_lines = wrap(row.event, look.width - left, indent=2)
+        event_lines = wrap(row.event, style.width - left, indent=2)
         beside = not stacked and len(event_lines) == 1 and len(row.event) + 2 <= changed - left
-        effects = _beside(row, look, changed, sent if three else None)
-        lines.append(head + look.paint(event_lines[0], "strong"))
+        effects = _beside(row, style, changed, sent if three else None)
+        lines.append(head + style.paint(event_lines[0], "strong"))
         if beside and effects:
             lines[-1] += " " * (changed - left - len(row.event)) + effects.pop(0)
-        lines.extend(" " * left + look.paint(part, "strong") for part in event_lines[1:])
+        lines.extend(" " * left + style.paint(part, "strong") for part in event_lines[1:])
         below = [" " * changed + line for line in effects]
-        mark = _mark(row, look, left + 2)
+        mark = _mark(row, style, left + 2)
         lines.extend(below + mark if beside else mark + below)
         for watch in row.watched:
-            pieces = wrap(f"watch {watch.text}", look.width - left - 2, indent=6)
-            lines.extend(" " * (left + 2) + look.paint(piece, "plain" if watch.changed else "soft") for piece in pieces)
-        lines.extend(_state(row.state, look, left + 2))
+            pieces = wrap(f"watch {watch.text}", style.width - left - 2, indent=6)
+            lines.extend(
+                " " * (left + 2) + style.paint(piece, "plain" if watch.changed else "soft") for piece in pieces
+            )
+        lines.extend(_state(row.state, style, left + 2))
     return lines
 
 
@@ -308,20 +310,20 @@ def _is_cramped(row: _Row, events: int, effects: int) -> bool:
     return any(len(row.event) + 2 > events or len(item) > effects for item in (*row.changed, *row.sent))
 
 
-def _mark(row: _Row, look: Look, indent: int) -> list[str]:
-    pieces = wrap(f"! {row.mark}", look.width - indent, indent=2) if row.mark else []
-    return [" " * indent + look.paint(piece, "warn") for piece in pieces]
+def _mark(row: _Row, style: Style, indent: int) -> list[str]:
+    pieces = wrap(f"! {row.mark}", style.width - indent, indent=2) if row.mark else []
+    return [" " * indent + style.paint(piece, "warn") for piece in pieces]
 
 
 def _widest(rows: Sequence[Sequence[str]]) -> int:
     return max((len("; ".join(items)) for items in rows), default=0)
 
 
-def _beside(row: _Row, look: Look, changed: int, sent: int | None) -> list[str]:
+def _beside(row: _Row, style: Style, changed: int, sent: int | None) -> list[str]:
     """The lines beside an event. `sent` is the column of the sent messages, or None if they are below the changes."""
     if sent is not None:
         gap = sent - changed - len("; ".join(row.changed)) if row.sent else 0
-        line = "; ".join(row.changed) + " " * gap + look.paint("; ".join(row.sent), "name")
+        line = "; ".join(row.changed) + " " * gap + style.paint("; ".join(row.sent), "name")
         return [line] if line else []
-    width = max(24, look.width - changed)
-    return flow(row.changed, width) + [look.paint(line, "name") for line in flow(row.sent, width)]
+    width = max(24, style.width - changed)
+    return flow(row.changed, width) + [style.paint(line, "name") for line in flow(row.sent, width)]

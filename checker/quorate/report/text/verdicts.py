@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from quorate.report.text import exploration, proof
-from quorate.report.text.style import Cell, Look, sentence, table
+from quorate.report.text.style import Cell, Style, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.verdict import Verdict
 
 
-def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
+def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
     """The whole answer. `witness` names the `reachable`s whose witnesses are shown as traces too."""
     if is_proof(verdict):
-        return proof.report(verdict, look, view)
-    return exploration.report(verdict, look, view, witness)
+        return proof.report(verdict, style, view)
+    return exploration.report(verdict, style, view, witness)
 
 
 def answer(verdict: Verdict) -> Cell:
@@ -22,15 +22,15 @@ def answer(verdict: Verdict) -> Cell:
     return proof.answer(verdict) if is_proof(verdict) else exploration.answer(verdict)
 
 
-def recap(verdicts: Iterable[Verdict], look: Look) -> str:
+def recap(verdicts: Iterable[Verdict], style: Style) -> str:
     """A table with the answer for each instance."""
     rows: list[list[Cell]] = [[(f"{v.spec} {v.instance}", "strong"), answer(v)] for v in verdicts]
-    return table(rows, look, indent=0)
+    return table(rows, style, indent=0)
 
 
-def verdict_line(verdict: Verdict, look: Look) -> str:
+def verdict_line(verdict: Verdict, style: Style) -> str:
     """One sentence: the answer and its scope."""
-    return sentence(answer(verdict), look)
+    return sentence(answer(verdict), style)
 
 
 def is_proof(verdict: Verdict) -> bool:

@@ -92,7 +92,7 @@ def _save(text: str, file: str) -> None:
 def _print_changes(source: Source, text: str, console: Console) -> None:
     tones: dict[str, Tone] = {"+": "good", "-": "bad"}
     changes = unified_diff(_lines(source.text), _lines(text), source.name, source.name, lineterm="")
-    lines = [console.look.paint(line, tones.get(line[0], "plain")) for line in changes]
+    lines = [console.style.paint(line, tones.get(line[0], "plain")) for line in changes]
     if lines:
         console.out("\n".join(lines))
 

@@ -32,7 +32,7 @@ def command(files: tuple[str, ...], outline: bool, formats: Formats, console: Co
     document = outline_document(found, (*found.errors, *found.warnings), code) if outline else None
     formats.write(console, report_of(found.results, found.warnings, code), document)
     for _, loaded in found.loaded if outline and not formats.fill_stdout else ():
-        console.out(outline_text(loaded.written, console.look) + "\n")
+        console.out(outline_text(loaded.written, console.style) + "\n")
     if not (formats.fill_stdout or console.quiet):
         errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(found.warnings), "warning")
         console.out(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")

@@ -29,5 +29,5 @@ def command(files: tuple[str, ...], json_target: str | None, color: Literal["aut
     if json_target is not None:
         save_document(outline_document(found, found.errors, code), json_target, console)
     if json_target != "-" and found.loaded:
-        console.out("\n\n".join(outline_text(loaded.written, console.look) for _, loaded in found.loaded))
+        console.out("\n\n".join(outline_text(loaded.written, console.style) for _, loaded in found.loaded))
     return code

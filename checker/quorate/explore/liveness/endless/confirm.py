@@ -10,14 +10,14 @@ from typing import Literal
 
 from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.endless.forever import Period, period
+from quorate.explore.liveness.endless.headroom import headroom
 from quorate.explore.liveness.endless.larger import retaken
 from quorate.explore.liveness.endless.loops import LoopCandidate
-from quorate.explore.liveness.endless.room import room
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, Node, ShiftEdge
 from quorate.explore.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
 from quorate.explore.liveness.fair_steps import Group
 from quorate.explore.liveness.replay import loop_of
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
@@ -54,7 +54,7 @@ class EndlessRun:
 def confirmed(view: ClauseView, candidate: LoopCandidate, budget: Budget) -> EndlessRun | None:
     """The real run for a candidate, if there is a fair one. Raises Stopped."""
     for stem in candidate.stems:
-        with suppress(Stuck, NotARun, Fault, SpecError):
+        with suppress(Stuck, NotARun, EvaluationError, SpecError):
             return _Confirmation(view, stem, candidate.loop, budget).result()
     return None
 
@@ -81,7 +81,7 @@ class _Confirmation:
         if not self.loop or ends[-1] in ends[:-1]:
             return self.closed(run)
         found = period(run)
-        if found is not None and found.rounds <= MOST_ROUNDS and found.room <= MOST_ROUNDS:
+        if found is not None and found.rounds <= MOST_ROUNDS and found.headroom <= MOST_ROUNDS:
             with suppress(NotARun, SpecError):
                 if (proved := self.forever(run, found)) is not None:
                     return proved
@@ -97,7 +97,7 @@ class _Confirmation:
         """The result for a run that stops or comes back to a state. It must be fair with enough unused elements."""
         bounds, sizes = run.system.bounds, run.system.sizes
         hint = self.fair(run, _loop_start(run), None)
-        more = room(bounds.spec, bounds.orders)
+        more = headroom(bounds.spec, bounds.orders)
         if more is not None:
             tops = map(max, zip(*(run.view.outline(state).tops for state in run.states), strict=True))
             enough = tuple(max(top + 1 + more, size) for top, size in zip(tops, sizes, strict=True))
@@ -112,13 +112,13 @@ class _Confirmation:
     def forever(self, short: RepeatedRun, guess: Period) -> EndlessRun | None:
         """The run, if it is periodic and fair for so many rounds that it is forever."""
         rounds, tops = int(guess.rounds), short.view.outline(short.states[-1]).tops
-        sizes = [top + rounds * by + int(guess.room) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
+        sizes = [top + rounds * by + int(guess.headroom) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
         run = self.unrolled(ROUNDS + rounds, [*map(max, sizes, self.source.system.sizes)])
         found, tops = period(run), run.view.outline(run.states[-1]).tops
         if (
             found is None
             or found.rounds
-            or any(t + found.room >= n for t, n in zip(tops, run.system.sizes, strict=True))
+            or any(t + found.headroom >= n for t, n in zip(tops, run.system.sizes, strict=True))
         ):
             return None
         hint = self.fair(run, len(run.steps) - found.length, found.front)

@@ -11,7 +11,7 @@ from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.replay import loop_from_state, unserved
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.runs import Run
 from quorate.language import ir
@@ -34,7 +34,7 @@ class Counterparts:
         """Some initial states that agree with this one on the variables that start with `any`."""
         found: list[State] = []
         for repeat_sets in (False, True):
-            with suppress(SpecError, Fault):
+            with suppress(SpecError, EvaluationError):
                 each = self._extended(state, repeat_sets=repeat_sets)
                 if self.longer.interpreter.is_initial(each) and is_assumed(self.longer.interpreter, each):
                     found.append(each)
@@ -46,7 +46,7 @@ class Counterparts:
             return [None] * len(steps)
         resizing, actions = self._resizings[before[-1]], {step.action for step in steps}
         after: dict[tuple[int, tuple[Value, ...]], State] = {}
-        with suppress(SpecError, Fault):
+        with suppress(SpecError, EvaluationError):
             for each in self.longer.interpreter.steps(before):
                 if isinstance(each, Taken) and each.action in actions:
                     label = each.action, tuple(resizing.restricted(b.type, value) for b, value in each.choices)
@@ -67,14 +67,14 @@ class Counterparts:
             values = zip(self._spec.actions[group[0]].fair_parameters, group[1], strict=False)
             return all(resizing.restricted(binder.type, value) == value for binder, value in values)
 
-        with suppress(SpecError, Fault):
+        with suppress(SpecError, EvaluationError):
             return frozenset(filter(is_same, self.longer.enabled(counterpart).groups))
         return frozenset()
 
     def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool:
         """Whether the steps of the run are shown to be a fair run with the longer orders."""
         for first in self.of_initial(run.start):
-            with suppress(SpecError, Fault):
+            with suppress(SpecError, EvaluationError):
                 if (lasso := self._lasso(first, run.steps[:loop_from], run.steps[loop_from:])) is not None:
                     states, start = lasso
                     fairest = labelled(self.longer, states, start, excluded)
@@ -111,7 +111,7 @@ class Counterparts:
         """The first initial states of a world, by what they choose for the old elements."""
         if world not in self._starts:
             self._starts[world] = {}
-            with suppress(SpecError, Fault):
+            with suppress(SpecError, EvaluationError):
                 for each in islice(initial_states(self.longer.interpreter, world), _STARTS):
                     self._starts[world].setdefault(self._chosen(self._restricted(each)), each)
         return self._starts[world]

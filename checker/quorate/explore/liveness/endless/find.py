@@ -9,8 +9,8 @@ from itertools import chain, islice
 
 from quorate.explore.liveness.endless.confirm import EndlessRun, confirmed
 from quorate.explore.liveness.endless.counterparts import Counterparts
+from quorate.explore.liveness.endless.headroom import headroom
 from quorate.explore.liveness.endless.loops import candidates
-from quorate.explore.liveness.endless.room import room
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, Node, ShiftEdge
 from quorate.explore.liveness.endless.system import System, bounds_of
 from quorate.explore.liveness.endless.within import StepsWithin
@@ -18,7 +18,7 @@ from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.questions import FoundRun
 from quorate.explore.liveness.replay import violation_of
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
@@ -58,20 +58,20 @@ class EndlessRuns:
 
     @cached_property
     def _counterparts(self) -> Counterparts | None:
-        with suppress(SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
+        with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
             return None if self.obstacle else Counterparts(self.instance, self.system.steps)
         return None
 
     @cached_property
     def _far_counterparts(self) -> Counterparts | None:
         """The counterparts with orders so long that longer ones would enable the same fair steps."""
-        if self._counterparts is None or (more := room(self.bounds.spec, self.bounds.orders)) is None:
+        if self._counterparts is None or (more := headroom(self.bounds.spec, self.bounds.orders)) is None:
             return None
         pairs = zip(self.bounds.orders.values(), self.system.sizes, strict=True)
         sizes = tuple(max(size + more, least) for size, least in pairs)
         if sizes == self.system.sizes:
             return self._counterparts
-        with suppress(SpecError, Fault):
+        with suppress(SpecError, EvaluationError):
             return Counterparts(self.instance, self.system.with_sizes(sizes).steps)
         return None
 
@@ -101,7 +101,7 @@ class EndlessRuns:
         if not self.bounds.names or self.obstacle:
             return None
         spent, far, end = 0, _BEYOND, MOST_STATES_AND_STEPS
-        with suppress(SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
+        with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
             system = self.system
             while True:
                 start, rounds = system.work, _Rounds(system, self.budget)

@@ -52,7 +52,7 @@ class Period:
     """From the state `start` on, each `length` steps of a run repeat those before them, with a `shift` of each order.
 
     No later step is about the moving elements below `front`. The run goes on like this forever if it does so for
-    `rounds` more rounds, with `room` unused elements at the end of each order.
+    `rounds` more rounds, with `headroom` unused elements at the end of each order.
     """
 
     start: int
@@ -60,7 +60,7 @@ class Period:
     shift: tuple[int, ...]
     front: tuple[float, ...]
     rounds: float
-    room: float
+    headroom: float
 
 
 def period(run: RepeatedRun) -> Period | None:
@@ -87,9 +87,9 @@ def period(run: RepeatedRun) -> Period | None:
     window = max(math.ceil((max(at) - min(at) + 1) / shift[order]) for order, at in moving.items())
     passed = [max([tops[start][order], *(at for of, at in view.fixed if of == order)]) for order in range(len(shift))]
     done = min((min(at) - passed[order] - 1) // shift[order] for order, at in moving.items())
-    needed, room = _needed(run, [view.system.facts.orders[order] for order in moving], window)
+    needed, headroom = _needed(run, [view.system.facts.orders[order] for order in moving], window)
     front = tuple(min(moving[order]) - by if by else math.inf for order, by in enumerate(shift))
-    return Period(start, length, shift, front, max(0, needed - done), room)
+    return Period(start, length, shift, front, max(0, needed - done), headroom)
 
 
 def _changes(run: RepeatedRun) -> list[_Change]:

@@ -20,7 +20,7 @@ from quorate.explore.liveness.endless.system import System
 from quorate.explore.liveness.fair_steps import FairStep, Group
 from quorate.explore.liveness.replay import Violation, violation_of
 from quorate.interpret.closures import Env
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.support.frozen import frozen
@@ -66,7 +66,7 @@ class ClauseView:
         return self.system.outline(state, self.fixed)
 
     def key(self, state: State, before: Key | None) -> Key:
-        """The key of a state that follows one with the key `before`, or is initial. Raises Fault."""
+        """The key of a state that follows one with the key `before`, or is initial. Raises EvaluationError."""
         premise = self.violation.premise
         begun = before is None if premise is None else premise(state)
         pending = (begun or (before is not None and before.pending)) and not self.violation.goal(state)
@@ -138,7 +138,7 @@ class LoopSearch:
         fallen = {group for group, elements in about if any(here.ranks(elements)) and not any(there.ranks(elements))}
         try:
             return bool(fallen and fallen & self.system.enabled(after).groups)
-        except Fault:
+        except EvaluationError:
             return True
 
     def in_order(self) -> Iterator[None]:
@@ -187,7 +187,7 @@ class LoopSearch:
                     used = self._counted(node, step)
                     if used is not None and (found := self._node(step.taken.state, node, used)) is not None:
                         node.edges.append(ShiftEdge(step, *found))
-            except Fault:
+            except EvaluationError:
                 node.edges, node.failed = [], True
         return node.edges
 

@@ -105,7 +105,7 @@ class System:
         return [name in stepped for name in self.facts.orders]
 
     def enabled(self, state: State) -> Enabled:
-        """The steps from a state. Raises Fault."""
+        """The steps from a state. Raises EvaluationError."""
         if state not in self._enabled:
             self._enabled[state] = self.steps.enabled(state)
             self.work += 1

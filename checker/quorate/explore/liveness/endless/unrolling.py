@@ -28,7 +28,7 @@ class RepeatedRun:
     """A run of the system of a view. `rounds` has the number of the state at which each round begins or ends."""
 
     def __init__(self, view: ClauseView, stem: Sequence[Node], source: ClauseView) -> None:
-        """Follows the stem, whose nodes belong to the view `source`. Raises Stuck, NoRoom and Fault."""
+        """Follows the stem, whose nodes belong to the view `source`. Raises Stuck, NoRoom and EvaluationError."""
         self.view, self.system, self._source = view, view.system, source
         self.steps: list[Taken] = []
         starts = initial_states(self.system.interpreter, view.target.world)
@@ -65,9 +65,9 @@ class RepeatedRun:
             step = next((step for step in steps if self.view.key(step.taken.state, self._node.key).assumed), None)
         tops = self.view.outline(self.states[-1] if step is None else step.taken.state).tops
         # A step may skip elements, as far as the search has gone.
-        room = [SPARE] * len(tops) if step is not None else self._source.system.sizes
+        headroom = [SPARE] * len(tops) if step is not None else self._source.system.sizes
         for order, size in enumerate(self.system.sizes):
-            if tops[order] + room[order] >= size:
+            if tops[order] + headroom[order] >= size:
                 raise NoRoom(order)
         if step is None:
             raise Stuck

@@ -215,8 +215,8 @@ static Lanes where_true(Evaluation *e, int32_t gate)
         found.word[0] = (uint64_t)value_in_lane(e, gate);
         return found;
     }
-    Cell room[LANES];
-    const Cell *truth = values(e, gate, room);
+    Cell buffer[LANES];
+    const Cell *truth = values(e, gate, buffer);
     for (int i = 0; i < LANES / 8; i++) {
         uint64_t eight;
         memcpy(&eight, truth + 8 * i, 8);

@@ -50,7 +50,7 @@ typedef struct {
     Fact **facts; /* for each family: NULL, or one for each choice of its holes */
     Result *results;
     uint64_t most_work; /* the value of `Samples.work` at which the search ends */
-    int32_t other_count, penalty, unstable, max_literal_cost, result_count, result_room;
+    int32_t other_count, penalty, unstable, max_literal_cost, result_count, result_capacity;
 } Query;
 
 /* What is known about one template for one query. It is kept from one bound to the next. */
@@ -76,7 +76,7 @@ typedef struct {
 
 static bool is_over(const Search *s)
 {
-    return s->samples->failed || s->samples->work >= s->query->most_work || s->query->result_count == s->query->result_room;
+    return s->samples->failed || s->samples->work >= s->query->most_work || s->query->result_count == s->query->result_capacity;
 }
 
 /* --- other states -------------------------------------------------------------------------------------------------- */

@@ -92,7 +92,7 @@ class Proofs:
             if isinstance(each, ir.Assign) and each.variable == goal.asserted:
                 return named, (each.value,)
         for action in self.steps.actions:
-            for each in statements(action.history):
+            for each in statements(action.ghost_updates):
                 if isinstance(each, ir.Assign) and each.variable == goal.asserted:
                     if named not in (None, action):
                         message = f"`{goal.name}` is asserted after `{action.qualified}`, not after this step"

@@ -109,7 +109,7 @@ class Interruptions:
             span=span,
             parameters=tuple(choice.binder for choice in choices if isinstance(choice, ir.Pick)),
             body=renamed_body((*start, *moved, *fault.body), uids, self.symbols.uids),
-            history=renamed_body(fault.history, uids, self.symbols.uids),
+            ghost_updates=renamed_body(fault.ghost_updates, uids, self.symbols.uids),
             message=step.message,
             interrupts=step.kind,
         )

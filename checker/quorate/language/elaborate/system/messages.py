@@ -97,7 +97,7 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
 def report_misplaced_peeks(symbols: Symbols, spec: ir.Spec) -> None:
     """Report faults and ghost updates that read a bag or the queues, and steps for which a search has too few lies."""
     faults = [action.body for action in spec.actions if action.kind in ("crash", "stop", "partition")]
-    for what, parts in (("a fault", faults), ("a ghost update", [action.history for action in spec.actions])):
+    for what, parts in (("a fault", faults), ("a ghost update", [action.ghost_updates for action in spec.actions])):
         for span in dict.fromkeys(part.span for part in reached(spec, parts) if isinstance(part, ir.InTransit)):
             hint = "use it in a property, or in an action outside of roles"
             symbols.report.add("Q0422", f"{what} cannot depend on the messages in transit", span, hint)

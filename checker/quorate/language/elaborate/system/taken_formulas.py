@@ -63,7 +63,7 @@ class TakenFormulas:
             self.ex.report.error("Q0435", message, tree.span, "describe the step with `old(…)`")
         for match in matches:
             assert match.action is not None
-            yield from self._of_action(spec, replace(actions[match.action], history=()), match)
+            yield from self._of_action(spec, replace(actions[match.action], ghost_updates=()), match)
 
     def _of_action(self, spec: ir.Spec, action: ir.ActionDecl, match: ir.StepMatch) -> Iterator[ir.Expr]:
         analysis = Analysis(spec)

@@ -125,8 +125,8 @@ class Encoding:
                 return self.shapes.of(type_)
 
 
-def encoding_of(instance: Instance, room: int) -> Encoding:
-    """The encoding of an instance. `room`: the capacity of lists.
+def encoding_of(instance: Instance, capacity: int) -> Encoding:
+    """The encoding of an instance. Its lists have this `capacity`.
 
     Raises Unsupported if the ranges of integers depend on constants that the instance leaves open, or if a state is
     too large.
@@ -141,7 +141,7 @@ def encoding_of(instance: Instance, room: int) -> Encoding:
             raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.without_default(part)):
             raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
-    shapes = sh.Shapes(domains, room)
+    shapes = sh.Shapes(domains, capacity)
     placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
     if len(instance.worlds) > 1:
         placed.append((WORLD, sh.Integer(0, len(instance.worlds) - 1)))

@@ -110,7 +110,7 @@ def _counted(lower: Lowering, binder: ir.Binder) -> tuple[list[Opening], int]:
 
 def _capacity(shape: sh.Shape) -> int:
     assert isinstance(shape, sh.Collection)
-    return sh.bits(shape) if shape.room is None else shape.room
+    return sh.bits(shape) if shape.capacity is None else shape.capacity
 
 
 # --- transitive closure -----------------------------------------------------------------------------

@@ -32,7 +32,7 @@ def has_item(whole: Lowered, item: Lowered) -> c.Term:
     let_item, item = named(item, "item")
     let_whole, whole = named(whole, "set")
     value = convert(item, shape.item)
-    if shape.room is None:
+    if shape.capacity is None:
         found: c.Term = c.Bits(whole.term, value.code, 1)
     else:
         found = on_list("list_has", whole.term, shape, value.row)
@@ -72,7 +72,7 @@ def sent_match(lower: Lowering, expr: ir.SentMatch) -> c.Term:
     places = [place for place, field in zip(item.fields, expr.fields, strict=True) if field is not None]
     lets, values = all_named([lower.value(field) for field in expr.fields if field is not None], "field")
     given = {name: convert(value, part) for (name, part), value in zip(places, values, strict=True)}
-    if whole.shape.room is None:
+    if whole.shape.capacity is None:
         found = _matching_bit(whole, item, given)
     elif len(given) == len(item.fields):
         found = has_item(whole, construct(item, [*given.values()]))

@@ -72,7 +72,7 @@ def combined(lower: Lowering, operator: str, left: ir.Expr, right: ir.Expr) -> L
     a, b = convert(a, shape), convert(b, shape)
     if not sh.is_wide(shape):
         return Lowered(shape, c.operation({"union": "|", "intersect": "&", "minus": "&~"}[operator], a.term, b.term))
-    if shape.room is not None:
+    if shape.capacity is not None:
         return _combined_lists(operator, shape, a, b)
     function = {"union": "join_row", "intersect": "meet_row", "minus": "less_row"}[operator]
     return built(shape, "set", lambda row: [c.Do(c.operation(function, row, b.term, sh.bits(shape)))], start=a)
@@ -110,7 +110,7 @@ def subset(lower: Lowering, left: ir.Expr, right: ir.Expr) -> c.Term:
     a, b = lower.set_value(left), lower.set_value(right)
     shape = sh.join(a.shape, b.shape)
     assert isinstance(shape, sh.Collection)
-    if shape.room is not None:
+    if shape.capacity is not None:
         lets, (a, b) = all_named([a, b], "set")
         return c.Block(lets, every_item(a, lambda item: has_item(b, item)))
     a, b = convert(a, shape), convert(b, shape)
@@ -130,7 +130,7 @@ def equality(lower: Lowering, left: ir.Expr, right: ir.Expr) -> c.Term:
 def _is_empty(whole: Lowered) -> c.Term:
     shape = whole.shape
     assert isinstance(shape, sh.Collection)
-    if shape.room is not None:
+    if shape.capacity is not None:
         return c.operation("==", whole.length.term, 0)
     return (
         c.negated(c.operation("any_bit", whole.term, sh.bits(shape)))

@@ -80,8 +80,8 @@ class Lowered:
         shape = self.shape
         if isinstance(shape, sh.Sequence):
             return self.part(shape.longest * sh.bits(shape.item), sh.Integer(0, shape.longest))
-        assert isinstance(shape, sh.List) and shape.room is not None
-        return self.part(0, sh.Integer(0, shape.room))
+        assert isinstance(shape, sh.List) and shape.capacity is not None
+        return self.part(0, sh.Integer(0, shape.capacity))
 
     def item(self, index: c.Term, item: sh.Shape) -> Lowered:
         """The item of a list at an index from 0."""
@@ -180,7 +180,7 @@ def count_of(whole: Lowered) -> Lowered:
     """The number of items of a set."""
     shape = whole.shape
     assert isinstance(shape, sh.Collection)
-    if shape.room is not None:
+    if shape.capacity is not None:
         return whole.length
     function = "count_bits" if sh.is_wide(shape) else "__builtin_popcountll"
     width = (sh.bits(shape),) if sh.is_wide(shape) else ()
@@ -238,13 +238,13 @@ def some(value: Lowered, shape: sh.Optional) -> Lowered:
 
 def add_item(to: c.Term, at: c.Term | int, shape: sh.List, item: Lowered, full: c.Body = OVERFLOW) -> c.Statement:
     """Add an item of the right shape to a set, bag or queue that starts at bit `at`."""
-    if isinstance(shape, sh.Collection) and shape.room is None:
+    if isinstance(shape, sh.Collection) and shape.capacity is None:
         return c.Put(to, item.code + at, 1, c.TRUE, blank=True)
     function = {sh.Collection: "set_put", sh.Multiset: "bag_put", sh.Line: "queue_put"}[type(shape)]
     function = "entry_put" if sh.is_sparse_map(shape) else function
-    assert shape.room is not None
+    assert shape.capacity is not None
     row = to if at == 0 else c.Part(to, c.term(at))
-    return c.When(c.negated(on_list(function, row, shape, shape.room, item.row)), full)
+    return c.When(c.negated(on_list(function, row, shape, shape.capacity, item.row)), full)
 
 
 # --- loops ------------------------------------------------------------------------------------------

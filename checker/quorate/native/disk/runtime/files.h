@@ -58,7 +58,7 @@ typedef struct {
 
 typedef struct {
     uint8_t *data;
-    uint64_t offset, bytes, room; /* `data` has `bytes` bytes of a file, from `offset` on */
+    uint64_t offset, bytes, capacity; /* `data` has `bytes` bytes of a file, from `offset` on */
 } Buffer;
 
 static bool fail(Job *job, int failure, uint64_t culprit)
@@ -76,11 +76,11 @@ static void *allocate(Job *job, size_t count, size_t size)
 
 static bool make_room(Job *job, Buffer *buffer, uint64_t bytes)
 {
-    if (bytes <= buffer->room) return true;
+    if (bytes <= buffer->capacity) return true;
     uint8_t *data = realloc(buffer->data, bytes);
     if (!data) return fail(job, ENOMEM, 0);
     buffer->data = data;
-    buffer->room = bytes;
+    buffer->capacity = bytes;
     return true;
 }
 

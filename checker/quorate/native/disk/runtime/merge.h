@@ -74,17 +74,17 @@ static inline uint64_t *row_at(Window *window, size_t number)
     return window->rows + number * (window->words + 2);
 }
 
-static size_t window_room(const Job *job)
+static size_t window_capacity(const Job *job)
 {
     size_t fit = WINDOW_BYTES / row_size(job) + 1;
     return fit < WINDOW_ROWS ? fit : WINDOW_ROWS;
 }
 
-static bool fill_window(Window *window, size_t room, Heap *heap, const uint64_t *high)
+static bool fill_window(Window *window, size_t capacity, Heap *heap, const uint64_t *high)
 {
     memset(window, 0, sizeof *window);
     window->words = heap->words;
-    while (window->count < room && take_least(heap, high, row_at(window, window->count))) {
+    while (window->count < capacity && take_least(heap, high, row_at(window, window->count))) {
         uint64_t hash = row_at(window, window->count)[window->words + 1], at = hash % WINDOW_SLOTS;
         while (window->slots[at]) at = (at + 1) % WINDOW_SLOTS;
         window->slots[at] = (uint16_t)++window->count;
@@ -151,9 +151,9 @@ static void write_window(Window *window, Writer *writer, uint64_t *discovered)
 static void merge(Heap *heap, const uint64_t *high, const File *old, size_t old_count, Writer *writer, uint64_t *discovered)
 {
     Job *job = writer->job;
-    Window *window = allocate(job, sizeof *window + window_room(job) * row_size(job), 1);
+    Window *window = allocate(job, sizeof *window + window_capacity(job) * row_size(job), 1);
     uint64_t *blocks = allocate(job, old_count, sizeof *blocks);
-    while (!job->failure && fill_window(window, window_room(job), heap, high)) {
+    while (!job->failure && fill_window(window, window_capacity(job), heap, high)) {
         for (size_t i = 0; i < old_count; i++) {
             Reader reader = new_reader(job, old[i]);
             blocks[i] = remove_file(window, &reader, blocks[i]);

@@ -55,7 +55,7 @@ typedef struct {
     uint8_t *mark;
     uint8_t *bounded; /* for each state, whether a bound disables a step, fair or not */
     uint32_t *component, *path; /* `path`: the run that was found last */
-    uint32_t path_length, path_room, loop_from;
+    uint32_t path_length, path_capacity, loop_from;
     void *arrays[24]; /* see `new_array` */
     uint32_t array_count;
 #ifdef SORTS

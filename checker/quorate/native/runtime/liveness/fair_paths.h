@@ -24,18 +24,18 @@ static void sort_level(const FairGraph *g, uint32_t *from, uint32_t count)
 
 static bool put(FairGraph *g, uint32_t s)
 {
-    if (g->path_length == g->path_room) {
-        uint32_t room = g->path_room ? g->path_room * 2 : 256, *path = realloc(g->path, room * sizeof *path);
+    if (g->path_length == g->path_capacity) {
+        uint32_t capacity = g->path_capacity ? g->path_capacity * 2 : 256, *path = realloc(g->path, capacity * sizeof *path);
         if (!path) fail(g, FAIR_MEMORY);
         if (!path) return false;
         g->path = path;
 #ifdef SORTS
-        Names *names = realloc(g->path_names, room * sizeof *names);
+        Names *names = realloc(g->path_names, capacity * sizeof *names);
         if (!names) fail(g, FAIR_MEMORY);
         if (!names) return false;
         g->path_names = names;
 #endif
-        g->path_room = room;
+        g->path_capacity = capacity;
     }
     g->path[g->path_length++] = s;
     return true;

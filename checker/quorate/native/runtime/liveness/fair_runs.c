@@ -22,7 +22,7 @@ typedef struct {
     uint32_t source, to, action; /* `action` stands for the current one in its fairness group */
     uint64_t group; /* of the current step, or 0 if it is not fair */
     Edge *edges;
-    uint64_t used, room;
+    uint64_t used, capacity;
 } Part;
 
 /* A state of the graph, for the comparison with the interpreter. Its steps have the numbers from `first` up to `end`. */
@@ -91,16 +91,16 @@ static void state_on_path(const FairGraph *g, uint32_t place, State *state)
 static bool more_edges(Part *part)
 {
     FairGraph *g = part->graph;
-    uint64_t room = part->room ? part->room * 2 : 4096;
-    uint64_t bytes = g->search->bytes + room * sizeof(Edge) * (g->search->options.threads + 1);
-    Edge *edges = bytes > g->search->options.max_bytes ? NULL : realloc(part->edges, room * sizeof(Edge));
+    uint64_t capacity = part->capacity ? part->capacity * 2 : 4096;
+    uint64_t bytes = g->search->bytes + capacity * sizeof(Edge) * (g->search->options.threads + 1);
+    Edge *edges = bytes > g->search->options.max_bytes ? NULL : realloc(part->edges, capacity * sizeof(Edge));
     if (!edges) {
         fail(g, FAIR_MEMORY);
         halt(g->search, STOPPED_MEMORY);
         return false;
     }
     part->edges = edges;
-    part->room = room;
+    part->capacity = capacity;
     return true;
 }
 
@@ -124,7 +124,7 @@ static void add_edges(Worker *w)
         if (part->steps[i].edge.target != NONE) approach(w->search, &part->batch[i]);
     for (uint32_t i = 0; i < count; i++) {
         const Step *step = &part->steps[i];
-        if (part->used == part->room && !more_edges(part)) return;
+        if (part->used == part->capacity && !more_edges(part)) return;
         Edge *edge = &part->edges[part->used++];
         *edge = step->edge;
         if (edge->target != NONE) {
@@ -173,7 +173,7 @@ static void *take_steps(void *argument)
         load_state(g->search, entry_at(g->search, part->source), &state);
         check_state(w, ALL_TOUCHED, &state);
         expand_state(w, &state);
-        if (w->failed || g->goals[part->source] >> FAULT & 1) fail(g, FAIR_UNSUPPORTED);
+        if (w->failed || g->goals[part->source] >> ERROR & 1) fail(g, FAIR_UNSUPPORTED);
     }
     add_edges(w);
     return NULL;

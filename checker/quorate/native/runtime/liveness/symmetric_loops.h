@@ -20,7 +20,7 @@ typedef struct {
 /* The queue of a breadth-first search. `last` has the last lead in each state, or NONE. */
 typedef struct {
     Lead *all;
-    uint32_t *last, count, room;
+    uint32_t *last, count, capacity;
 } Leads;
 
 static void add_lead(FairGraph *g, Leads *leads, Lead lead)
@@ -28,14 +28,14 @@ static void add_lead(FairGraph *g, Leads *leads, Lead lead)
     lead.other = leads->last[lead.state];
     for (uint32_t i = lead.other; i != NONE; i = leads->all[i].other)
         if (leads->all[i].group == lead.group) return;
-    if (leads->count == leads->room) {
-        uint64_t room = 2 * (uint64_t)leads->room + 256, bytes = room * sizeof lead;
-        bool fits = room < NONE && g->search->bytes + bytes <= g->search->options.max_bytes;
+    if (leads->count == leads->capacity) {
+        uint64_t capacity = 2 * (uint64_t)leads->capacity + 256, bytes = capacity * sizeof lead;
+        bool fits = capacity < NONE && g->search->bytes + bytes <= g->search->options.max_bytes;
         Lead *all = fits ? realloc(leads->all, bytes) : NULL;
         if (!all) fail(g, FAIR_MEMORY);
         if (!all) return;
         leads->all = all;
-        leads->room = (uint32_t)room;
+        leads->capacity = (uint32_t)capacity;
     }
     leads->last[lead.state] = leads->count;
     leads->all[leads->count++] = lead;

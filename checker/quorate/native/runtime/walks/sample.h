@@ -48,8 +48,8 @@ static bool sample_step(Sample *sample)
     if (w->dropped) end_search(walk, STOPPED_CAPACITY);
     if (w->cuts && is_new(walk, &sample->seen, scrambled(here))) count_bounds(walk);
     if (deadlock) note(walk, DEADLOCK);
-    if (w->faulty) note(walk, FAULT);
-    if (w->faulty || sample->least == UINT64_MAX) return false;
+    if (w->has_error) note(walk, ERROR);
+    if (w->has_error || sample->least == UINT64_MAX) return false;
     w->label = sample->label;
     w->touched = sample->touched;
     memcpy(w->next, sample->chosen, 8 * walk->words);

@@ -40,9 +40,9 @@ static bool shows_in_next_steps(Shrinking *s)
 {
     Worker *w = &s->walk.worker;
     if (s->finding == DEADLOCK) return is_deadlock(&s->walk);
-    if (s->finding == FAULT) expand_all(&s->walk, ignore);
+    if (s->finding == ERROR) expand_all(&s->walk, ignore);
     s->walk.model->check_cut(w);
-    return w->hit_count || (s->finding == FAULT && w->faulty);
+    return w->hit_count || (s->finding == ERROR && w->has_error);
 }
 
 /* Try `count` edited steps after the first `kept` steps of the run. If they show the finding, they replace the rest. */
@@ -169,9 +169,9 @@ static void cut_and_permute(Shrinking *s)
 static int shrink_run(Walk *walk)
 {
     Shrinking *s = (Shrinking *)walk;
-    uint64_t room = (uint64_t)s->run->length + MOST_EDITS;
-    s->edited = allocate(walk, room * sizeof(Label));
-    s->passed = allocate(walk, room * 8 * walk->words);
+    uint64_t capacity = (uint64_t)s->run->length + MOST_EDITS;
+    s->edited = allocate(walk, capacity * sizeof(Label));
+    s->passed = allocate(walk, capacity * 8 * walk->words);
     s->permutation = allocate(walk, 4 * walk->task->nodes);
     memset(walk->wanted, 0, walk->model->findings);
     walk->wanted[s->finding] = true;

@@ -48,7 +48,7 @@ static int sweep_states(Walk *walk)
         go_to(walk, sweep->states.items + i * walk->words, (uint32_t)i);
         if (expand_all(walk, sweep_step)) note(walk, DEADLOCK);
         inspect_cut_steps(walk);
-        if (walk->worker.faulty) note(walk, FAULT);
+        if (walk->worker.has_error) note(walk, ERROR);
         count_bounds(walk);
     }
     return walk->worker.dropped ? STOPPED_CAPACITY : COMPLETE;

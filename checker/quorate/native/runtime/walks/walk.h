@@ -101,14 +101,14 @@ static void release(Walk *walk, void *memory)
 }
 
 /* For vector.h. */
-static void *enlarged(Walk *walk, void *items, size_t *room, size_t needed, size_t size)
+static void *enlarged(Walk *walk, void *items, size_t *capacity, size_t needed, size_t size)
 {
     size_t wider = needed + needed / 2 + 16;
     if (wider > UINT32_MAX) end_search(walk, STOPPED_MEMORY);
     void *copy = allocate(walk, wider * size);
-    if (items) memcpy(copy, items, *room * size);
+    if (items) memcpy(copy, items, *capacity * size);
     release(walk, items);
-    *room = wider;
+    *capacity = wider;
     return copy;
 }
 
@@ -240,7 +240,7 @@ static bool expand_all(Walk *walk, void (*visit)(Worker *))
     w->choice = EACH;
     w->visit = visit;
     w->admitted = walk->everyone;
-    w->alive = w->faulty = false;
+    w->alive = w->has_error = false;
     w->cuts = 0;
     for (uint32_t action = 0; action < walk->model->actions; action++) walk->model->act(w, action);
     return !w->alive && !walk->model->terminal(w);

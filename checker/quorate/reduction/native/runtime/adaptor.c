@@ -44,7 +44,7 @@ static inline void cut(Worker *w, uint32_t bound)
 
 static inline void found(Worker *w, uint32_t finding, UNUSED const State *s)
 {
-    tell(w, finding == FAULT ? EVENT_UNDEFINED : EVENT_HIT, 0, NULL);
+    tell(w, finding == ERROR ? EVENT_UNDEFINED : EVENT_HIT, 0, NULL);
 }
 
 static inline void found_step(Worker *w, uint32_t finding, const State *s, UNUSED uint32_t action, UNUSED const State *next)

@@ -39,15 +39,15 @@ HOT uint32_t slot_count(const Worker *w, const Local *local)
 /* The partition in which slots with the same key are in one class. The keys are in `numbers`. */
 static const Classes *classes_by_keys(Worker *w)
 {
-    size_t count = w->numbers.count, room = 4;
-    while (room < 2 * count) room *= 2;
+    size_t count = w->numbers.count, capacity = 4;
+    while (capacity < 2 * count) capacity *= 2;
     w->first.count = 0;
-    RESERVE(w, w->first, count + 1 + room);
-    uint32_t *first = w->first.items, *table = memset(first + count + 1, 0, room * sizeof *table);
+    RESERVE(w, w->first, count + 1 + capacity);
+    uint32_t *first = w->first.items, *table = memset(first + count + 1, 0, capacity * sizeof *table);
     const uint64_t *keys = w->numbers.items;
     for (uint32_t slot = 0; slot < count; slot++) {
-        size_t at = mix(1, keys[slot]) & (room - 1);
-        while (table[at] && keys[table[at] - 1] != keys[slot]) at = (at + 1) & (room - 1);
+        size_t at = mix(1, keys[slot]) & (capacity - 1);
+        while (table[at] && keys[table[at] - 1] != keys[slot]) at = (at + 1) & (capacity - 1);
         if (!table[at]) table[at] = slot + 1;
         first[slot] = table[at] - 1;
     }

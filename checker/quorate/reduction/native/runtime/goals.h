@@ -43,14 +43,14 @@ HOT bool is_found(const Search *search, uint64_t finding)
 
 HOT bool is_evaluated(const Search *search, uint64_t finding)
 {
-    return !is_found(search, finding) || (search->task->findings[finding] & PARTIAL && !is_found(search, FAULT));
+    return !is_found(search, finding) || (search->task->findings[finding] & PARTIAL && !is_found(search, ERROR));
 }
 
 /* Whether the findings so far end the search, if they are confirmed. */
 static bool has_enough(const Search *search)
 {
     bool some = false, all = true;
-    for (uint32_t finding = FAULT; finding < FIRST_GOAL + search->task->goal_count; finding++) {
+    for (uint32_t finding = ERROR; finding < FIRST_GOAL + search->task->goal_count; finding++) {
         Stop stop = search->task->stop_on[finding];
         if (stop == STOP_ALONE && is_found(search, finding)) return true;
         if (stop == STOP_TOGETHER) some = true, all &= is_found(search, finding);
@@ -75,11 +75,11 @@ static void report(Worker *w, uint64_t number, const Stored *state, Component *c
 /* A step from a component in the closure of a state is undefined. */
 static void report_undefined(Worker *w, const Stored *state, Component *from)
 {
-    if (is_found(w->search, FAULT)) return;
+    if (is_found(w->search, ERROR)) return;
     Component *element[MOST_NODES + 1];
     memcpy(element, state->components, (w->centre + 1) * sizeof *element);
     element[from->local->node] = from;
-    report(w, FAULT, state, element, NULL);
+    report(w, ERROR, state, element, NULL);
 }
 
 /* --- views ---------------------------------------------------------------------------------------------------------- */
@@ -180,8 +180,8 @@ static bool check_element(Worker *w, const Check *check)
         return !is_evaluated(w->search, finding);
     }
     /* An undefined operation for one node hides what the goal says about the others. */
-    if (!task->careful && task->stop_on[FAULT] != STOP_ALONE) leave(w, STOPPED_CAREFUL);
-    report(w, FAULT, check->state, check->element, check->step);
+    if (!task->careful && task->stop_on[ERROR] != STOP_ALONE) leave(w, STOPPED_CAREFUL);
+    report(w, ERROR, check->state, check->element, check->step);
     return false;
 }
 

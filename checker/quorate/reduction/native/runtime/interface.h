@@ -56,10 +56,10 @@ enum { EAGER = 1, DEAD = 2, SUBSUMPTION = 4, LAZY = 8 };
  * A PARTIAL goal may be undefined, so it is evaluated also after it is found. */
 enum { WITH_RUN = 1, AT_ONCE = 2, PARTIAL = 4 };
 
-/* A kind of messages. Its set is a list (values.h) or, if `head` is 0, a row of `room` bits. */
+/* A kind of messages. Its set is a list (values.h) or, if `head` is 0, a row of `capacity` bits. */
 typedef struct {
     uint64_t word, words; /* of the set in a state */
-    uint64_t width, head, room;
+    uint64_t width, head, capacity;
     uint64_t watchers, closes; /* the nodes for IS_WATCHED, or 0 if it is always true; whether IS_OPEN can be false */
 } Kind;
 

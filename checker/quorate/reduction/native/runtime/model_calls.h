@@ -59,7 +59,7 @@ static void put_sent(Worker *w, uint64_t *state, const Message *message)
     const Kind *kind = &w->task->kinds[message->kind];
     if (!kind->head)
         put_bit(state + kind->word, (unsigned)message->code[0]);
-    else if (!set_put(state + kind->word, 0, kind->head, kind->width, kind->room, message->code, 0))
+    else if (!set_put(state + kind->word, 0, kind->head, kind->width, kind->capacity, message->code, 0))
         leave(w, STOPPED_CAPACITY);
 }
 

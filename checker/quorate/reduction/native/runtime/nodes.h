@@ -59,10 +59,10 @@ static uint32_t add_slot(Worker *w, uint64_t node, Message *message)
 {
     __typeof__(w->search->slots[0]) *slots = &w->search->slots[node];
     uint32_t slot = GET(slots->count);
-    if (slot == slots->room) {
+    if (slot == slots->capacity) {
         size_t bytes = slot * sizeof message;
         SET(slots->at, copied(w, LASTING, GET(slots->at), bytes, 2 * bytes + 64 * sizeof message));
-        slots->room = 2 * slot + 64;
+        slots->capacity = 2 * slot + 64;
     }
     GET(slots->at)[slot] = message;
     SET(slots->count, slot + 1);
@@ -147,10 +147,10 @@ static const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
         effect = insert(w, EFFECTS, key, sizeof key, &head, NULL);
     }
     Effects *effects = GET(local->effects);
-    if (!effects || slot >= effects->room) {
-        size_t known = effects ? effects->room : 0, room = GET(search->slots[local->node].count) + known / 2;
-        Effects *more = allocate(w, LASTING, sizeof(Effects) + room * sizeof effect);
-        more->room = room;
+    if (!effects || slot >= effects->capacity) {
+        size_t known = effects ? effects->capacity : 0, capacity = GET(search->slots[local->node].count) + known / 2;
+        Effects *more = allocate(w, LASTING, sizeof(Effects) + capacity * sizeof effect);
+        more->capacity = capacity;
         for (size_t i = 0; i < known; i++) SET(more->of[i], GET(effects->of[i]));
         SET(local->effects, effects = more);
     }
@@ -162,7 +162,7 @@ static const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
 HOT const Effect *effect_of(Worker *w, Local *local, uint64_t slot)
 {
     const Effects *effects = GET(local->effects);
-    const Effect *effect = effects && slot < effects->room ? GET(effects->of[slot]) : NULL;
+    const Effect *effect = effects && slot < effects->capacity ? GET(effects->of[slot]) : NULL;
     return effect ? effect : new_effect(w, local, slot);
 }
 

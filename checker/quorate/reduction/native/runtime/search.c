@@ -105,10 +105,10 @@ static void guess(Worker *w)
 static void confirm(Worker *w)
 {
     Search *search = w->search;
-    for (uint32_t number = FAULT; number < FIRST_GOAL + w->task->goal_count; number++) {
+    for (uint32_t number = ERROR; number < FIRST_GOAL + w->task->goal_count; number++) {
         Finding *finding = &search->findings[number];
         if (!GET(finding->pending) || GET(finding->confirmed)) continue;
-        if (w->task->findings[number] & WITH_RUN) find_run(w, finding, number == FAULT);
+        if (w->task->findings[number] & WITH_RUN) find_run(w, finding, number == ERROR);
         SET(finding->confirmed, true);
     }
     for (uint32_t mark = 0; mark < MARK_UNDEFINED(w->task); mark++)

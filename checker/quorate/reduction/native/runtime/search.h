@@ -82,7 +82,7 @@ typedef struct {
 } Effect;
 
 typedef struct {
-    size_t room;
+    size_t capacity;
     const Effect *_Atomic of[]; /* by slot; slot 0 is for the steps without a message */
 } Effects;
 
@@ -231,7 +231,7 @@ typedef enum {
 /* A set of numbers that can be emptied at no cost. */
 typedef struct {
     uint32_t *at, now;
-    size_t room;
+    size_t capacity;
 } Stamps;
 
 /* A component of a closure, with the step from the member `before` by which it was reached. */
@@ -327,7 +327,7 @@ struct Search {
     struct {
         Message **_Atomic at;
         _Atomic uint32_t count;
-        size_t room;
+        size_t capacity;
     } slots[MOST_NODES + 1];
     Table tables[TABLES];
     APART pthread_mutex_t lock; /* for slots and findings */

@@ -22,7 +22,7 @@ typedef struct {
 /* It is changed under a lock. A thread that reads it without the lock may overlook a state. */
 typedef struct {
     _Atomic uint32_t count;
-    uint32_t room;
+    uint32_t capacity;
     Maximal items[];
 } Antichain;
 
@@ -102,11 +102,11 @@ static void add_maximal(Worker *w, Bucket *bucket, Stored *state)
 {
     Antichain *states = GET(bucket->states);
     uint32_t count = states ? GET(states->count) : 0;
-    if (!states || count == states->room) {
-        uint32_t room = count ? 2 * count : 1;
+    if (!states || count == states->capacity) {
+        uint32_t capacity = count ? 2 * count : 1;
         size_t bytes = sizeof(Antichain) + count * sizeof(Maximal);
-        states = copied(w, ROUND, states, count ? bytes : 0, sizeof(Antichain) + room * sizeof(Maximal));
-        states->room = room;
+        states = copied(w, ROUND, states, count ? bytes : 0, sizeof(Antichain) + capacity * sizeof(Maximal));
+        states->capacity = capacity;
     }
     set_maximal(&states->items[count], signature_of(w, state->components), state);
     SET(states->count, count + 1);

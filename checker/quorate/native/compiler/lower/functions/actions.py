@@ -26,7 +26,7 @@ from quorate.support.frozen import frozen
 FEW_WORDS = 8
 """Up to this many words of a state are compared one by one."""
 
-DEADLOCK, FAULT, FIRST_GOAL = 0, 1, 2
+DEADLOCK, ERROR, FIRST_GOAL = 0, 1, 2
 """Numbers of findings in a generated program: deadlock, undefined operation, then the goals in order."""
 
 
@@ -42,7 +42,7 @@ def action_function(
     """The function that takes all steps of an action from a state. With `fairness`, it first gives the runtime the
     fairness group of each step. With `nodes`, it has the gates for walks."""
     state = c.Name("s", c.STATE)
-    escape = Escape(_left("undefined", FAULT, number), lambda bound: _left("cut", c.Bound(bound)))
+    escape = Escape(_left("undefined", ERROR, number), lambda bound: _left("cut", c.Bound(bound)))
     body: c.Body = ()
     found = cp.paths(encoding.analysis.spec, action)
     counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
@@ -69,7 +69,7 @@ def action_function(
 def leaving_function(encoding: Encoding, number: int, action: ir.ActionDecl, touch: Touch, check: str) -> c.Function:
     """The function that passes each step of an action of `constraints.beyond` to the function `check`."""
     state = c.Name("s", c.STATE)
-    escape = Escape(_left("undefined", FAULT, number), lambda bound: (c.Leave(),))
+    escape = Escape(_left("undefined", ERROR, number), lambda bound: (c.Leave(),))
     steps = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, check=check)
     body = steps.of(encoding.analysis.spec, action)
     return c.Function(c.identifier("leave", number, action.qualified), "void", (THE_WORKER, state), body)
@@ -183,22 +183,22 @@ class ActionSteps:
         """Continue with the next choice unless the condition holds."""
         return c.When(c.negated(condition), (c.Leave(),))
 
-    def under(self, history: bool) -> ExpressionLowering:
+    def under(self, is_ghost: bool) -> ExpressionLowering:
         """The lowering for an item. In ghost updates and bounds, the end of an order is an error."""
         undefined = self.lower.escape.undefined
-        return replace(self.lower, escape=Escape(undefined, lambda bound: undefined)) if history else self.lower
+        return replace(self.lower, escape=Escape(undefined, lambda bound: undefined)) if is_ghost else self.lower
 
     def item(self, item: cp.Item) -> Sequence[c.Statement]:
         """The statements for an item of a path that is not a choice."""
         match item:
-            case cp.Guard(condition, history=history):
-                return (self.skip_unless(self.under(history).condition(condition)),)
+            case cp.Guard(condition, is_ghost=is_ghost):
+                return (self.skip_unless(self.under(is_ghost).condition(condition)),)
             case cp.Bound(condition, bound):
-                return (self.lower.cut_unless(self.under(history=True).condition(condition), bound),)
-            case cp.Define(binder, value, history=history):
-                return self.under(history).define(binder.uid, value, binder.name)
-            case cp.Check(variable, value, history=history):
-                lower = self.under(history)
+                return (self.lower.cut_unless(self.under(is_ghost=True).condition(condition), bound),)
+            case cp.Define(binder, value, is_ghost=is_ghost):
+                return self.under(is_ghost).define(binder.uid, value, binder.name)
+            case cp.Check(variable, value, is_ghost=is_ghost):
+                lower = self.under(is_ghost)
                 let, new = named(lower.value(value), variable)
                 return (*let, lower.fail_unless(fits(new, lower.encoding.layout.by_name[variable].shape)))
             case cp.Choose():
@@ -211,9 +211,9 @@ class ActionSteps:
         if isinstance(tree.end, cp.Path):
             return self.step(tree.end)
         match [way.items[:1] for way in tree.end]:
-            case [(cp.Guard(condition, history=history),), (cp.Guard(ir.Not(opposite)),)] if condition == opposite:
+            case [(cp.Guard(condition, is_ghost=is_ghost),), (cp.Guard(ir.Not(opposite)),)] if condition == opposite:
                 yes, no = (self.way(Fork(way.items[1:], way.end)) for way in tree.end)
-                return (c.When(self.under(history).condition(condition), yes, no),)
+                return (c.When(self.under(is_ghost).condition(condition), yes, no),)
             case _:
                 return tuple(statement for way in tree.end for statement in self.way(way))
 
@@ -242,7 +242,7 @@ class ActionSteps:
         updates = [
             statement
             for update in path.updates
-            for statement in assign(self.under(update.history), after, layout.by_name[update.variable], update.value)
+            for statement in assign(self.under(update.is_ghost), after, layout.by_name[update.variable], update.value)
         ]
         then = replace(self.lower, state=after)
         limits = [then.cut_unless(then.condition(limit.condition), limit.bound) for limit in path.limits]

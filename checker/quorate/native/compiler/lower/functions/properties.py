@@ -12,7 +12,7 @@ from quorate.native.compiler.local_properties import Local
 from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.expressions import ExpressionLowering
-from quorate.native.compiler.lower.functions.actions import FAULT, FIRST_GOAL
+from quorate.native.compiler.lower.functions.actions import ERROR, FIRST_GOAL
 from quorate.native.compiler.lower.values import THE_WORKER, Lowered
 from quorate.native.compiler.shapes import size
 
@@ -36,8 +36,8 @@ def goal_function(encoding: Encoding, number: int, goal: Goal, local: Local | No
     def report(finding: int) -> c.Do:
         return c.Do(c.operation("found_step" if is_step else "found", THE_WORKER, finding, *parameters))
 
-    fault = (report(FAULT), c.Leave())
-    escape = Escape(fault, lambda bound: fault)
+    error = (report(ERROR), c.Leave())
+    escape = Escape(error, lambda bound: error)
     lower = ExpressionLowering(encoding, escape, parameters[-1], STATE_BEFORE if is_step else None)
     found = report(FIRST_GOAL + number)
     missed: c.Body = (found, c.Leave()) if goal.is_violation else (c.Leave(),)
@@ -63,8 +63,8 @@ def _violated(lower: ExpressionLowering, binder: ir.Binder, condition: ir.Expr) 
 
 def terminal_function(encoding: Encoding, properties: Sequence[ir.Property], deadlock: bool) -> c.Function:
     """The function that returns whether a state without steps is allowed. Without a deadlock check, all are."""
-    fault = (c.Do(c.operation("undefined", THE_WORKER, FAULT, NO_ACTION)), c.Return(c.TRUE))
-    lower = ExpressionLowering(encoding, Escape(fault, lambda bound: fault), STATE_BEFORE)
+    error = (c.Do(c.operation("undefined", THE_WORKER, ERROR, NO_ACTION)), c.Return(c.TRUE))
+    lower = ExpressionLowering(encoding, Escape(error, lambda bound: error), STATE_BEFORE)
     accepted = [
         c.Attempt(
             (*(c.When(c.negated(lower.condition(clause)), (c.Leave(),)) for clause in p.clauses), c.Return(c.TRUE))

@@ -84,15 +84,15 @@ def _parts(encoding: Encoding, sorts: tuple[Permuted, ...]) -> list[Part]:
     """The fields that contain elements of the sorts, in groups. A set of messages has a part of its own."""
     messages = {variable.name for variable in encoding.analysis.spec.variables if variable.holds_messages}
     parts: list[Part] = []
-    room = 0
+    capacity = 0
     for field in encoding.layout.fields:
         if mentions(encoding, field.shape, set(_numbers(sorts))):
             needed = _PART_BITS if field.name in messages else sh.bits(field.shape)
-            if needed > room or not parts:
+            if needed > capacity or not parts:
                 parts.append(())
-                room = _PART_BITS
+                capacity = _PART_BITS
             parts[-1] += (field,)
-            room -= needed
+            capacity -= needed
     return parts
 
 

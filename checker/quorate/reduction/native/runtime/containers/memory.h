@@ -76,10 +76,10 @@ static void *allocate(Worker *w, Lifetime lifetime, size_t bytes)
     bytes = bytes ? (bytes + 7) & ~(size_t)7 : 8;
     if ((size_t)(w->arenas[lifetime].end - w->arenas[lifetime].next) < bytes) {
         bool is_large = lifetime != PRIVATE && GET(w->search->bytes) > LARGE_BLOCK * w->task->threads;
-        size_t room = (is_large ? LARGE_BLOCK : SMALL_BLOCK) - sizeof(Block);
-        if (bytes > room / 8) return new_block(w, lifetime, bytes);
-        w->arenas[lifetime].next = new_block(w, lifetime, room);
-        w->arenas[lifetime].end = w->arenas[lifetime].next + room;
+        size_t capacity = (is_large ? LARGE_BLOCK : SMALL_BLOCK) - sizeof(Block);
+        if (bytes > capacity / 8) return new_block(w, lifetime, bytes);
+        w->arenas[lifetime].next = new_block(w, lifetime, capacity);
+        w->arenas[lifetime].end = w->arenas[lifetime].next + capacity;
     }
     w->arenas[lifetime].next += bytes;
     return w->arenas[lifetime].next - bytes;
@@ -104,10 +104,10 @@ static void release(Worker *w, Lifetime lifetime)
 /* --- vectors ------------------------------------------------------------------------------------------------------- */
 
 /* For vector.h. The old items stay in the arena, so a vector doubles. */
-static void *enlarged(Worker *w, void *items, size_t *room, size_t needed, size_t size)
+static void *enlarged(Worker *w, void *items, size_t *capacity, size_t needed, size_t size)
 {
-    void *copy = copied(w, PRIVATE, items, *room * size, (2 * needed + 6) * size);
-    *room = 2 * needed + 6;
+    void *copy = copied(w, PRIVATE, items, *capacity * size, (2 * needed + 6) * size);
+    *capacity = 2 * needed + 6;
     return copy;
 }
 
@@ -116,22 +116,22 @@ static void *enlarged(Worker *w, void *items, size_t *room, size_t needed, size_
 HOT void clear_stamps(Stamps *stamps)
 {
     if (++stamps->now) return;
-    memset(stamps->at, 0, stamps->room * sizeof *stamps->at);
+    memset(stamps->at, 0, stamps->capacity * sizeof *stamps->at);
     stamps->now = 1;
 }
 
 HOT bool is_stamped(const Stamps *stamps, uint32_t number)
 {
-    return number < stamps->room && stamps->at[number] == stamps->now;
+    return number < stamps->capacity && stamps->at[number] == stamps->now;
 }
 
 /* Add a number. Returns whether it is new. */
 HOT bool stamp(Worker *w, Stamps *stamps, uint32_t number)
 {
-    if (number >= stamps->room) {
-        size_t room = 2 * (size_t)number + 64;
-        stamps->at = copied(w, PRIVATE, stamps->at, stamps->room * sizeof *stamps->at, room * sizeof *stamps->at);
-        stamps->room = room;
+    if (number >= stamps->capacity) {
+        size_t capacity = 2 * (size_t)number + 64;
+        stamps->at = copied(w, PRIVATE, stamps->at, stamps->capacity * sizeof *stamps->at, capacity * sizeof *stamps->at);
+        stamps->capacity = capacity;
     }
     if (stamps->at[number] == stamps->now) return false;
     stamps->at[number] = stamps->now;

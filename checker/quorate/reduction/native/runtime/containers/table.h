@@ -63,9 +63,9 @@ static void place_entry(Slots *slots, Entry *entry)
 
 static Slots *larger_slots(Worker *w, const Table *table, const Slots *old)
 {
-    size_t room = old ? 2 * (old->mask + 1) : 16;
-    Slots *slots = allocate(w, table->lifetime, sizeof(Slots) + room * sizeof(Entry *));
-    slots->mask = room - 1;
+    size_t capacity = old ? 2 * (old->mask + 1) : 16;
+    Slots *slots = allocate(w, table->lifetime, sizeof(Slots) + capacity * sizeof(Entry *));
+    slots->mask = capacity - 1;
     for (size_t i = 0; old && i <= old->mask; i++)
         if (GET(old->at[i])) place_entry(slots, GET(old->at[i]));
     return slots;

@@ -23,7 +23,7 @@ from quorate.language.traverse import binders, children, reached
 _MOST = 128
 
 
-def room(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
+def headroom(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
     """The number of further elements for orders of these sizes. None if no number is known to be enough, or if it is
     too large to try."""
     start, bare = Start(spec, orders), replace(spec, actions=())
