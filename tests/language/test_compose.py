@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.explore.check import check
 from quorate.language import ir
+from quorate.language.canonical import canonical_form
 from quorate.language.elaborate.context import Failed
 from quorate.language.elaborate.statements import Bodies
 from quorate.language.load import Loaded, load, load_source, reload
@@ -507,7 +508,7 @@ def test_a_base_replaces_its_own_unnamed_declaration_and_not_that_of_another(bas
 
 def test_a_member_with_replace_in_a_replaced_role_is_declared() -> None:
     marked, plain = (loaded("spec M extends base\n" + SETS_THREE.format(w), base=COUNTS) for w in ("replace ", ""))
-    assert marked.spec.actions == plain.spec.actions != ()
+    assert marked.spec.actions and canonical_form(marked.spec.actions) == canonical_form(plain.spec.actions)
     assert warned(marked) == ["specs/main.spec:4:5 `a` replaces nothing: a role that is replaced inherits nothing"]
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.formatting.formatter import formatted
 from quorate.highlighting.rules import tokens
+from quorate.language.canonical import canonical_form
 from quorate.lsp.completion import completions
 from quorate.lsp.references import references
 from quorate.lsp.workspace import Workspace
@@ -34,7 +35,7 @@ action jump(to in 0..3)
 def same(variant: str, copy: str, **bases: str) -> bool:
     """Whether an extension has the steps of one that copies them."""
     one, other = (loaded(text, **bases).spec for text in (variant, copy))
-    return (one.actions, one.procedures) == (other.actions, other.procedures)
+    return canonical_form((one.actions, one.procedures)) == canonical_form((other.actions, other.procedures))
 
 
 def test_guards_come_after_those_of_the_base_and_statements_at_the_end() -> None:

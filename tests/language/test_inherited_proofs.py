@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.language import ir
+from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
 from quorate.language.traverse import statements
 from quorate.source import Source, SpecError
@@ -143,7 +144,8 @@ def test_what_is_inherited(head: str, inherited: str) -> None:
 
 def test_a_private_proof_leaves_its_names_to_extensions() -> None:
     own = "state seen: Bool = false\ninvariant Small\n    forall is_seen in Node: not seen\n"
-    assert loaded("spec New extends closed\n" + own) == loaded("spec New extends plain\n" + own)
+    closed, plain = (canonical_form(loaded(f"spec New extends {base}\n{own}")) for base in ("closed", "plain"))
+    assert closed == plain
 
 
 def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> None:

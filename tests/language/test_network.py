@@ -8,6 +8,7 @@ import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language import ir
+from quorate.language.canonical import canonical_form
 from quorate.language.types import show
 from typed import action, body, shown, spec, variable
 
@@ -88,7 +89,7 @@ def test_every_network_can_be_replaced_by_the_monotonic_set(flags: str) -> None:
     """A lost message can still be received later, so losing one is a step without effect."""
     of = network(flags, as_set=True)
     losses = [a for a in of.actions if a.kind == "lose"]
-    assert tuple(a for a in of.actions if a not in losses) == network(SET).actions
+    assert canonical_form([a for a in of.actions if a not in losses]) == canonical_form(network(SET).actions)
     assert of.variables == network(SET).variables
     assert bool(losses) == ("lossy" in flags) and not any(a.body for a in losses)
 

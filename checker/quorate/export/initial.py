@@ -106,7 +106,7 @@ class Initial:
             case ir.Binary("==" | "in" | "subset"):
                 return self._compared(formula, target, type_, scope)
             case ir.Call():
-                return self._candidates(self.analysis.unfolded(formula, self.expressions.uids), target, type_, scope)
+                return self._candidates(self.analysis.unfolded(formula), target, type_, scope)
             case ir.Quantified("forall", (key, *others), None, body):
                 rest = replace(formula, binders=tuple(others)) if others else body
                 return self._of_entries(key, rest, target, type_, scope)

@@ -22,7 +22,7 @@ from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.ir import build
 from quorate.language.passes.constraints import on_states, on_steps, or_unchanged
 from quorate.language.passes.views import hidden_variables
-from quorate.language.traverse import everything, unused_uids
+from quorate.language.traverse import everything
 
 
 class Module:
@@ -178,7 +178,7 @@ class Module:
             yield from ("", *defined("Constraint", self.expressions.lines(build.all_of(self.constraints), TlaScope())))
         if self.step_constraints:
             allowed = or_unchanged(build.all_of(self.step_constraints), self.spec.variables)
-            allowed = false_past_the_end(allowed, self.expressions.analysis, unused_uids((self.spec, allowed)))
+            allowed = false_past_the_end(allowed, self.expressions.analysis)
             yield from ("", *defined("StepConstraint", self.expressions.lines(allowed, TlaScope(primed=True))))
         if (count := self.actions.message_count()) is not None:
             yield from ("", *defined("MessageCount", self.expressions.lines(count, TlaScope())))

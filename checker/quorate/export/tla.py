@@ -21,7 +21,6 @@ from quorate.language.passes.fair_loss import has_more_steps
 from quorate.language.passes.lies import waiting_guard
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_fair_runs, for_instance, for_safety
-from quorate.language.traverse import unused_uids
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -129,14 +128,13 @@ def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """
     if not decl.constraints:
         return spec
-    uids = unused_uids((spec, decl))
-    bounds = OrderBounds(Analysis(spec), uids, unsupported)
+    bounds = OrderBounds(Analysis(spec), unsupported)
 
     def without(statement: ir.Statement) -> Iterator[ir.Statement]:
         match statement:
             case ir.Within(condition, Constraint(), span):
                 if bounds.may_fail(condition):
-                    yield ir.Let(ir.Binder("within", next(uids), condition.type, None, span), condition, span)
+                    yield ir.Let(ir.Binder("within", condition.type, None, span), condition, span)
             case _:
                 yield statement
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import count
 
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
@@ -14,13 +13,10 @@ from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about, reloaded
-from quorate.language.traverse import freshened
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import SpecError
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.repair import ProofRepair, TextChange
-
-_FIRST_UID = 1 << 28  # above those of any spec
 
 
 def find_lemmas(
@@ -75,8 +71,7 @@ def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[ir.Expr, ...]:
     name = "Candidates" + "_" * max(len(p.name) for p in (spec, *spec.claims))
     with suppress(SpecError, StopIteration):
         whole = reloaded(spec, "set", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}").written
-        uids = count(_FIRST_UID)
-        return tuple(freshened(c, uids) for c in next(p.clauses for p in whole.properties if p.name == name))
+        return next(p.clauses for p in whole.properties if p.name == name)
     return ()
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from itertools import count
 from typing import Any, TypeAlias
 
 from quorate.interpret.domains import Value
@@ -12,5 +13,8 @@ StateValues: TypeAlias = Sequence[Value]
 
 Env: TypeAlias = dict[int, Any]
 """The values of bound names, by uid."""
+
+OTHER_KEYS = count(-1, -1)
+"""Keys of `Env` for what else an evaluation keeps. No uid is negative."""
 
 Eval: TypeAlias = Callable[[StateValues, Env], Any]

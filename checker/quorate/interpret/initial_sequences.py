@@ -48,7 +48,7 @@ class _MayBeUndefined(Exception):
 class SequenceSearch:
     """The search for the sequence in `cell`, with these `items`. Later steps test the `conjuncts`, in this order.
 
-    The cells in `known` have values before this one. `uids` has unused uids.
+    The cells in `known` have values before this one.
     """
 
     formulas: Formulas
@@ -57,7 +57,6 @@ class SequenceSearch:
     longest: int
     conjuncts: Sequence[Conjunct]
     known: set[Place]
-    uids: Iterator[int]
     _tests: dict[int, list[list[tuple[Eval, Env]]]] = field(default_factory=dict)
 
     def prunes(self) -> bool:
@@ -110,7 +109,7 @@ class SequenceSearch:
                 case ir.Length(operand) if self._is_sequence(operand, names):
                     return ir.Const(length, type=expr.type, span=expr.span)
                 case ir.Call(_, arguments) if all(map(analysis.total, arguments)):
-                    return bottom_up(analysis.unfolded(expr, self.uids), change)
+                    return bottom_up(analysis.unfolded(expr), change)
                 case _:
                     return expr
 

@@ -39,7 +39,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
-from quorate.language.traverse import children, free, unused_uids
+from quorate.language.traverse import children, free
 from quorate.support.frozen import frozen
 
 FEW_SEQUENCES = 1_000
@@ -252,7 +252,7 @@ class InitialPredicate:
         size = self.domains.size
         if isinstance(type_, ty.Seq) and size(type_) > FEW_SEQUENCES and size(type_.item) <= MOST_VALUES:
             items, longest = self.domains.values(type_.item, spec.initially[0].span), self.domains.longest(type_)
-            search = SequenceSearch(self, step.place, items, longest, [*later], set(known), unused_uids(spec))
+            search = SequenceSearch(self, step.place, items, longest, [*later], set(known))
             if longest <= LONGEST and search.prunes():
                 return Solve(search.after)
         step.values()  # too many are an error, also if the step is never reached

@@ -6,8 +6,7 @@ not depend on the sizes of an instance.
 
 from __future__ import annotations
 
-import itertools
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import field, replace
 from typing import TypeAlias, assert_never
 
@@ -43,6 +42,7 @@ from quorate.language.ir import (
     WithAt,
     WithField,
     Within,
+    new_uid,
 )
 from quorate.language.traverse import bottom_up, children, free, rebuild, subterms
 from quorate.source import Span
@@ -147,11 +147,8 @@ class Path:
 
 
 def paths(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
-    """All paths of an action, in order of its branches, without those that have a constant false condition.
-
-    Names that the lowering adds have negative uids, which do not occur in specs.
-    """
-    lowering = _Lowering(spec, itertools.count(-1, -1), action)
+    """All paths of an action, in order of its branches, without those that have a constant false condition."""
+    lowering = _Lowering(spec, action)
     body = lowering.run(action.body, _Progress({}, {}, (), (), ()))
     done = [end for at in body for end in lowering.run(action.ghost_updates, replace(at, is_ghost=True))]
     return tuple(
@@ -196,9 +193,8 @@ _Unfinished: TypeAlias = tuple[tuple[Statement, ...], _Progress]
 class _Lowering:
     """Executes statements symbolically. Each method takes the progress before a statement and returns that after it."""
 
-    def __init__(self, spec: Spec, uids: Iterator[int], action: ActionDecl) -> None:
+    def __init__(self, spec: Spec, action: ActionDecl) -> None:
         self.analysis = Analysis(spec)
-        self.uids = uids
         self.procedures = {procedure.name: procedure for procedure in spec.procedures}
         self.fallible_types = {v.name: has_range(v.type, spec) for v in spec.variables}
         self.ghosts = frozenset(v.name for v in spec.variables if v.kind == "ghost")
@@ -298,7 +294,7 @@ class _Lowering:
         at, lowered = self.value(value, at)
         if self.is_atom(lowered):
             return replace(at, names={**at.names, binder.uid: lowered})
-        fresh = replace(binder, uid=next(self.uids), domain=None)
+        fresh = replace(binder, uid=new_uid(), domain=None)
         if not self.analysis.total(lowered):
             at = self.settle(at)
         local = Local(binder.name, fresh.uid, type=binder.type, span=lowered.span)
@@ -307,10 +303,10 @@ class _Lowering:
 
     def choose(self, binder: Binder, where: Expr | None, span: Span, at: _Progress) -> _Progress:
         domain = None
-        binder = self.analysis.narrowed(binder, where, self.uids)
+        binder = self.analysis.narrowed(binder, where)
         if binder.domain is not None:
             at, domain = self.value(binder.domain, at)
-        fresh = replace(binder, uid=next(self.uids), domain=domain)
+        fresh = replace(binder, uid=new_uid(), domain=domain)
         local = Local(binder.name, fresh.uid, type=binder.type, span=binder.span)
         at = replace(self.settle(at), names={**at.names, binder.uid: local})
         condition = None
@@ -347,7 +343,7 @@ class _Lowering:
 
         def unfold(e: Expr) -> Expr:
             if isinstance(e, Call) and self.analysis.definition_reads(e.name) & written:
-                return self._after(e.arguments, self._opened(self.analysis.unfolded(e, self.uids), written))
+                return self._after(e.arguments, self._opened(self.analysis.unfolded(e), written))
             return e
 
         return bottom_up(expr, unfold) if written else expr
@@ -394,7 +390,7 @@ class _Lowering:
             case _ if self.is_atom(value):
                 return value
             case _:
-                binder = Binder(name, next(self.uids), value.type, None, value.span)
+                binder = Binder(name, value.type, None, value.span)
                 names.append(Define(binder, value, value.span, name in self.ghosts))
                 return Local(name, binder.uid, type=value.type, span=value.span)
 

@@ -15,7 +15,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import free, freshened, reached, substitute, unused_uids
+from quorate.language.traverse import free, freshened, reached, substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -25,7 +25,7 @@ def enabling_conditions(spec: ir.Spec) -> Iterator[tuple[str, ir.Expr]]:
 
     The formulas call no definition.
     """
-    start, uids = _Point(Analysis(spec), {}, frozenset()), unused_uids(spec)
+    start = _Point(Analysis(spec), {}, frozenset())
     found = [
         (action.qualified, start.chooses(action.parameters, action.body, action.span))
         for action in spec.actions
@@ -36,7 +36,7 @@ def enabling_conditions(spec: ir.Spec) -> Iterator[tuple[str, ir.Expr]]:
         found += [("terminal", each) for each in terminal]
     for name, condition in found:
         if condition is not None:
-            yield name, freshened(start.analysis.inlined(condition, uids), uids)
+            yield name, freshened(start.analysis.inlined(condition))
 
 
 def _may_pass_the_last_node(spec: ir.Spec, action: ir.ActionDecl) -> bool:

@@ -23,7 +23,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import partial
-from itertools import count, takewhile
+from itertools import takewhile
 
 from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
@@ -59,28 +59,26 @@ def lifetimes(spec: ir.Spec, goals: Sequence[Goal], places: Locality, uses: Sequ
     """The lifetimes of the kinds that have one. There are none if a construct is not `ALLOWED`."""
     if not any(isinstance(use.owner, ir.ActionDecl) for use in uses) or ALLOWED.obstacle(spec, *goals):
         return ()
-    analysis, uids, readings = Analysis(spec), count(-(1 << 43), -1), list[_Reading]()
+    analysis, readings = Analysis(spec), list[_Reading]()
     for action, owner in zip(spec.actions, places.owners, strict=True):
         if own := [use for use in uses if use.owner is action]:
             awaited = {use.kind for use in own if use.cause is None}
-            readings += _Walk(analysis, uids, places.local).action(action, owner, awaited)
+            readings += _Walk(analysis, places.local).action(action, owner, awaited)
     for goal in goals:
-        readings += _Walk(analysis, uids).goal(goal)
+        readings += _Walk(analysis).goal(goal)
     kinds = {v.name: v.message for v in spec.variables if v.kind == "sent"}
-    found = [
-        _lifetime([r for r in readings if r.kind == kind], uids) for kind in dict.fromkeys(r.kind for r in readings)
-    ]
+    found = [_lifetime([r for r in readings if r.kind == kind]) for kind in dict.fromkeys(r.kind for r in readings)]
     closers = {kinds[name] for each in found if each.in_centre is not None for name in analysis.reads(each.in_centre)}
     return tuple(each for each in found if each.message not in closers and (each.at_node or each.in_centre))
 
 
-def _lifetime(readings: Sequence[_Reading], uids: Iterator[int]) -> Lifetime:
+def _lifetime(readings: Sequence[_Reading]) -> Lifetime:
     def test(guards: Callable[[_Reading], tuple[ir.Expr, ...]]) -> ir.Expr | None:
         """None if it would never change, or if some reading has no condition."""
         if not any(map(guards, readings)) or not all(guards(r) or _selects(r) for r in readings):
             return None
         cases = dict.fromkeys(_exists(r.parameters, (*r.constant, *guards(r))) for r in readings)
-        return freshened(build.any_of([*cases]), uids)
+        return freshened(build.any_of([*cases]))
 
     role = next((r.role for r in readings if r.local), None)
     at_node = test(lambda r: r.local if r.role == role else ())
@@ -113,8 +111,8 @@ class _Context:
 class _Walk:
     """Collects the readings of one action or goal. `local`: the variables of nodes that conditions may read."""
 
-    def __init__(self, analysis: Analysis, uids: Iterator[int], local: frozenset[str] = frozenset()) -> None:
-        self.analysis, self.uids, self.local = analysis, uids, local
+    def __init__(self, analysis: Analysis, local: frozenset[str] = frozenset()) -> None:
+        self.analysis, self.local = analysis, local
         self.kinds = {v.name: v.message for v in analysis.spec.variables if v.kind == "sent" and v.message is not None}
         self.node: ir.Binder | None = None
         self.parameters: tuple[ir.Binder, ...] = ()
@@ -220,7 +218,7 @@ class _Walk:
             case ir.Extreme(_, binder, where, key):
                 self.loop((binder,), (where,), (where, key), context)
             case ir.Call(arguments=arguments):
-                self.each((*arguments, self.analysis.unfolded(expr, self.uids)), context)
+                self.each((*arguments, self.analysis.unfolded(expr)), context)
             case _:
                 self.each(children(expr), context)
 

@@ -11,7 +11,6 @@ The second problem of `cut_steps` gets weaker guards from it: a node can go on a
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.problem import Problem
@@ -20,7 +19,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import within
 from quorate.language.ir import build
 from quorate.language.passes.constraints import constraints_of
-from quorate.language.traverse import substitute, unused_uids, written
+from quorate.language.traverse import substitute, written
 from quorate.reduction import locality
 from quorate.reduction.widening import with_actions
 from quorate.support.frozen import frozen
@@ -31,8 +30,8 @@ def with_local_constraints(problem: Problem) -> Problem:
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     if not decl.constraints or locality.ALLOWED.obstacle(spec, decl, *problem.goals):
         return problem
-    analysis, uids = Analysis(spec), unused_uids((spec, problem.goals))
-    actions = tuple(_Step(analysis, uids, action, frozenset(written(spec, action))).local() for action in spec.actions)
+    analysis = Analysis(spec)
+    actions = tuple(_Step(analysis, action, frozenset(written(spec, action))).local() for action in spec.actions)
     gains = locality.locality(replace(spec, actions=actions)).local > locality.locality(spec).local
     return with_actions(problem, actions) if gains else problem
 
@@ -42,7 +41,6 @@ class _Step:
     """An action with the variables that it `writes`."""
 
     analysis: Analysis
-    uids: Iterator[int]
     action: ir.ActionDecl
     writes: frozenset[str]
 
@@ -61,7 +59,7 @@ class _Step:
             case ir.Binary("=>", left, right) if not self._changed(left):
                 return replace(formula, right=self._test(right))
             case ir.Call(_, arguments) if all(isinstance(each, ir.Local | ir.Const) for each in arguments):
-                return self._test(self.analysis.unfolded(formula, self.uids))
+                return self._test(self.analysis.unfolded(formula))
             case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._changed(first.domain):
                 inner = _without_first_binder(formula)
                 if (own := self._only_element(first, inner)) is None:
@@ -75,7 +73,7 @@ class _Step:
         """The conditions that the binder has this value. A parameter with a domain can be outside of its own type."""
         if binder.domain is not None:
             return (build.compare(value, "in", binder.domain),)
-        return within(value, binder.type, self.analysis.spec, self.uids)
+        return within(value, binder.type, self.analysis.spec)
 
     def _changed(self, expr: ir.Expr) -> frozenset[str]:
         return self.analysis.reads(expr) & self.writes

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-from dataclasses import fields, is_dataclass
 from random import Random
 
+from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
 from quorate.source import Source
 
@@ -37,21 +37,11 @@ def added_lines_agree(case: Case) -> Finding | None:
     base = Source("base.spec", _STEP.sub(split, text + "\n").replace("spec Random", "spec Base", 1))
     role = ["role Node\n", *inside] if inside else []
     variant = "".join(["spec Random extends base\n", *role, *outside, "instance ", instance])
-    if _form(load_source(Source("random.spec", variant), read=lambda _: base).spec, {}) != _form(case.spec, {}):
+    if canonical_form(load_source(Source("random.spec", variant), read=lambda _: base).spec) != canonical_form(
+        case.spec
+    ):
         return Finding("variants", "", f"the spec differs from this extension:\n{variant}of:\n{base.text}")
     return None
-
-
-def _form(part: object, uids: dict[int, int]) -> object:
-    """What equality compares, with the bound names numbered in the order in which they occur."""
-    if isinstance(part, tuple):
-        return [_form(each, uids) for each in part]
-    if not is_dataclass(part):
-        return part
-    values = {f.name: _form(getattr(part, f.name), uids) for f in fields(part) if f.compare}
-    if "uid" in values:
-        values["uid"] = uids.setdefault(part.uid, len(uids))
-    return type(part), values
 
 
 def _divided(lines: list[str], random: Random) -> tuple[list[str], list[str]]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
-from itertools import count
 from typing import TypeAlias
 
 from quorate.conform.stepping.action_bodies import deciding
@@ -93,7 +92,7 @@ class Foldable:
         return False
 
     def _of_steps(self) -> _Reasons:
-        spec, analysis, uids = self._spec, Analysis(self._spec), count(1 << 40)
+        spec, analysis = self._spec, Analysis(self._spec)
         roots = [v.initial for v in spec.variables if v.initial is not None]
         roots += spec.initially
         roots += [clause for each in spec.properties for clause in each.clauses]
@@ -101,7 +100,7 @@ class Foldable:
             roots += [b.domain for b in action.parameters if b.domain is not None]
             roots += [expr for each in deciding(spec, action) for expr in expressions(each)]
         for root in roots:
-            yield from self._of_expression(analysis.inlined(root, uids), {}, False)
+            yield from self._of_expression(analysis.inlined(root), {}, False)
 
     def _of_expression(self, expr: ir.Expr, ranging: Mapping[int, str], inspected: bool) -> _Reasons:
         """`ranging`: the names that range over an order. `inspected`: the value is only compared or used as a key."""

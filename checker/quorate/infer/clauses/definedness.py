@@ -13,7 +13,7 @@ class Definedness(Preconditions):
     """Ignores the operations inside of folds and recursions. That can only lose a candidate."""
 
     def __init__(self, make: ExpressionMaker) -> None:
-        super().__init__(Analysis(make.spec), make.uids)
+        super().__init__(Analysis(make.spec))
         self._make = make
 
     def of(self, expr: ir.Expr) -> ir.Expr:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from functools import cached_property
 from itertools import count
 from string import ascii_lowercase
@@ -12,15 +11,14 @@ from string import ascii_lowercase
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.canonical import canonical_form
 from quorate.language.traverse import (
     binders,
     children,
     everything,
-    freshened,
     rebuild,
     substitute,
     subterms,
-    with_binders,
 )
 from quorate.support.frozen import frozen_by_identity
 
@@ -136,12 +134,4 @@ def _as_call(definition: ir.DefinitionDecl, expr: ir.Expr) -> ir.Expr | None:
 
 def same(first: ir.Expr, second: ir.Expr) -> bool:
     """Whether two expressions differ only in the names that they bind."""
-    return _anonymous(freshened(first, count(-1, -1))) == _anonymous(freshened(second, count(-1, -1)))
-
-
-def _anonymous(expr: ir.Expr) -> ir.Expr:
-    if isinstance(expr, ir.Local):
-        return replace(expr, name="")
-    if bound := binders(expr):
-        expr = with_binders(expr, [replace(binder, name="") for binder in bound])
-    return rebuild(expr, [_anonymous(child) for child in children(expr)])
+    return canonical_form(first) == canonical_form(second)

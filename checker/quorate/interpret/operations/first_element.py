@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cmp_to_key, partial
-from itertools import count
 from typing import Any, assert_never
 
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -43,7 +42,7 @@ def _rank(compiled: Callable[[ir.Expr], Eval], domains: Domains, type_: ty.Type,
             return lambda v: [rank(field) for rank, field in zip(parts, v, strict=True)]
         case ty.Set(ty.Entry(complete=False) as entry):
             of_key, of_value = (_rank(compiled, domains, part, span) for part in (entry.key, entry.value))
-            absent = compiled(default(entry.value, count(), span))((), {})
+            absent = compiled(default(entry.value, span))((), {})
             return cmp_to_key(partial(_compare_maps, of_key, of_value, absent))
         case ty.Set():
             return lambda v: (len(v), sorted(map(parts[0], v)))

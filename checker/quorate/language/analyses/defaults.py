@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import assert_never
 
 from quorate.language import ir
@@ -35,7 +35,7 @@ def _is_negative(bound: ir.Expr) -> bool:
             return False
 
 
-def default(type_: t.Type, uids: Iterator[int], span: Span) -> ir.Expr:
+def default(type_: t.Type, span: Span) -> ir.Expr:
     """`false`, 0, `zero`, `none` or an empty collection, for a type that has a default."""
     type_ = t.erased(type_)
     match type_:
@@ -46,8 +46,8 @@ def default(type_: t.Type, uids: Iterator[int], span: Span) -> ir.Expr:
         case t.Seq():
             return ir.SeqLiteral((), type=type_, span=span)
         case t.Map(key, value):
-            binder = ir.Binder("key", next(uids), key, None, span)
-            return ir.MapOf(binder, default(value, uids, span), type=type_, span=span)
+            binder = ir.Binder("key", key, None, span)
+            return ir.MapOf(binder, default(value, span), type=type_, span=span)
         case t.Bool() | t.Int() | t.Range() | t.Order():
             return ir.Const(False if type_ == t.Bool() else 0, type=type_, span=span)
         case t.Sort() | t.Quorum() | t.Enum() | t.Record() | t.Message() | t.Bag() | t.Queue():

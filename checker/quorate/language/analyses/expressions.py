@@ -75,21 +75,21 @@ class Analysis:
             case _:
                 return _ALWAYS_DEFINED.has_root(expr)
 
-    def unfolded(self, call: ir.Call, uids: Iterator[int]) -> ir.Expr:
+    def unfolded(self, call: ir.Call) -> ir.Expr:
         """The body of the definition with these arguments, and new uids for bound names."""
         definition = self.definitions[call.name]
         values = {b.uid: argument for b, argument in zip(definition.parameters, call.arguments, strict=True)}
-        return substitute(freshened(definition.body, uids), values)
+        return substitute(freshened(definition.body), values)
 
-    def inlined(self, expr: ir.Expr, uids: Iterator[int]) -> ir.Expr:
+    def inlined(self, expr: ir.Expr) -> ir.Expr:
         """The expression with all calls replaced by the bodies of definitions."""
 
         def unfold(e: ir.Expr) -> ir.Expr:
-            return self.inlined(self.unfolded(e, uids), uids) if isinstance(e, ir.Call) else e
+            return self.inlined(self.unfolded(e)) if isinstance(e, ir.Call) else e
 
         return bottom_up(expr, unfold)
 
-    def narrowed(self, binder: ir.Binder, where: ir.Expr | None, uids: Iterator[int]) -> ir.Binder:
+    def narrowed(self, binder: ir.Binder, where: ir.Expr | None) -> ir.Binder:
         """For `s in Set[T] where s subset e`, a binder that ranges only over the subsets of `e`."""
         match binder, where and next(conjuncts(where)):
             case ir.Binder(type=ty.Set(item), domain=None), ir.Binary("subset", ir.Local() as part, whole) if (
@@ -97,7 +97,7 @@ class Analysis:
             ):
                 span = whole.span
                 if has_range(item, self.spec):  # `e` can have integers that the type does not have
-                    one = ir.Binder("item", next(uids), item, None, span)
+                    one = ir.Binder("item", item, None, span)
                     each = ir.Local(one.name, one.uid, type=item, span=span)
                     inside = ir.Binary("in", each, whole, type=ty.Bool(), span=span)
                     whole = ir.SetOf((one,), inside, each, type=whole.type, span=span)

@@ -5,7 +5,7 @@ The interpreter has its own definition of this order, `interpret.operations.firs
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from typing import assert_never
 
 from quorate.language import ir
@@ -37,7 +37,6 @@ class ValueOrder:
     """Formulas about the order. Unlike those of a spec, they also apply `<` to sorts, enums and quorums."""
 
     spec: ir.Spec
-    uids: Iterator[int]
     span: Span
 
     def before(self, a: ir.Expr, b: ir.Expr) -> ir.Expr:
@@ -99,7 +98,7 @@ class ValueOrder:
             return ir.FieldOf(build.use(name), "key", type=entry.key, span=span)
 
         def value_here(whole: ir.Expr) -> ir.Binder:
-            each, absent = self._name(entry, whole), default(value, self.uids, span)
+            each, absent = self._name(entry, whole), default(value, span)
             matches, own = (
                 build.compare(key(each), "==", key(here)),
                 ir.FieldOf(build.use(each), "value", type=value, span=span),
@@ -124,7 +123,7 @@ class ValueOrder:
         return self._name(index, build.where(each, build.all_of(inside)))
 
     def _name(self, type_: ty.Type, domain: ir.Expr | None) -> ir.Binder:
-        return ir.Binder("part", next(self.uids), type_, domain, self.span)
+        return ir.Binder("part", type_, domain, self.span)
 
     def _if(self, premise: ir.Expr, conclusion: ir.Expr) -> ir.Expr:
         return build.compare(premise, "=>", conclusion)

@@ -5,7 +5,7 @@ Ghost state must not restrict the runs. It would if its type were empty, or if `
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.language import ir
@@ -13,7 +13,7 @@ from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.ranges import inhabited, within
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms, unused_uids
+from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms
 from quorate.support.frozen import frozen
 
 
@@ -30,7 +30,7 @@ def ghost_start(spec: ir.Spec) -> GhostStart:
     ghosts = {v.name: v for v in spec.variables if v.kind == "ghost" and v.initial is None}
     if not ghosts:
         return GhostStart(spec)
-    analysis, uids = Analysis(spec), unused_uids(spec)
+    analysis = Analysis(spec)
     formulas = [part for formula in spec.initially for part in conjuncts(formula)]
     groups = [{name} for name in ghosts]
     for names in map(analysis.reads, formulas):
@@ -39,13 +39,13 @@ def ghost_start(spec: ir.Spec) -> GhostStart:
     conditions = []
     for group in groups:
         chosen = [ghost for name, ghost in ghosts.items() if name in group]
-        about = [part for f in formulas if analysis.reads(f) & group for part in conjuncts(analysis.inlined(f, uids))]
-        unknowns = [ir.Binder(v.short_name, next(uids), v.type, None, v.span) for v in chosen]
+        about = [part for f in formulas if analysis.reads(f) & group for part in conjuncts(analysis.inlined(f))]
+        unknowns = [ir.Binder(v.short_name, v.type, None, v.span) for v in chosen]
         for ghost, unknown in zip(chosen, unknowns, strict=True):
             about = [
                 _with(formula, ir.Read(ghost.name, type=ghost.type, span=ghost.span), unknown) for formula in about
             ]
-        if needed := _solvable(unknowns, about, spec, uids):
+        if needed := _solvable(unknowns, about, spec):
             conditions.append((chosen[0], build.all_of(needed)))
     protocol = replace(
         spec,
@@ -56,9 +56,7 @@ def ghost_start(spec: ir.Spec) -> GhostStart:
     return GhostStart(protocol, tuple(conditions))
 
 
-def _solvable(
-    unknowns: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec, uids: Iterator[int]
-) -> list[ir.Expr]:
+def _solvable(unknowns: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec) -> list[ir.Expr]:
     """Formulas that are all true if and only if some values of the unknowns satisfy the given ones.
 
     They avoid quantifiers over maps and sets where they can, because proofs for every size have none.
@@ -67,14 +65,14 @@ def _solvable(
     for x in unknowns:
         others = [other for other in unknowns if other is not x]
         if not any(x.uid in free(formula) for formula in formulas):
-            return [*inhabited(x.type, spec, uids, x.span), *_solvable(others, formulas, spec, uids)]
+            return [*inhabited(x.type, spec, x.span), *_solvable(others, formulas, spec)]
         for formula in formulas:
             if (value := _solution(formula, x)) is not None:
-                rest = [freshened(substitute(f, {x.uid: value}), uids) for f in formulas if f is not formula]
-                return _solvable(others, [*within(value, x.type, spec, uids), *rest], spec, uids)
+                rest = [freshened(substitute(f, {x.uid: value})) for f in formulas if f is not formula]
+                return _solvable(others, [*within(value, x.type, spec), *rest], spec)
     if not unknowns:
         return list(formulas)
-    by_key = _by_key(unknowns, formulas, spec, uids)
+    by_key = _by_key(unknowns, formulas, spec)
     return by_key if by_key is not None else [build.quantified("exists", unknowns, build.all_of(formulas))]
 
 
@@ -87,13 +85,11 @@ def _solution(formula: ir.Expr, x: ir.Binder) -> ir.Expr | None:
     return None
 
 
-def _by_key(
-    maps: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec, uids: Iterator[int]
-) -> list[ir.Expr] | None:
+def _by_key(maps: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec) -> list[ir.Expr] | None:
     """Like `_solvable`, if each formula is `forall k`, and reads the maps only at k."""
     if not isinstance(first := maps[0].type, t.Map):
         return None
-    key, bodies, entries = ir.Binder("key", next(uids), first.key, None, maps[0].span), [], []
+    key, bodies, entries = ir.Binder("key", first.key, None, maps[0].span), [], []
     for formula in formulas:
         match formula:
             case ir.Quantified("forall", (k,), None, body) if k.domain is None and k.type == key.type:
@@ -103,11 +99,11 @@ def _by_key(
     for x in maps:
         if not isinstance(x.type, t.Map) or x.type.key != key.type:
             return None
-        entries.append(entry := replace(x, uid=next(uids), type=x.type.value))
+        entries.append(entry := replace(x, uid=ir.new_uid(), type=x.type.value))
         bodies = [_with(body, build.at(build.use(x), build.use(key)), entry) for body in bodies]
         if any(x.uid in free(body) for body in bodies):
             return None
-    return [build.quantified("forall", (key,), each) for each in _solvable(entries, bodies, spec, uids)]
+    return [build.quantified("forall", (key,), each) for each in _solvable(entries, bodies, spec)]
 
 
 def _with(formula: ir.Expr, old: ir.Expr, new: ir.Binder) -> ir.Expr:

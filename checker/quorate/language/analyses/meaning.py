@@ -8,14 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
-from dataclasses import fields, is_dataclass, replace
+from dataclasses import fields, replace
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import everything, expressions, free, is_position
-from quorate.source import Source, Span
+from quorate.language.canonical import canonical_form
+from quorate.language.traverse import everything, expressions, free
+from quorate.source import Span
 
 _FOR_PROOFS = {"name", "span", "source", "bases", "proofs", "step_proofs", "rankings", "folded", "instances"}
 _IF_USED = {"definitions", "records", "enums"}
@@ -26,7 +27,7 @@ def differences(spec: ir.Spec, other: ir.Spec) -> Iterator[tuple[str, list[Span]
     """The parts whose meaning differs in the specs, each with all places in it. What a part uses comes before it."""
     here, there = _parts(spec), _parts(other)
     for name in reversed(there | here):
-        if _form(here.get(name)) != _form(there.get(name)):
+        if canonical_form(here.get(name)) != canonical_form(there.get(name)):
             spans = (getattr(part, "span", None) for part in everything((here.get(name), there.get(name))))
             yield name, [span for span in spans if span is not None]
     for name in sorted(endless_orders(spec) ^ endless_orders(other) if spec.liveness else ()):
@@ -101,24 +102,3 @@ def _updates(body: tuple[ir.Statement, ...], ghosts: AbstractSet[str], used: set
         used.update(*map(free, expressions(statement)))
         kept.append(statement)
     return tuple(reversed(kept))
-
-
-def _form(root: object) -> list[object]:
-    """The content of a part, without places, and with its bound names numbered in order."""
-    found: list[object] = []
-    numbers: dict[int, int] = {}
-    todo = [root]
-    while todo:
-        part = todo.pop()
-        if isinstance(part, tuple):
-            found.append(len(part))
-            todo += part
-        elif isinstance(part, ir.Binder | ir.Local):
-            found += [type(part), numbers.setdefault(part.uid, len(numbers))]
-            todo += [part.type, getattr(part, "domain", None)]
-        elif not is_dataclass(part):
-            found.append(part)
-        elif not isinstance(part, Span | Source):
-            found.append(type(part))
-            todo += [getattr(part, each.name) for each in fields(part) if not is_position(each)]
-    return found

@@ -6,7 +6,7 @@ has these conditions as guards.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import replace
 from typing import assert_never
 
@@ -29,8 +29,8 @@ class OrderBounds(Preconditions):
     `refusal` makes the error for an expression that has no such conditions, from its description and its position.
     """
 
-    def __init__(self, analysis: Analysis, uids: Iterator[int], refusal: Callable[[str, Span], Exception]) -> None:
-        super().__init__(analysis, uids)
+    def __init__(self, analysis: Analysis, refusal: Callable[[str, Span], Exception]) -> None:
+        super().__init__(analysis)
         self.refusal = refusal
 
     def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
@@ -64,13 +64,13 @@ class _Evaluated(OrderBounds):
         if expr.binders[1].uid not in free(self._for_each(expr.binders[:1], expr.where, expr.body)[-1]):
             return (*first, last)
         assert isinstance(last, ir.Quantified)
-        inside = ir.Binder("inside", next(self.uids), last.type, None, last.span)
+        inside = ir.Binder("inside", last.type, None, last.span)
         binders, both = (last.binders[0], inside), build.all_of([build.use(inside), last.body])
         start = build.truth(True, last.span)
         return (*first, ir.Fold("fold", binders, start, None, both, True, type=last.type, span=last.span))
 
 
-def false_past_the_end(formula: ir.Expr, analysis: Analysis, uids: Iterator[int]) -> ir.Expr:
+def false_past_the_end(formula: ir.Expr, analysis: Analysis) -> ir.Expr:
     """The formula, but false where it needs an element past the end of an order.
 
     It is unchanged if a recursion or a closure can need one. There are no conditions for that; see `ir.Within`.
@@ -80,23 +80,23 @@ def false_past_the_end(formula: ir.Expr, analysis: Analysis, uids: Iterator[int]
         if not (isinstance(expr, ir.Binary) and isinstance(expr.right, ir.Read) and expr.right.name.startswith(LAST)):
             return expr
         if expr.operator == "<=" and isinstance(expr.left, ir.Const):  # this position may not be an element
-            return has_elements_after(replace(expr.left, value=0), int(expr.left.value), uids)
-        each = ir.Binder("element", next(uids), expr.right.type, None, expr.span)
+            return has_elements_after(replace(expr.left, value=0), int(expr.left.value))
+        each = ir.Binder("element", expr.right.type, None, expr.span)
         return replace(expr, right=ir.Extreme("max", each, None, build.use(each), type=each.type, span=expr.span))
 
     try:
-        conditions = _Evaluated(analysis, uids, _NoConditions).conditions(formula)
+        conditions = _Evaluated(analysis, _NoConditions).conditions(formula)
     except _NoConditions:
         return formula
-    guards = [freshened(bottom_up(condition, with_last), uids) for condition in conditions]
+    guards = [freshened(bottom_up(condition, with_last)) for condition in conditions]
     return ir.And((*guards, formula), type=ty.Bool(), span=formula.span) if guards else formula
 
 
-def has_elements_after(element: ir.Expr, count: int, uids: Iterator[int]) -> ir.Expr:
+def has_elements_after(element: ir.Expr, count: int) -> ir.Expr:
     """The condition that an order has at least `count` elements after this one."""
-    later = ir.Binder("later", next(uids), element.type, None, element.span)
+    later = ir.Binder("later", element.type, None, element.span)
     is_later = ir.Binary("<", element, build.use(later), type=ty.Bool(), span=element.span)
-    more = [has_elements_after(build.use(later), count - 1, uids)] if count > 1 else []
+    more = [has_elements_after(build.use(later), count - 1)] if count > 1 else []
     return build.quantified("exists", (later,), build.all_of([is_later, *more]))
 
 

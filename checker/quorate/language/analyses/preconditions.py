@@ -6,7 +6,7 @@ The prover has its own version of this rule, for formulas (`prove.logic.definedn
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from quorate.language import ir
@@ -23,8 +23,8 @@ _STRICT = groups.TOTAL | groups.PARTIAL | groups.CHOOSE | groups.SENT | groups.I
 class Preconditions(ABC):
     """A subclass says what a single operation `needs`. Operands that are not evaluated need nothing."""
 
-    def __init__(self, analysis: Analysis, uids: Iterator[int]) -> None:
-        self.analysis, self.uids = analysis, uids
+    def __init__(self, analysis: Analysis) -> None:
+        self.analysis = analysis
 
     @abstractmethod
     def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
@@ -69,7 +69,7 @@ class Preconditions(ABC):
                 return self._folded(expr)
             case ir.Call(arguments=arguments):
                 passed = tuple(c for argument in arguments for c in self.conditions(argument))
-                return (*passed, *self.conditions(self.analysis.unfolded(expr, self.uids)))
+                return (*passed, *self.conditions(self.analysis.unfolded(expr)))
             case _ if _STRICT.has_root(expr):
                 return (*(c for child in children(expr) for c in self.conditions(child)), *self.needs(expr))
             case _:
@@ -90,7 +90,7 @@ class Preconditions(ABC):
         if any(isinstance(e, ir.Old) and accumulator.uid in free(e) for c in conditions for e in subterms(c)):
             return self.unhandled(expr)  # the smaller fold would read the wrong state
         if any(accumulator.uid in free(condition) for condition in conditions):
-            copy = freshened(expr, self.uids)
+            copy = freshened(expr)
             assert isinstance(copy, ir.Fold)
             smaller = ir.Binary("<", build.use(copy.binders[0]), build.use(element), type=ty.Bool(), span=expr.span)
             so_far = replace(copy, where=build.all_of([smaller, *filter(None, [copy.where])]))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import assert_never
 
 from quorate.language import ir
@@ -12,17 +12,17 @@ from quorate.language.ir import build
 from quorate.source import Span
 
 
-def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) -> tuple[ir.Expr, ...]:
+def within(value: ir.Expr, type_: t.Type, spec: ir.Spec) -> tuple[ir.Expr, ...]:
     """Formulas that are all true if a variable of this type can have the value. A type without ranges needs none."""
     if not _is_limited(type_, spec):
         return ()
     span = value.span
 
     def bound(of: t.Type, domain: ir.Expr | None = None) -> ir.Binder:
-        return ir.Binder("x", next(uids), of, domain, span)
+        return ir.Binder("x", of, domain, span)
 
     def fits(part: ir.Expr, of: t.Type) -> ir.Expr:
-        return build.all_of(within(part, of, spec, uids))
+        return build.all_of(within(part, of, spec))
 
     def at_most(left: ir.Expr, right: ir.Expr) -> ir.Expr:
         return ir.Binary("<=", left, right, type=t.Bool(), span=span)
@@ -35,44 +35,44 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
             return (build.any_of([build.not_(is_some(value)), fits(inside, item)]),)
         case t.Record() | t.Message():
             parts = ((ir.FieldOf(value, f, type=t.erased(of), span=span), of) for f, of in t.fields(spec, type_))
-            return tuple(formula for part, of in parts for formula in within(part, of, spec, uids))
+            return tuple(formula for part, of in parts for formula in within(part, of, spec))
         case t.Map(key, item):
             x = bound(key)
             entry = build.at(value, build.use(x))
             if not t.component_types(key, spec) or not has_default(item, spec.orders):
                 return (build.quantified("forall", (x,), fits(entry, item)),)
             # The map may be sparse. In this form, a search goes only through its entries.
-            stored = build.compare(entry, "!=", default(item, uids, span))
+            stored = build.compare(entry, "!=", default(item, span))
             entries = ir.Quantified("forall", (x,), stored, fits(entry, item), type=t.Bool(), span=span)
-            has_keys = inhabited(key, spec, uids, span)
-            absent = fits(default(item, uids, span), item)
+            has_keys = inhabited(key, spec, span)
+            absent = fits(default(item, span), item)
             return entries, build.any_of([*map(build.not_, has_keys), absent])
         case t.Set(item):
             x = bound(t.erased(item), value)
             return (build.quantified("forall", (x,), fits(build.use(x), item)),)
         case t.Bag(item):
-            return within(ir.BagItems(value, type=t.Set(item), span=span), t.Set(item), spec, uids)
+            return within(ir.BagItems(value, type=t.Set(item), span=span), t.Set(item), spec)
         case t.Seq(index, item):
             x = bound(index)
             position, erased = build.use(x), t.erased(index)
             zero, length = ir.Const(0, type=erased, span=span), ir.Length(value, type=erased, span=span)
             if not _is_limited(item, spec):
-                return within(length, index, spec, uids)
+                return within(length, index, spec)
             outside = [at_most(position, zero), build.not_(at_most(position, length))]
             entry = ir.At(value, position, type=t.erased(item), span=span)
             items = build.quantified("forall", (x,), build.any_of([*outside, fits(entry, item)]))
-            return *within(length, index, spec, uids), items
+            return *within(length, index, spec), items
         case t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum() | t.Queue():
             raise TypeError(f"no formula states the ranges of {t.show(type_)}")
         case _:
             assert_never(type_)
 
 
-def inhabited(type_: t.Type, spec: ir.Spec, uids: Iterator[int], span: Span) -> tuple[ir.Expr, ...]:
+def inhabited(type_: t.Type, spec: ir.Spec, span: Span) -> tuple[ir.Expr, ...]:
     """Formulas that are all true if a variable of this type can have some value. A range may be empty."""
 
     def of(parts: Iterable[t.Type]) -> tuple[ir.Expr, ...]:
-        return tuple(formula for part in parts for formula in inhabited(part, spec, uids, span))
+        return tuple(formula for part in parts for formula in inhabited(part, spec, span))
 
     match type_:
         case t.Range(low, high):
@@ -81,7 +81,7 @@ def inhabited(type_: t.Type, spec: ir.Spec, uids: Iterator[int], span: Span) -> 
         case t.Seq(index):
             return of([index])
         case t.Map(key, item):
-            x = ir.Binder("x", next(uids), key, None, span)
+            x = ir.Binder("x", key, None, span)
             return tuple(build.quantified("forall", (x,), formula) for formula in of([item]))
         case t.Record():
             decl = next(each for each in spec.records if each.name == type_.name)

@@ -19,13 +19,13 @@ from quorate.language.traverse import statements
 from quorate.source import Span
 
 
-def check(symbols: Symbols, name: s.Word | None, condition: ir.Expr, span: Span) -> ir.Let:
+def check(name: s.Word | None, condition: ir.Expr, span: Span) -> ir.Let:
     """The statement `let _ = the (if condition then true else none)`."""
     option = t.Option(t.Bool())
     some, none = ir.Lift(build.truth(True, span), type=option, span=span), ir.NoneValue(type=option, span=span)
     result = ir.If(condition, some, none, type=option, span=span)
     title = name.text if name is not None else " ".join(condition.span.text.split())
-    return ir.Let(symbols.fresh("asserted", t.Bool(), span), ir.Unwrap(result, title, type=t.Bool(), span=span), span)
+    return ir.Let(ir.Binder("asserted", t.Bool(), None, span), ir.Unwrap(result, title, type=t.Bool(), span=span), span)
 
 
 def never_disable(symbols: Symbols, spec: ir.Spec) -> None:

@@ -16,6 +16,7 @@ from quorate.language.elaborate.formulas.coercions import brief, value_of
 from quorate.language.elaborate.formulas.collections import not_indexable
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -51,11 +52,11 @@ def resolve(ex: Expressions, target: s.ExprTree, scope: Scope, after: bool) -> A
             ex.report.error("Q0408", message, target.span, "assign to a variable, a field or an entry")
 
 
-def rebuilt(ex: Expressions, where: AssignmentTarget, value: ir.Expr) -> ir.Expr:
+def rebuilt(where: AssignmentTarget, value: ir.Expr) -> ir.Expr:
     """The value of the whole variable with this part replaced."""
     for position, (span, whole, part) in reversed([*enumerate(where.steps)]):
         # after the first step, `whole` contains keys of earlier steps, whose bound names must stay unique
-        operand = ex.symbols.fresh_copy(whole) if position else whole
+        operand = freshened(whole) if position else whole
         if isinstance(part, str):
             value = ir.WithField(type=whole.type, span=span, operand=operand, field=part, value=value)
         else:

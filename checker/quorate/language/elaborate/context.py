@@ -5,7 +5,6 @@ All mutable state of elaboration is here. It is discarded when the `Spec` is com
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
@@ -279,21 +278,13 @@ class Symbols:
     # copies of definitions that read other variables, by name; None if the copy would equal the definition
     derived: dict[str, ir.DefinitionDecl | None] = field(default_factory=dict)
     uses: NameUses = field(default_factory=NameUses)
-    uids: Iterator[int] = field(default_factory=lambda: itertools.count(1))
     _hints: int = 0
-
-    def fresh(self, name: str, type_: t.Type, span: Span, domain: ir.Expr | None = None) -> ir.Binder:
-        return ir.Binder(name, next(self.uids), type_, domain, span)
 
     def is_node(self, name: s.Name) -> bool:
         """Whether this names the node of a single role. A sort stays a set in a base that does not make it single."""
         if not (isinstance(named := self.names.get(name.text), TypeName) and named.single):
             return False
         return self.sees(name.span, as_single(name.text)) or not self.sees(name.span, name.text)
-
-    def fresh_copy(self, expr: ir.Expr) -> ir.Expr:
-        """A copy of the expression with new uids for its bound names, to use both in one expression."""
-        return freshened(expr, self.uids)
 
     def definition(self, qualified: str) -> ir.DefinitionDecl:
         """The definition that a typed expression calls."""
@@ -350,7 +341,7 @@ class Symbols:
         if role is None or role.byzantine is None:
             return None
         binder, condition = role.byzantine
-        return self.fresh_copy(substitute(condition, {binder.uid: node}))
+        return freshened(substitute(condition, {binder.uid: node}))
 
     def has_failed(self, node: ir.Expr) -> list[ir.Expr]:
         """The conditions under which a node does not follow the protocol: it has stopped, or is Byzantine."""

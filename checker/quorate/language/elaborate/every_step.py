@@ -21,10 +21,6 @@ def is_after_any(symbols: Symbols, item: s.AfterItem) -> bool:
     return [word.text for word in item.target] == ["any"] and not symbols.sees(item.span, ACTION_ANY)
 
 
-def with_updates(symbols: Symbols, action: ir.ActionDecl, updates: tuple[ir.Statement, ...]) -> ir.ActionDecl:
+def with_updates(action: ir.ActionDecl, updates: tuple[ir.Statement, ...]) -> ir.ActionDecl:
     """The action with these ghost updates after its own."""
-    return (
-        replace(action, ghost_updates=(*action.ghost_updates, *renamed_body(updates, {}, symbols.uids)))
-        if updates
-        else action
-    )
+    return replace(action, ghost_updates=(*action.ghost_updates, *renamed_body(updates, {}))) if updates else action

@@ -22,7 +22,7 @@ from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.totality import has_every_key, has_integers, total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import bottom_up, free, subterms
+from quorate.language.traverse import bottom_up, free, freshened, subterms
 from quorate.source import Span
 
 # --- assignments ------------------------------------------------------------------------------------
@@ -41,7 +41,7 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
     last = max(keys)
     _, whole, key = target.steps[last]
     assert not isinstance(key, str)
-    value = assignment_targets.rebuilt(ex, replace(target, steps=target.steps[last + 1 :]), value)
+    value = assignment_targets.rebuilt(replace(target, steps=target.steps[last + 1 :]), value)
     types = {binder.uid: _key_type(target.steps[step][1]) for step, binder in keys.items()}
     tests = [test for binder in binders for test in _inside(binder, types[binder.uid])] + ([where] if where else [])
     if tests:
@@ -51,7 +51,7 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
             binder = replace(keys[step], type=types[keys[step].uid], domain=None)
             value = ir.MapOf(binder, value, type=target.steps[step][1].type, span=tree.span)
         else:
-            value = assignment_targets.rebuilt(ex, replace(target, steps=target.steps[step : step + 1]), value)
+            value = assignment_targets.rebuilt(replace(target, steps=target.steps[step : step + 1]), value)
             later = [replace(b, type=types[b.uid], domain=None) for i, b in keys.items() if i > step]
             value = _if_chosen(ex, later, tests, target.steps[step], value)
     may_have_no_keys = any(has_integers(ex.symbols, type_) for type_ in types.values())
@@ -60,7 +60,7 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
         exists = build.compare(build.at(whole, key), "==", build.at(whole, key))  # undefined for a wrong key
         checked = ir.Quantified("forall", binders, where, exists, type=t.Bool(), span=tree.span)
         value = ir.If(checked, value, target.steps[0][1], type=value.type, span=tree.span)
-    return ir.Assign(target.variable.name, ex.symbols.fresh_copy(value), tree.span)
+    return ir.Assign(target.variable.name, freshened(value), tree.span)
 
 
 def _if_chosen(
@@ -81,7 +81,7 @@ def _if_chosen(
         return changed
     chosen = build.quantified("exists", later, build.all_of(tests) if tests else build.truth(True, span))
     same = whole.operand if isinstance(whole, ir.Unwrap) else whole
-    return ir.If(ex.symbols.fresh_copy(chosen), changed, ex.symbols.fresh_copy(same), type=changed.type, span=span)
+    return ir.If(freshened(chosen), changed, freshened(same), type=changed.type, span=span)
 
 
 def _keys(
@@ -137,7 +137,7 @@ def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope:
     for statement in statements:
         assert isinstance(statement, ir.Assign)
         value = _for_all(ex, names, *_where_first(ex, where, statement), line)
-        found.append(ir.Assign(statement.variable, ex.symbols.fresh_copy(value), tree.span))
+        found.append(ir.Assign(statement.variable, freshened(value), tree.span))
     return found
 
 
@@ -189,7 +189,7 @@ def _for_all(
             if isinstance(value, ir.BagWith | ir.BagWithAll):  # in rounds, the message can read the bag too
                 return replace(value, bag=start)
             return bottom_up(value, lambda part: continued(part, start))
-        so_far = ex.symbols.fresh("messages", value.type, one.span)
+        so_far = ir.Binder("messages", value.type, None, one.span)
         body, test = repeated(binders[1:], build.use(so_far)), None if binders[1:] else where
         return ir.Fold("forall", (binders[0], so_far), start, test, body, type=value.type, span=one.span)
 

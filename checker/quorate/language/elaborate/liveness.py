@@ -19,6 +19,7 @@ from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 from quorate.source import Span
 
 _Line = TypeVar("_Line", ir.LeadsTo, ir.Recurrence)
@@ -120,7 +121,7 @@ class LivenessProperties:
         return replace(clause, taken=taken, trigger=trigger), scope
 
     def _steps(self, formula: ir.Expr, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
-        return (any_step(build.all_of([*map(self.symbols.fresh_copy, conditions), formula])),)
+        return (any_step(build.all_of([*map(freshened, conditions), formula])),)
 
     def _goal(self, tree: s.TemporalClause, scope: Scope, conditions: Sequence[ir.Expr]) -> ir.Expr:
         if not isinstance(tree.goal, s.Taken):
@@ -229,7 +230,7 @@ class LivenessProperties:
                 found = ex.value(tree, own)
                 _is_set(ex, found)
                 self._without_ghosts(own)
-                element = self.symbols.fresh("x", item_type(ex, found), tree.span, found)
+                element = ir.Binder("x", item_type(ex, found), found, tree.span)
                 return ir.RankingSet((element,), None, tree.span)
         binders, inner = bind_all(ex, bindings, own)
         where = ex.boolean(condition, inner)

@@ -55,7 +55,6 @@ from quorate.language.name_uses import NameUses
 from quorate.language.passes.peeks import with_sent_for_flying
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import unused_uids
 from quorate.source import Diagnostic, Fix, SpecError
 
 
@@ -126,7 +125,6 @@ class _Elaborator:
             varying=_varying(file),
             not_values=_not_values(file),
             uses=uses,
-            uids=unused_uids(None if draft is None else draft.spec or draft.actions),
         )
         self.expressions = Expressions(self.symbols, typed)
         self.bodies = Bodies(self.symbols, self.expressions)
@@ -174,7 +172,7 @@ class _Elaborator:
         # last, because these steps change the links that any formula uses, also a constraint
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))
-        self.actions = tuple(with_updates(self.symbols, action, self.steps.after_any) for action in self.actions)
+        self.actions = tuple(with_updates(action, self.steps.after_any) for action in self.actions)
         diagnostics = _once_each(
             sorted(dict.fromkeys(self.report.diagnostics), key=lambda diagnostic: diagnostic.order)
         )
@@ -343,7 +341,7 @@ class _Elaborator:
         tree, decl, role = variable.initial, variable.decl, variable.role
         if tree is None:
             return
-        node, scope = self_binder(self.expressions, role, Scope(role=role))
+        node, scope = self_binder(role, Scope(role=role))
         type_ = decl.type.value if role is not None and isinstance(decl.type, t.Map) else decl.type
         if partly := has_any(self.symbols, role, tree):
             read = ir.Read(decl.name, type=decl.type, span=tree.span)

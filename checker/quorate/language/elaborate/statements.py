@@ -125,7 +125,7 @@ class Bodies:
                 test = self.expressions.boolean(condition, scope)
                 if kind.after and name is not None:
                     return [assertions.update(name, test, span)], scope
-                return [assertions.check(self.symbols, name, test, span)], scope
+                return [assertions.check(name, test, span)], scope
             case s.ExtensionStatement():
                 return [*self._extension(tree, scope, kind)], scope
             case s.InheritedStatement(span):
@@ -170,7 +170,7 @@ class Bodies:
         _, value = self.report.both(
             lambda: unshadowed(self.expressions, name, scope), lambda: self.expressions.value(tree, scope)
         )
-        binder = self.symbols.fresh(name.text, value.type, name.span)
+        binder = ir.Binder(name.text, value.type, None, name.span)
         use = ir.Local(type=value.type, span=name.span, name=name.text, uid=binder.uid)
         return [ir.Let(binder, value, span)], self.symbols.bind(name, use, scope)
 
@@ -272,7 +272,7 @@ class Bodies:
         self.expressions.reach(use, 1)
         with self.expressions.measured(procedure):
             scope = Scope(role=procedure.role, reads=procedure.reads)
-            node, scope = self_binder(self.expressions, procedure.role, scope)
+            node, scope = self_binder(procedure.role, scope)
             parameters, scope = value_parameters(self.expressions, procedure.item.parameters, scope)
             kind = BodyKind(parameters=parameters)
             body = self.body(procedure.item.body, scope, kind)
@@ -328,7 +328,7 @@ class Bodies:
                 ex.infer(tree, replace(scope, reads=Reads()))
             raise
         value = ex.check(tree, assigned.type, scope)
-        return ir.Assign(assigned.variable.name, assignment_targets.rebuilt(ex, assigned, value), span)
+        return ir.Assign(assigned.variable.name, assignment_targets.rebuilt(assigned, value), span)
 
 
 def _after_failure(tree: s.StatementTree, scope: Scope) -> Scope:

@@ -22,7 +22,7 @@ class Declared:
 class SortDecl(Declared):
     """The declaration of a sort. That of a `single` role has one element, which is a `Const`."""
 
-    single: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
+    single: bool = False
 
 
 @frozen
@@ -62,7 +62,7 @@ class UnionDecl(RecordDecl):
     """
 
     cases: tuple[tuple[tuple[str, Type], ...], ...]
-    untagged: bool = field(default=False, repr=False)
+    untagged: bool = False
 
     @property
     def members(self) -> dict[str, Type]:
@@ -107,8 +107,8 @@ class Network:
     breaking: bool = False
     synchronous: bool = False
     abstract: bool = field(compare=False, default=False)
-    fair: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
-    messages: tuple[str, ...] = field(repr=False, default=())
+    fair: bool = False
+    messages: tuple[str, ...] = ()
 
 
 @frozen
@@ -145,7 +145,7 @@ class VariableDecl(Declared, HasOrigin):
     kind: Literal[DeclaredKind, NetworkKind, "fault", "limit", "synced", "queued", "observer"]
     role: str | None = None
     message: str | None = None
-    copy_of: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
+    copy_of: str | None = None
 
     @property
     def short_name(self) -> str:
@@ -176,7 +176,7 @@ class FairChoice:
 
     actions: tuple[str, ...]
     parameters: tuple[int, ...]
-    number: int = field(repr=False, default=0)  # not part of the identity of a search on disk
+    number: int = 0
 
 
 @frozen
@@ -200,10 +200,10 @@ class Fairness:
     where: Expr | None
     span: Span = field(compare=False, repr=False)
     choice: FairChoice | None = None
-    also_weak: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
-    outcome: Expr | None = field(repr=False, default=None)
-    more: tuple[Fairness, ...] = field(repr=False, default=())
-    of_recurrence: bool = field(repr=False, default=False)
+    also_weak: bool = False
+    outcome: Expr | None = None
+    more: tuple[Fairness, ...] = ()
+    of_recurrence: bool = False
 
 
 @frozen
@@ -232,8 +232,8 @@ class ActionDecl(Declared, HasOrigin):
     message: str | None = None
     ghost_updates: tuple[Statement, ...] = ()
     fairness: Fairness | None = None
-    interrupts: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
-    needs_two_crashes: bool = field(repr=False, default=False)
+    interrupts: str | None = None
+    needs_two_crashes: bool = False
 
     @property
     def handles(self) -> bool:
@@ -314,8 +314,8 @@ class Property(Declared):
 
     kind: Literal["invariant", "lemma", "step", "reachable", "terminal", "assume"]
     clauses: tuple[Expr, ...]
-    explicit: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
-    asserted: str | None = field(repr=False, default=None)
+    explicit: bool = False
+    asserted: str | None = None
 
 
 @frozen
@@ -487,7 +487,7 @@ class Proof(Declared):
 
     premises: tuple[str, ...]
     action: str = ""
-    hints: Hints = field(repr=False, default=Hints())  # not part of the identity of a search on disk
+    hints: Hints = Hints()
 
 
 @frozen
@@ -577,11 +577,11 @@ class InstanceDecl(Declared):
     expected: tuple[Expected, ...]
     only: tuple[str, ...] | None = None
     allow_deadlock: bool = False
-    engine: EngineName | None = field(repr=False, default=None)  # not part of the identity of a search on disk
+    engine: EngineName | None = None
     constraints: tuple[Expr, ...] = ()
-    implied_deadlock: bool = field(repr=False, default=False)  # `only` has it because of `check without lemmas` alone
-    view: View | None = field(repr=False, default=None)  # it changes no run; only `explore.check` applies it
-    allow_unchecked_errors: bool = field(repr=False, default=False)  # freedom from errors is not on the agenda
+    implied_deadlock: bool = False  # `only` has it because of `check without lemmas` alone
+    view: View | None = None  # it changes no run; only `explore.check` applies it
+    allow_unchecked_errors: bool = False  # freedom from errors is not on the agenda
 
     @property
     def formulas(self) -> tuple[Expr, ...]:
@@ -672,10 +672,10 @@ class Spec(Declared):
     step_proofs: tuple[Proof, ...]
     rankings: tuple[Ranking, ...]
     instances: tuple[InstanceDecl, ...]
-    refinements: tuple[Refinement, ...] = field(default=(), repr=False)
-    initially: tuple[Expr, ...] = field(default=(), repr=False)
-    folded: tuple[str, ...] = field(default=(), repr=False)  # definitions whose bodies a `Proof` must ask for
-    other_networks: tuple[Network, ...] = field(default=(), repr=False)  # for some kinds; `network` is the default
+    refinements: tuple[Refinement, ...] = ()
+    initially: tuple[Expr, ...] = ()
+    folded: tuple[str, ...] = ()  # definitions whose bodies a `Proof` must ask for
+    other_networks: tuple[Network, ...] = ()  # for some kinds; `network` is the default
 
     @property
     def networks(self) -> tuple[Network, ...]:

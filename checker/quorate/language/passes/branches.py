@@ -18,7 +18,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.preconditions import Preconditions
 from quorate.language.analyses.written_branches import WrittenBranch, WrittenBranches
 from quorate.language.ir import build
-from quorate.language.traverse import binders, everything, free, freshened, reached, subterms, unused_uids
+from quorate.language.traverse import binders, everything, free, freshened, reached, subterms
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -61,7 +61,7 @@ class _Marker:
     def __init__(self, spec: ir.Spec) -> None:
         self.numbers: dict[WrittenBranch, int] = {}
         self.inexact: set[WrittenBranch] = set()
-        self._analysis, self._uids = Analysis(spec), unused_uids(spec)
+        self._analysis = Analysis(spec)
         self._written = WrittenBranches(spec)
 
     def action(self, action: ir.ActionDecl) -> ir.ActionDecl:
@@ -112,12 +112,12 @@ class _Marker:
             ifs = (part for part in subterms(value) if isinstance(part, ir.If))
             places = {each: part.written for part in ifs for each in self._written.of_expression(part)}
             for branch, place in places.items():
-                flag, avoidance = self._flag_of(branch), _Avoidance(self._analysis, self._uids, branch, place, value)
-                conditions = [freshened(each, self._uids) for each in avoidance.conditions(value)]
+                flag, avoidance = self._flag_of(branch), _Avoidance(self._analysis, branch, place, value)
+                conditions = [freshened(each) for each in avoidance.conditions(value)]
                 if not avoidance.is_exact:
                     self.inexact.add(branch)
                     continue
-                taken = ir.Binder("taken", next(self._uids), t.Bool(), None, value.span)
+                taken = ir.Binder("taken", t.Bool(), None, value.span)
                 before = ir.Read(flag, type=t.Bool(), span=value.span)
                 yield ir.Let(taken, build.not_(build.all_of(conditions)), value.span)
                 yield ir.Assign(flag, build.any_of([before, build.use(taken)]), value.span)
@@ -126,10 +126,8 @@ class _Marker:
 class _Avoidance(Preconditions):
     """The conditions under which the evaluation of an expression does not take a branch of the `if` at `place`."""
 
-    def __init__(
-        self, analysis: Analysis, uids: Iterator[int], branch: WrittenBranch, place: Span | None, whole: ir.Expr
-    ) -> None:
-        super().__init__(analysis, uids)
+    def __init__(self, analysis: Analysis, branch: WrittenBranch, place: Span | None, whole: ir.Expr) -> None:
+        super().__init__(analysis)
         self._branch, self._place, self.is_exact = branch, place, True
         self._skips_keys = any(isinstance(part, t.Entry) for part in everything(whole))  # of a sparse map
 

@@ -12,18 +12,18 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, unused_uids, written
+from quorate.language.traverse import freshened, written
 
 
 def with_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec without the initial states in which a constraint is false. Steps that violate one are cut."""
     if not (constraints := decl.constraints):
         return spec
-    analysis, uids = Analysis(spec), unused_uids((spec, constraints))
+    analysis = Analysis(spec)
 
     def within(constraint: ir.Expr) -> ir.Within:
         bound = Constraint(" ".join(constraint.span.text.split()))
-        return ir.Within(false_past_the_end(freshened(constraint, uids), analysis, uids), bound, constraint.span)
+        return ir.Within(false_past_the_end(freshened(constraint), analysis), bound, constraint.span)
 
     def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
         changed = written(spec, action)

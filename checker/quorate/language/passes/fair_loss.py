@@ -23,7 +23,7 @@ from quorate.language.ir import build
 from quorate.language.passes.lies import repeatable
 from quorate.language.passes.round_ends import needs_round_ends
 from quorate.language.passes.step_tests import if_changed
-from quorate.language.traverse import everything, freshened, reached, unused_uids
+from quorate.language.traverse import everything, freshened, reached
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -95,16 +95,16 @@ def with_losses(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec with sets of the messages in transit. All sent ones are kept only if they are read or limited."""
     if not needs_losses(spec):
         return spec
-    uids, counted = unused_uids(spec), "messages" in dict(decl.limits)
+    counted = "messages" in dict(decl.limits)
     fair = (v for v in spec.variables if v.kind == "sent" and is_fair_set(spec.network_of(v.message)))
-    sets = {v.name: tuple(_links(spec, v, uids)) for v in fair}
+    sets = {v.name: tuple(_links(spec, v)) for v in fair}
     links = {name: found for name, found in sets.items() if found}
-    bare = _InTransit(links, (), uids).spec(spec)
+    bare = _InTransit(links, ()).spec(spec)
     read = {part.name for part in everything(bare) if isinstance(part, ir.Read)}
-    return _InTransit(links, {name for name in links if counted or name in read}, uids).spec(spec)
+    return _InTransit(links, {name for name in links if counted or name in read}).spec(spec)
 
 
-def _links(spec: ir.Spec, sent: ir.VariableDecl, uids: Iterator[int]) -> Iterator[_Links]:
+def _links(spec: ir.Spec, sent: ir.VariableDecl) -> Iterator[_Links]:
     """The links of a kind of messages to each role that handles it."""
     kind = str(sent.message)
     has_receiver = any(decl.name == kind and decl.receiver is not None for decl in spec.messages)
@@ -117,7 +117,7 @@ def _links(spec: ir.Spec, sent: ir.VariableDecl, uids: Iterator[int]) -> Iterato
             node = handler.parameters[0]
             variable = replace(variable, name=flying_name(kind, role), type=t.Map(node.type, sent.type))
             links = _Links(variable, role, node)
-            initial = None if sent.initial is None else links.holding(sent.initial, uids)
+            initial = None if sent.initial is None else links.holding(sent.initial)
             yield replace(links, variable=replace(variable, initial=initial))
 
 
@@ -137,16 +137,16 @@ class _Links:
         """The set from which a node receives."""
         return _read(self.variable) if self.node is None else build.at(_read(self.variable), build.use(node))
 
-    def holding(self, messages: ir.Expr, uids: Iterator[int]) -> ir.Expr:
+    def holding(self, messages: ir.Expr) -> ir.Expr:
         """The value of the variable if just these messages are in transit."""
-        messages = freshened(messages, uids)
-        return messages if self.node is None else build.map_of(replace(self.node, uid=next(uids)), messages)
+        messages = freshened(messages)
+        return messages if self.node is None else build.map_of(replace(self.node, uid=ir.new_uid()), messages)
 
-    def send(self, messages: ir.Expr, span: Span, uids: Iterator[int]) -> ir.Assign:
-        messages = freshened(messages, uids)
+    def send(self, messages: ir.Expr, span: Span) -> ir.Assign:
+        messages = freshened(messages)
         if self.node is None:
             return ir.Assign(self.variable.name, build.set_operation("union", _read(self.variable), messages), span)
-        node = replace(self.node, uid=next(uids))
+        node = replace(self.node, uid=ir.new_uid())
         more = build.set_operation("union", self.to(node), messages)
         return ir.Assign(self.variable.name, build.map_of(node, more), span)
 
@@ -156,15 +156,15 @@ class _Links:
             return ir.Assign(self.variable.name, rest, self.variable.span)
         return build.assign_at(_read(self.variable), build.use(node), rest)
 
-    def loss(self, uids: Iterator[int]) -> ir.ActionDecl:
+    def loss(self) -> ir.ActionDecl:
         """The step that loses a message. One without a receiver is lost for one node, so this is a step of its role."""
         span, kind = self.variable.span, str(self.variable.message)
         if self.node is None:
-            lost = ir.Binder("m", next(uids), t.Message(kind), _read(self.variable), span)
+            lost = ir.Binder("m", t.Message(kind), _read(self.variable), span)
             body = (ir.Assign(self.variable.name, _without(_read(self.variable), lost), span),)
             return ir.ActionDecl("lose", span, "lose", None, (lost,), body, kind)
-        node = replace(self.node, uid=next(uids))
-        lost = ir.Binder("m", next(uids), t.Message(kind), self.to(node), span)
+        node = replace(self.node, uid=ir.new_uid())
+        lost = ir.Binder("m", t.Message(kind), self.to(node), span)
         return ir.ActionDecl("lose", span, "lose", self.role, (node, lost), (self.take(node, lost),), kind)
 
 
@@ -177,12 +177,11 @@ class _InTransit:
 
     links: Mapping[str, tuple[_Links, ...]]
     kept: Collection[str]
-    uids: Iterator[int]
 
     def spec(self, spec: ir.Spec) -> ir.Spec:
         others = (v for v in spec.variables if v.name in self.kept or v.name not in self.links)
         links = [each for found in self.links.values() for each in found]
-        losses = [each.loss(self.uids) for each in links]
+        losses = [each.loss() for each in links]
         return replace(
             spec,
             variables=(*others, *(each.variable for each in links)),
@@ -200,7 +199,7 @@ class _InTransit:
         match formula:
             case ir.Binary("==", ir.Read(name), value) if name in self.links and self._starts_open(name):
                 for each in self.links[name]:
-                    yield replace(formula, left=_read(each.variable), right=each.holding(value, self.uids))
+                    yield replace(formula, left=_read(each.variable), right=each.holding(value))
                 if name in self.kept:
                     yield formula
             case _:
@@ -219,7 +218,7 @@ class _InTransit:
         (links,) = (each for each in self.links[message.domain.name] if each.role in (None, action.role))
         span = action.span
         guards = tuple(itertools.takewhile(lambda statement: isinstance(statement, ir.Require), body))
-        stays = ir.Binder("is duplicated", next(self.uids), t.Bool(), None, span, origin=ir.Origin.DUPLICATED)
+        stays = ir.Binder("is duplicated", t.Bool(), None, span, origin=ir.Origin.DUPLICATED)
         taken = ir.Choice(((build.not_(build.use(stays)), (links.take(node, message),)),), (), span)
         body = (*guards, ir.Pick(stays, None, span), taken, *body[len(guards) :])
         if not at_times:
@@ -237,7 +236,7 @@ class _InTransit:
         match statement:
             case ir.Assign(name, sent, span) if name in self.links:
                 assert isinstance(sent, ir.Binary) and sent.operator == "union"
-                yield from (each.send(sent.right, span, self.uids) for each in self.links[name])
+                yield from (each.send(sent.right, span) for each in self.links[name])
                 if name in self.kept:  # last, because the new messages may depend on those sent before
                     yield statement
             case ir.Choice(branches, otherwise, span):

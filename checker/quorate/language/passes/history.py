@@ -16,7 +16,7 @@ from quorate.language.analyses.liveness import formulas, watched_steps
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.traverse import expressions, free, reached, statements, unused_uids
+from quorate.language.traverse import expressions, free, reached, statements
 
 
 class HistoryErrors(Enum):
@@ -104,8 +104,7 @@ def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]
         return replace(action, body=history.without(action.body, dropped, True), ghost_updates=updates)
 
     open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
-    uids = unused_uids(spec if open_ else ())
-    possible = (formula for v in open_ for formula in inhabited(v.type, spec, uids, v.span))
+    possible = (formula for v in open_ for formula in inhabited(v.type, spec, v.span))
     return replace(
         spec,
         variables=tuple(v for v in spec.variables if v.name not in dropped),
@@ -167,10 +166,6 @@ class _History:
     @cached_property
     def _initial_ranges(self) -> Ranges:
         return Ranges(self._spec, initially=True)
-
-    @cached_property
-    def _uids(self) -> Iterator[int]:
-        return unused_uids(self._spec)
 
     def _is_safe(self, variable: ir.VariableDecl) -> bool:
         """Whether the bounds in the type are certainly defined, and the initial value is defined and in range."""
@@ -265,7 +260,7 @@ class _History:
                 case ir.Assign(variable, value, span) if variable in dropped:
                     test = definedness_test(self._analysis, value) if checked and variable not in self._copies else None
                     if test is not None and not self._reads(test) & dropped:
-                        kept.append(ir.Let(ir.Binder("defined", next(self._uids), t.Bool(), None, span), test, span))
+                        kept.append(ir.Let(ir.Binder("defined", t.Bool(), None, span), test, span))
                 case ir.Let(binder, _) if self.locals[binder.uid] & dropped:
                     pass
                 case ir.Choice(branches, otherwise, span):

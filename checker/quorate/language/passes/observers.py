@@ -18,7 +18,7 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
 from quorate.language.passes.recurrences import as_fairness
 from quorate.language.passes.step_tests import StepTests
-from quorate.language.traverse import reached, substitute, unused_uids
+from quorate.language.traverse import reached, substitute
 
 ALLOWED = Allowlist(
     "the check of `taken` and `initially`",
@@ -158,6 +158,6 @@ def _with_toggle(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo
     observed = _watching(spec, toggle, StepTests(spec, clause.taken).toggling, origin=ir.Origin.TOGGLE)
     if clause.premise is None:
         return observed, replace(clause, goal=build.any_of([clause.goal, toggle]), taken=())
-    before = ir.Binder("before", next(unused_uids(observed)), t.Bool(), None, span)
+    before = ir.Binder("before", t.Bool(), None, span)
     premise = build.all_of([clause.premise, build.compare(toggle, "==", build.use(before))])
     return observed, ir.LeadsTo((before,), premise, build.compare(toggle, "!=", build.use(before)), span)

@@ -13,7 +13,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import reached, unused_uids
+from quorate.language.traverse import reached
 
 
 def peeked(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
@@ -54,7 +54,7 @@ class _Weakening:
     """
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.analysis, self.uids = Analysis(spec), unused_uids(spec)
+        self.analysis = Analysis(spec)
 
     def body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
         return tuple(map(self._statement, body))
@@ -94,6 +94,6 @@ class _Weakening:
             case ir.Quantified("forall", _, _, body):
                 return replace(expr, body=self._weaker(body))
             case ir.Call():
-                return self._weaker(self.analysis.inlined(expr, self.uids))
+                return self._weaker(self.analysis.inlined(expr))
             case _:
                 return expr

@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, unused_uids
+from quorate.language.traverse import freshened
 
 FAULTS_END = "faults of the round end"
 """The name of the step, which saved runs contain."""
@@ -35,18 +35,16 @@ def with_round_ends(spec: ir.Spec) -> ir.Spec:
     if not needs_round_ends(spec):
         return spec
     next_round = next(action for action in spec.actions if action.origin is ir.Origin.NEXT_ROUND)
-    span, uids = next_round.span, unused_uids(spec)
+    span = next_round.span
     all_moved = (
-        replace(guard, condition=freshened(guard.condition, uids))
+        replace(guard, condition=freshened(guard.condition))
         for guard in next_round.body
         if isinstance(guard, ir.Require) and guard.origin is ir.Origin.ALL_MOVED
     )
     resets = (statement for statement in next_round.body if isinstance(statement, ir.Assign))
     types = {variable.name: t.erased(variable.type) for variable in spec.variables}
     differences = [
-        build.compare(
-            ir.Read(reset.variable, type=types[reset.variable], span=span), "!=", freshened(reset.value, uids)
-        )
+        build.compare(ir.Read(reset.variable, type=types[reset.variable], span=span), "!=", freshened(reset.value))
         for reset in resets
     ]
     has_begun = ir.Require(build.any_of(differences), span)

@@ -11,7 +11,7 @@ from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import false_past_the_end, passed_orders
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, unused_uids, written
+from quorate.language.traverse import freshened, written
 
 
 class StepTests:
@@ -19,7 +19,7 @@ class StepTests:
 
     def __init__(self, spec: ir.Spec, steps: Sequence[ir.StepMatch]) -> None:
         self._spec, self._steps = spec, steps
-        self._analysis, self._uids = Analysis(spec), unused_uids((spec, steps))
+        self._analysis = Analysis(spec)
 
     def concern(self, action: ir.ActionDecl) -> bool:
         """Whether a step of the action can be one of the steps."""
@@ -55,11 +55,11 @@ class StepTests:
     def _matches(self, action: ir.ActionDecl) -> ir.Expr:
         """No step has an argument past the end of an order. Such an argument must not disable the step."""
         cases = [
-            build.all_of([false_past_the_end(step.where, self._analysis, self._uids), *filter(None, [step.condition])])
+            build.all_of([false_past_the_end(step.where, self._analysis), *filter(None, [step.condition])])
             for step in self._steps
             if step.is_of(action)
         ]
-        return freshened(build.any_of(cases or [build.truth(False, action.span)]), self._uids)
+        return freshened(build.any_of(cases or [build.truth(False, action.span)]))
 
     def _defined(self, action: ir.ActionDecl) -> tuple[ir.Statement, ...]:
         """A condition that passes the end of an order must be undefined, as in a property, and not disable the step.
@@ -72,11 +72,11 @@ class StepTests:
 
 def if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
     """The body of the action, followed by more statements if it has changed a variable."""
-    span, assigned, uids = action.span, written(spec, action), unused_uids(spec)
+    span, assigned = action.span, written(spec, action)
     before, differences = [], []
     for variable in (v for v in spec.variables if v.name in assigned and v.is_of_system):
         now = ir.Read(variable.name, type=t.erased(variable.type), span=span)
-        binder = ir.Binder("before", next(uids), now.type, None, span)
+        binder = ir.Binder("before", now.type, None, span)
         old = ir.Local(binder.name, binder.uid, type=now.type, span=span)
         before.append(ir.Let(binder, now, span))
         differences.append(ir.Binary("!=", old, now, type=t.Bool(), span=span))

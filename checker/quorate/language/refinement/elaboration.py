@@ -6,7 +6,6 @@ lemma and liveness property `P` of the abstract spec. They read the *image* of e
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -26,7 +25,7 @@ from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.refinement.steps import abstract_steps, afterwards, formula
 from quorate.language.refinement.translation import Part
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import everything
+from quorate.language.traverse import everything, freshened
 from quorate.source import Span
 
 
@@ -74,7 +73,7 @@ class Refinements:
         spec = replace(spec, definitions=(*spec.definitions, *(d for each in self.found for d in each.definitions)))
         starts = {start_of(each.name) for each in self.found}
         properties = [p for each in self.found for p in each.properties]
-        generated = [_at_first(p, spec, self.symbols) if p.name in starts else p for p in properties]
+        generated = [_at_first(p, spec) if p.name in starts else p for p in properties]
         own = (p for p in spec.properties if all(p is not each for each in properties))
         sources = (*spec.bases, *(x for each in self.found for x in (each.abstract.source, *each.abstract.bases)))
         return replace(
@@ -100,7 +99,7 @@ def _scope(binders: Sequence[ir.Binder]) -> Scope:
     return scope
 
 
-def _at_first(start: ir.Property, spec: ir.Spec, symbols: Symbols) -> ir.Property:
+def _at_first(start: ir.Property, spec: ir.Spec) -> ir.Property:
     """A condition on the initial states as an invariant: it applies if the variables that matter are as in one."""
     analysis = Analysis(spec)
 
@@ -111,8 +110,8 @@ def _at_first(start: ir.Property, spec: ir.Spec, symbols: Symbols) -> ir.Propert
         for v in spec.variables:
             if v.name in reads and v.initial is not None:
                 now = ir.Read(v.name, type=t.erased(v.type), span=v.span)
-                yield build.compare(now, "==", symbols.fresh_copy(v.initial))
-        yield from (symbols.fresh_copy(formula) for formula in spec.initially if analysis.reads(formula) <= reads)
+                yield build.compare(now, "==", freshened(v.initial))
+        yield from (freshened(formula) for formula in spec.initially if analysis.reads(formula) <= reads)
 
     def conditional(clause: ir.Expr) -> ir.Expr:
         given = [*premise(clause)] if analysis.reads(clause) else []
@@ -135,7 +134,6 @@ class _Refinement:
         self.mapping = RefinementMapping(item, abstract, symbols)
         self.mapping.enter()
         self.translation, self.head = self.mapping.translation, item.name.span.to(item.abstract.span)
-        self.uids = itertools.count(-1, -1)  # for formulas in the terms of the abstract spec
         images = [self._image(variable) for variable in abstract.variables]
         self.now: dict[str, ir.Expr] = {
             variable.name: ir.Call(image.name, (), type=image.type, span=variable.span)
@@ -187,14 +185,14 @@ class _Refinement:
     def _step_property(self, steps: Sequence[ir.AbstractStep]) -> ir.Property:
         same = [build.compare(image, "==", _before(image)) for image in self.now.values()]
         stutters = build.all_of(same or [build.truth(True, self.head)])
-        moves = self.symbols.fresh_copy(build.any_of([stutters, *map(formula, steps)]))
+        moves = freshened(build.any_of([stutters, *map(formula, steps)]))
         fits = (clause for variable in self.abstract.variables for clause in self._fits(variable))
         return ir.Property(self.name, self.item.name.span, "step", (replace(moves, span=self.head), *fits))
 
     def _fits(self, decl: ir.VariableDecl | ir.ConstantDecl) -> Iterator[ir.Expr]:
         """The clause that what stands for a variable or constant is within its ranges, if it has any."""
         value = ir.Read(decl.name, type=t.erased(decl.type), span=decl.span)
-        if conditions := within(value, decl.type, self.abstract, self.uids):
+        if conditions := within(value, decl.type, self.abstract):
             yield _clause(self._copy(build.all_of(conditions)), self.mapping.place(decl.name))
 
     # --- initial states

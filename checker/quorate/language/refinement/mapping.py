@@ -41,7 +41,7 @@ class RefinementMapping:
 
     def __init__(self, item: s.RefinementItem, abstract: ir.Spec, symbols: Symbols) -> None:
         self.item, self.abstract, self.symbols, self.report = item, abstract, symbols, symbols.report
-        self.translation = Copier(item.name.text, Analysis(abstract), symbols.uids)
+        self.translation = Copier(item.name.text, Analysis(abstract))
         self.expressions = Expressions(symbols, self._typed)
         self.lines: dict[str, s.MappingLine] = {}
         self.own = symbols.names

@@ -6,7 +6,6 @@ sets: no engine enumerates them, and the solver does not have to guess one.
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import TypeAlias, assert_never
@@ -71,8 +70,7 @@ class _Relation:
 
     def __init__(self, abstract: Analysis, path: Path, refusal: Callable[[str, Span], Exception]) -> None:
         self.abstract, self.path = abstract, path
-        self.uids = itertools.count(-(1 << 32), -1)  # below those of paths
-        self.orders = OrderBounds(abstract, self.uids, refusal)
+        self.orders = OrderBounds(abstract, refusal)
         self.named: dict[int, ir.Expr] = {}
         self.picked: dict[int, ir.Binder] = {}
         self.body: list[_Line] = []
@@ -133,7 +131,7 @@ class _Relation:
         self._require_range(self._defined(value), variable.type)
 
     def _require_range(self, value: ir.Expr, type_: t.Type) -> None:
-        conditions = within(value, type_, self.abstract.spec, self.uids)
+        conditions = within(value, type_, self.abstract.spec)
         self.ranges += [each for each in conditions if ir.Require(each, each.span) not in self.body]
         self._require(*conditions)
 
@@ -141,9 +139,9 @@ class _Relation:
         """A comparison with the last element of an order, which has no name in a spec, in other words."""
         match expr:
             case ir.Binary("<", element, ir.Read(name)) if name.startswith(LAST):
-                return has_elements_after(element, 1, self.uids)
+                return has_elements_after(element, 1)
             case ir.Binary("<=", ir.Const(count) as end, ir.Read(name)) if name.startswith(LAST):
-                return has_elements_after(replace(end, value=0), int(count), self.uids)
+                return has_elements_after(replace(end, value=0), int(count))
             case ir.Binary(right=ir.Read(name)) if name.startswith(LAST):
                 raise self.orders.refusal(f"`{expr.span.text}`, which can reach the end of an order,", expr.span)
             case _:

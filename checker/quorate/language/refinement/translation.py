@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, is_dataclass, replace
 from typing import Any, TypeVar, cast
 
@@ -26,7 +26,6 @@ class Copier:
 
     name: str
     abstract: Analysis
-    uids: Iterator[int]
     types: dict[t.Type, t.Type] = field(default_factory=dict)
     constants: dict[str, ir.Expr] = field(default_factory=dict)
     definitions: list[ir.DefinitionDecl] = field(default_factory=list)
@@ -53,9 +52,7 @@ class Copier:
         copied = replace(part, **{f.name: self._copy(getattr(part, f.name), state, uids) for f in fields(part)})
         match copied:
             case ir.Binder(uid=uid) | ir.Local(uid=uid):
-                if uid not in uids:
-                    uids[uid] = next(self.uids)
-                return replace(copied, uid=uids[uid])
+                return replace(copied, uid=uids.setdefault(uid, ir.new_uid()))
             case ir.Call(name=name, arguments=arguments):
                 self._define(name)
                 read = (_at(state[variable.name], variable.span) for variable in self._read_by(name))
@@ -70,8 +67,7 @@ class Copier:
             return
         self._started.add(name)
         state = {
-            v.name: ir.Binder(v.short_name, next(self.uids), t.erased(self.copy(v.type)), None, v.span)
-            for v in self._read_by(name)
+            v.name: ir.Binder(v.short_name, t.erased(self.copy(v.type)), None, v.span) for v in self._read_by(name)
         }
         copied = self.copy(self.abstract.definitions[name], {name: build.use(b) for name, b in state.items()})
         parameters = (*copied.parameters, *state.values())

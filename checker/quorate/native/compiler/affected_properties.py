@@ -10,7 +10,6 @@ the step changes nothing that the property reads for other nodes. The highest bi
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Sequence, Set
 
 from quorate.explore.answer import ERROR
@@ -101,7 +100,7 @@ def _stays(analysis: Analysis, goal: Goal) -> bool:
     for clause in goal.clauses:
         if not analysis.total(clause):
             return False
-        still = bottom_up(analysis.inlined(clause, itertools.count(-(1 << 41), -1)), _without_old)
+        still = bottom_up(analysis.inlined(clause), _without_old)
         if not _evident(still, frozenset()):
             return False
     return True

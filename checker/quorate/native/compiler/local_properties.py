@@ -6,7 +6,6 @@ A step usually changes only the parts of the node that takes it. Then the proper
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -66,7 +65,7 @@ def _local_clause(analysis: Analysis, clause: ir.Expr) -> tuple[ir.Binder, ir.Ex
     """The binder of the node, its condition, and the variables of which it also reads other parts, if possible none."""
     if not isinstance(clause, ir.Quantified) or clause.kind != "forall":
         return None
-    whole, reads, found = analysis.inlined(clause, itertools.count(-(1 << 41), -1)), analysis.reads(clause), []
+    whole, reads, found = analysis.inlined(clause), analysis.reads(clause), []
     for binder in clause.binders:
         if binder.domain is None and isinstance(binder.type, ty.Sort):
             elsewhere = analysis.variables & {*_read_elsewhere(analysis, whole, binder.uid)}

@@ -106,9 +106,9 @@ class SearchIdentity:
     """All that the files of a search depend on, and the `version` of Quorate and the `engine` that wrote them.
 
     The digests are of the typed spec (`program`), of its text (`source`), of the sizes, constants and goals
-    (`instance`), and of the packed states (`layout`). Without `instance`, `program` is of the generated code, which a
-    later version cannot reproduce. `assumed`: the search was resumed without a proof that its spec was unchanged.
-    `meaning`: the `MEANING` with which all expanded states were checked.
+    (`instance`), and of the packed states (`layout`). Two digests of programs can be compared only if they have the
+    same `form` (`language.canonical.VERSION`). `assumed`: the search was resumed without a proof that its spec was
+    unchanged. `meaning`: the `MEANING` with which all expanded states were checked.
     """
 
     engine: str
@@ -120,6 +120,7 @@ class SearchIdentity:
     version: str = "0.1.0"
     assumed: bool = False
     meaning: int = 1
+    form: int = 0
 
 
 @frozen

@@ -11,7 +11,7 @@ from functools import partial
 from itertools import islice
 
 from quorate.explore.problem import Options, Problem
-from quorate.language import ir
+from quorate.language import canonical, ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler.lower.encoding import WORLD
@@ -54,7 +54,8 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
         "--no-deadlock": not options.deadlock,
         "--continue": not options.stop_at_first,
     }
-    searched = replace(spec, liveness=(), proofs=(), step_proofs=(), rankings=(), instances=())
+    properties = tuple(replace(each, explicit=False) for each in spec.properties)
+    searched = replace(spec, properties=properties, proofs=(), step_proofs=(), rankings=(), folded=(), instances=())
     values = (
         [sorted(each.items()) for each in (domains.sizes, domains.families)],
         [sorted(world.constants.items()) for world in instance.worlds],
@@ -65,12 +66,13 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
     return SearchIdentity(
         engine=engine_digest(),
         options=tuple(flag for flag in flags if flags[flag]),
-        program=_digest(repr((searched, [goal.clauses for goal in problem.goals], *spec.initially))),
+        program=_digest(canonical.canonical_form((searched, [goal.clauses for goal in problem.goals]))),
         source=_digest([source.text for source in (spec.source, *spec.bases, *spec.source.invariants)]),
         instance=_digest(values),
         layout=_digest((_as_stored(program.layout), program.sorts, [str(bound) for bound in program.bounds])),
         version=__version__,
         meaning=MEANING,
+        form=canonical.VERSION,
     )
 
 
@@ -100,7 +102,7 @@ def refusal(stored: Manifest, now: SearchIdentity, program: Program, depth: int 
     was = stored.identity
     for flag in sorted(set(was.options) ^ set(now.options)):
         return (f"it was started {'without' if flag in now.options else 'with'} `{flag}`",)
-    if was.instance and (was.instance != now.instance or (was.program != now.program and was.source != now.source)):
+    if was.instance and (was.instance != now.instance or (was.form == now.form and may_be_edited(was, now))):
         return (CHANGED,)
     if depth is not None and depth < stored.depth:
         return (f"it is already deeper than `--depth {depth}`",)
@@ -115,7 +117,12 @@ def refusal(stored: Manifest, now: SearchIdentity, program: Program, depth: int 
 
 def is_identified(was: SearchIdentity, now: SearchIdentity) -> bool:
     """Whether a checkpoint without a `refusal` proves that the spec has the same meaning."""
-    return bool(was.instance) and was.program == now.program
+    return (was.form, was.program) == (now.form, now.program)
+
+
+def may_be_edited(was: SearchIdentity, now: SearchIdentity) -> bool:
+    """Whether a checkpoint is of another text, and does not prove that this has the same meaning."""
+    return was.source not in ("", now.source) and not is_identified(was, now)
 
 
 def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> bool:

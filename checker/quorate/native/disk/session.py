@@ -137,6 +137,7 @@ class DiskSession:
         estimator = Estimator(self._shards, again.search.state, task.seconds, False)
         try:
             agrees = self._watched(task, again.search, estimator, partial(again.agrees, states))
+            agrees = agrees and (again.is_whole or not resuming.may_be_edited(was, now))
             if agrees and (not outdated or self._watched(task, again.search, estimator, again.has_all_findings)):
                 return True
         except Suspended:

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace
-from itertools import count
 
 from quorate.explore.check import undefined
 from quorate.explore.problem import Options, Problem, problem
@@ -142,7 +141,7 @@ def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
     steps = [(action.parameters, action.body) for action in spec.actions if peeked(spec, action)]
     peeks = (part for part in reached(spec, steps) if isinstance(part, ir.InTransit))
     for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints, *initial, *peeks):
-        if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula, count()))):
+        if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula))):
             message = "proofs do not support the messages in transit in a bag or a queue"
             hint = "`quorate check` decides it for an instance"
             raise SpecError([Diagnostic("Q0902", message, formula.span, hint)])

@@ -6,7 +6,6 @@ lists the forms that show finiteness, and all other forms count as infinite.
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
@@ -38,7 +37,6 @@ class Finiteness:
     def __init__(self, spec: ir.Spec, endless: AbstractSet[str]) -> None:
         self.spec, self.analysis, self.endless = spec, Analysis(spec), endless
         found = list(everything(spec))
-        self._uids = itertools.count(1 + max((part.uid for part in found if isinstance(part, ir.Binder)), default=0))
         self._lets = {part.binder.uid: part.value for part in found if isinstance(part, ir.Let)}
         self._assigned = [part for part in found if isinstance(part, ir.Assign)]
         self._initial = {variable.name: variable.initial for variable in spec.variables}
@@ -73,7 +71,7 @@ class Finiteness:
 
     def inlined(self, expr: ir.Expr) -> ir.Expr:
         """The expression without calls of definitions."""
-        return self.analysis.inlined(expr, self._uids)
+        return self.analysis.inlined(expr)
 
     def unbounded(self, binders: Sequence[ir.Binder], where: ir.Expr | None) -> list[ir.Binder]:
         """The names that may have infinitely many values for which `where` is true."""

@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import Any, TypeAlias
 
 from quorate.bounds import EndOf
-from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.closures import OTHER_KEYS, Env, Eval, StateValues
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
@@ -152,7 +152,7 @@ class Reference:
 
 
 # Keys of `Env`: the choices of the step so far, and the values to try first, or None to try all values.
-_TRAIL, _FIRST = OLD + 8, OLD + 9
+_TRAIL, _FIRST = next(OTHER_KEYS), next(OTHER_KEYS)
 
 
 class _Metered(Evaluator):

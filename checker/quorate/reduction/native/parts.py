@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
@@ -61,7 +60,6 @@ class _Keys:
     local: frozenset[str]
     found: dict[ir.Expr, None] = field(default_factory=dict)
     is_open: bool = False
-    uids: Iterator[int] = field(default_factory=lambda: itertools.count(-(1 << 42), -1))
 
     def of_decisive(self, expr: ir.Expr, value: bool, chosen: frozenset[int]) -> None:
         """Only the last operand of a junction can choose names: the others decide whether it is evaluated."""
@@ -77,7 +75,7 @@ class _Keys:
                 self.of_decisive(operand, not value, chosen)
             case ir.Call(arguments=arguments):
                 self.of_all(arguments, chosen)
-                self.of_decisive(self.analysis.unfolded(expr, self.uids), value, chosen)
+                self.of_decisive(self.analysis.unfolded(expr), value, chosen)
             case _:
                 self.of_all((expr,), chosen)
 
@@ -91,6 +89,6 @@ class _Keys:
                 case ir.Read():
                     self.is_open = True
                 case ir.Call(arguments=arguments):
-                    self.of_all((*arguments, self.analysis.unfolded(expr, self.uids)), chosen)
+                    self.of_all((*arguments, self.analysis.unfolded(expr)), chosen)
                 case _:
                     self.of_all(children(expr), chosen)

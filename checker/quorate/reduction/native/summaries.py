@@ -11,7 +11,6 @@ All loops of a property are undefined if one of their elements is. So their orde
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias, TypeVar
@@ -79,7 +78,7 @@ def summary_of(analysis: Analysis, local: frozenset[str], clause: ir.Expr, *, hi
     With `whole`, no name is chosen, because an undefined operation for another node could hide the hit. Otherwise names
     are chosen if that leaves only aggregates, as the search repeats its work for each choice.
     """
-    plain = _Summariser(analysis, local, itertools.count(-(1 << 43), -1))
+    plain = _Summariser(analysis, local)
     chooser = replace(plain, chosen=[])
     restricted = clause if whole else chooser.choosing(clause, hit_if)
     terms = [*chooser.terms(restricted)]
@@ -94,7 +93,6 @@ class _Summariser:
 
     analysis: Analysis
     local: frozenset[str]
-    uids: Iterator[int]
     chosen: list[ir.Binder] = field(default_factory=list)
 
     def reads_nodes(self, *exprs: ir.Expr | None) -> bool:
@@ -114,7 +112,7 @@ class _Summariser:
     def opened(self, expr: ir.Expr) -> ir.Expr:
         """An equal expression that is not a call, and in which `x in {n in S | p}` is `n in S where p`, if possible."""
         if isinstance(expr, ir.Call) and all(map(self.analysis.total, expr.arguments)):
-            return self.opened(self.analysis.unfolded(expr, self.uids))
+            return self.opened(self.analysis.unfolded(expr))
         if isinstance(expr, _Aggregate) and _AGGREGATES.has_root(expr) and len(_names(expr)) == 1:
             name, *accumulator = expr.binders
             match name.domain and self.opened(name.domain):
@@ -128,7 +126,7 @@ class _Summariser:
 
     def choosing(self, formula: ir.Expr, value: bool) -> ir.Expr:
         """The formula with only chosen nodes for the names of which one choice gives it this value, as in parts.py."""
-        formula = freshened(self.opened(formula), self.uids)  # a copy of it elsewhere has no chosen names
+        formula = freshened(self.opened(formula))  # a copy of it elsewhere has no chosen names
         match formula:
             case ir.Quantified(kind, names, _, body) if (kind == "exists") is value and not self.aggregated(formula):
                 types = {read.type.key for read in self.variables(formula) if isinstance(read.type, ty.Map)}
@@ -157,7 +155,7 @@ class _Summariser:
                 names = (replace(name, domain=name.domain and _old(name.domain)) for name in term.names)
                 yield replace(term, names=tuple(names), value=_old(term.value))
         elif isinstance(expr, ir.Call):
-            for each in (*expr.arguments, self.analysis.unfolded(expr, self.uids)):
+            for each in (*expr.arguments, self.analysis.unfolded(expr)):
                 yield from self.terms(each)
         elif _OPERATIONS.has_root(expr):
             for operand in children(expr):

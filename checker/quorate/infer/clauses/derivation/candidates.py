@@ -47,7 +47,7 @@ class _Derivation:
                 if fact not in found:
                     found.add(fact)
                     cost = _SIZE_COST * sum(term.size for term in fact.terms) + _ROUND_COST * number
-                    formula = freshened(self._formula(fact), self._terms.make.uids)
+                    formula = freshened(self._formula(fact))
                     yield Conjecture(f"derived {len(found):05}", formula, cost, is_derived=True)
             if len(self._truths) > _MOST_TESTS:
                 return

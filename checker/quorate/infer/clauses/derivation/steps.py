@@ -61,7 +61,7 @@ class Step:
 
     def _term(self, expr: ir.Expr, values: dict[Term, Term] | None = None) -> Term:
         terms = self.terms
-        found = terms.replaced(terms.of(terms.analysis.inlined(expr, terms.make.uids)), values or self._values)
+        found = terms.replaced(terms.of(terms.analysis.inlined(expr)), values or self._values)
         return found if found.size <= _LARGEST else self.unknown(found.type)
 
     def _bind(

@@ -14,7 +14,7 @@ from typing import TypeAlias
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
-from quorate.language.traverse import substitute, unused_uids
+from quorate.language.traverse import substitute
 from quorate.support.frozen import frozen_by_identity
 
 Head: TypeAlias = str
@@ -78,10 +78,10 @@ class ExpressionMaker:
     """Makes the names and constants of new expressions for a spec, with types that have no bounds."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.spec, self.span, self.uids = spec, spec.span, unused_uids(spec)
+        self.spec, self.span = spec, spec.span
 
     def binder(self, type_: ty.Type, domain: ir.Expr | None = None) -> ir.Binder:
-        return ir.Binder("x", next(self.uids), type_, domain, self.span)
+        return ir.Binder("x", type_, domain, self.span)
 
     def local(self, binder: ir.Binder) -> ir.Expr:
         return ir.Local(binder.name, binder.uid, type=ty.erased(binder.type), span=self.span)

@@ -34,7 +34,7 @@ class QuorumKind:
         """The formula is true for all members of some quorum. `member` has no domain."""
         if self.is_enough is not None:
             return substitute(self.is_enough, {self.whole.uid: build.where(member, formula)})
-        inside = ir.Binder(member.name, member.uid, member.type, build.use(self.whole), member.span)
+        inside = ir.Binder(member.name, member.type, build.use(self.whole), member.span, uid=member.uid)
         return build.quantified("exists", (self.whole,), build.quantified("forall", (inside,), formula))
 
 

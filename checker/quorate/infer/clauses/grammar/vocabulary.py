@@ -135,7 +135,7 @@ class ClauseGrammar:
                 literals = shorter
                 binders.remove(binder)
         clause = build.any_of(list(dict.fromkeys(literals)) or [build.truth(False, make.span)])
-        return freshened(build.quantified("forall", binders, clause) if binders else clause, make.uids)
+        return freshened(build.quantified("forall", binders, clause) if binders else clause)
 
     # --- atoms as circuits
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -17,7 +16,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.type_trees import BUILTIN_TYPES, is_constant, named_type, type_of
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import bottom_up, free, substitute
+from quorate.language.traverse import bottom_up, free, freshened, substitute
 from quorate.source import Span, replacing
 from quorate.support.frozen import frozen
 
@@ -86,9 +85,9 @@ class Iteration:
         """An expression of the scope, in terms of the binders."""
         if not self.items:
             return expr
-        return copied(ex, substitute(bottom_up(expr, partial(self._outside_of_old, ex)), self.items))
+        return copied(ex, substitute(bottom_up(expr, self._outside_of_old), self.items))
 
-    def _outside_of_old(self, ex: Expressions, expr: ir.Expr) -> ir.Expr:
+    def _outside_of_old(self, expr: ir.Expr) -> ir.Expr:
         """For `old(…)`, the same value with the items looked up before it. There, they would be those of the old state.
 
         The typed form has no `let` for expressions, so a fold over one element binds each item.
@@ -103,7 +102,7 @@ class Iteration:
         found: ir.Expr = expr if option is type_ else ir.Lift(expr, type=option, span=span)
         for binder in used:
             only = build.set_of(t.Set(binder.type), (build.use(binder),), span)
-            item, unused = ex.symbols.fresh(binder.name, binder.type, span, only), ex.symbols.fresh("_", option, span)
+            item, unused = ir.Binder(binder.name, binder.type, only, span), ir.Binder("_", option, None, span)
             body, nothing = substitute(found, {binder.uid: build.use(item)}), ir.NoneValue(type=option, span=span)
             found = ir.Fold("fold", (item, unused), nothing, None, body, type=option, span=span)
         return found if option is type_ else ir.Unwrap(found, type=type_, span=span)
@@ -133,8 +132,8 @@ def _bind(
     except Failed:
         return scope if word.text in scope.names else scope.bind(word.text, None, word.span)
     if over is not None and binders and over is binders[-1].domain:
-        over = ex.symbols.fresh_copy(over)
-    binder = ex.symbols.fresh(word.text, type_, word.span, over)
+        over = freshened(over)
+    binder = ir.Binder(word.text, type_, over, word.span)
     binders.append(binder)
     return ex.symbols.bind(word, local(binder, word.span), scope, type_)
 
@@ -162,11 +161,11 @@ def unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
     ex.report.error("Q0203", f"`{word.text}` is already declared", word.span, "choose another name", note)
 
 
-def self_binder(ex: Expressions, role: Role | None, scope: Scope) -> tuple[Binders, Scope]:
+def self_binder(role: Role | None, scope: Scope) -> tuple[Binders, Scope]:
     """The node parameter of a member of a role, bound as `self`."""
     if role is None:
         return (), scope
-    binder = ex.symbols.fresh("self", role.type, role.item.name.span)
+    binder = ir.Binder("self", role.type, None, role.item.name.span)
     return (binder,), scope.bind("self", local(binder, binder.span), binder.span)
 
 

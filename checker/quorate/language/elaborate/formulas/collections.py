@@ -19,6 +19,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.sequence_bounds import widened
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -293,7 +294,7 @@ def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
         operators.unordered(ex, first.type, use.span)
     operator: ir.BinaryOperator = ">=" if use.name == "max" else "<="
     test = ir.Binary(type=t.Bool(), span=use.span, operator=operator, left=first, right=second)
-    then, otherwise = ex.symbols.fresh_copy(first), ex.symbols.fresh_copy(second)
+    then, otherwise = freshened(first), freshened(second)
     return ir.If(type=first.type, span=use.span, condition=test, then=then, otherwise=otherwise)
 
 

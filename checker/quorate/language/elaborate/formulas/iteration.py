@@ -14,7 +14,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.operators import as_set
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import children, free
+from quorate.language.traverse import children, free, freshened
 
 
 def total(ex: Expressions, tree: s.Sum, scope: Scope) -> ir.Expr:
@@ -26,7 +26,7 @@ def total(ex: Expressions, tree: s.Sum, scope: Scope) -> ir.Expr:
     where, term = where and names.closed(ex, where), names.closed(ex, term)
     zero = ir.Const(0, type=t.Int(), span=tree.span)
     for binder in reversed(names.binders):
-        so_far = ex.symbols.fresh("total", t.Int(), tree.span)
+        so_far = ir.Binder("total", t.Int(), None, tree.span)
         more = ir.Binary("+", build.use(so_far), term, type=t.Int(), span=tree.span)
         term, where = ir.Fold("sum", (binder, so_far), zero, where, more, type=t.Int(), span=tree.span), None
     return term
@@ -37,7 +37,7 @@ def fold(ex: Expressions, tree: s.Fold, scope: Scope, wanted: t.Type | None) -> 
     names = _in_order(ex, tree.binding, scope, "`fold`", "write `sum`, a quantifier or a set comprehension")
     initial = item_of(ex, tree.initial, scope, wanted)
     unshadowed(ex, tree.accumulator, names.scope)
-    accumulator = ex.symbols.fresh(tree.accumulator.text, initial.type, tree.accumulator.span)
+    accumulator = ir.Binder(tree.accumulator.text, initial.type, None, tree.accumulator.span)
     inner = ex.symbols.bind(tree.accumulator, local(accumulator, accumulator.span), names.scope)
     body = names.closed(ex, ex.check(tree.body, initial.type, inner))
     binders, chained = (names.binders[0], accumulator), not _only_combines(body, accumulator.uid)
@@ -69,7 +69,7 @@ def sequence_of(ex: Expressions, tree: s.SeqImage, scope: Scope, wanted: t.Type 
         lambda: ex.optional(tree.where, names.scope), lambda: item_of(ex, tree.item, names.scope, hint)
     )
     type_ = t.Seq(index, item.type)
-    so_far = ex.symbols.fresh("items", type_, tree.span)
+    so_far = ir.Binder("items", type_, None, tree.span)
     longer = ir.Append(build.use(so_far), names.closed(ex, item), type=type_, span=tree.span)
     empty, where = ir.SeqLiteral((), type=type_, span=tree.span), where and names.closed(ex, where)
     return ir.Fold("for", (names.binders[0], so_far), empty, where, longer, type=type_, span=tree.span)
@@ -124,5 +124,5 @@ def _single(ex: Expressions, value: ir.Expr, type_: t.Set) -> ir.Expr:
     if lifted(value, t.Option(type_.item)) is None:
         ex.mismatch(value, t.show(type_))
     absent = build.compare(value, "==", ir.NoneValue(type=value.type, span=span))
-    content = ir.Unwrap(ex.symbols.fresh_copy(value), type=value_of(type_.item), span=span)
+    content = ir.Unwrap(freshened(value), type=value_of(type_.item), span=span)
     return ir.If(absent, build.set_of(type_, [], span), build.set_of(type_, [content], span), type=type_, span=span)

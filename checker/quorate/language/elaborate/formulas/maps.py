@@ -23,19 +23,19 @@ from quorate.source import Span
 
 def empty(ex: Expressions, type_: t.Map, span: Span) -> ir.Expr:
     """`[]`"""
-    return ir.MapOf(_key(ex, type_, span), _absent(ex, type_, span), type=type_, span=span)
+    return ir.MapOf(_key(type_, span), _absent(ex, type_, span), type=type_, span=span)
 
 
 def keys(ex: Expressions, whole: ir.Expr, span: Span) -> ir.Expr:
     """`keys(m)`"""
-    key = _key(ex, _type_of(ex, whole), span)
+    key = _key(_type_of(ex, whole), span)
     return ir.SetOf((key,), _has(ex, whole, key), local(key, span), type=t.Set(key.type), span=span)
 
 
 def merged(ex: Expressions, first: ir.Expr, second: ir.Expr, span: Span) -> ir.Expr:
     """`merge(m, n)`. It is undefined if `n` is, also if `m` has every key."""
     type_ = _type_of(ex, first)
-    key = _key(ex, type_, span)
+    key = _key(type_, span)
     own = _at(copied(ex, first), key)
     value = ir.If(_has(ex, first, key), own, _at(second, key), type=own.type, span=span)
     found = ir.MapOf(key, value, type=type_, span=span)
@@ -74,8 +74,8 @@ def _type_of(ex: Expressions, whole: ir.Expr) -> t.Map:
     return whole.type
 
 
-def _key(ex: Expressions, type_: t.Map, span: Span) -> ir.Binder:
-    return replace(ex.symbols.fresh("key", type_.key, span), sparse=True)
+def _key(type_: t.Map, span: Span) -> ir.Binder:
+    return replace(ir.Binder("key", type_.key, None, span), sparse=True)
 
 
 def _at(whole: ir.Expr, key: ir.Binder) -> ir.Expr:
@@ -93,6 +93,4 @@ def _absent(ex: Expressions, type_: t.Map, span: Span) -> ir.Expr:
         message = f"a `{t.show(type_)}` has all its keys, because `{t.show(type_.value)}` has no default value"
         hint = f"declare the map as `{t.show(t.Map(type_.key, t.Option(type_.value)))}`"
         ex.report.error("Q0315", message, span, hint)
-    return (
-        empty(ex, type_.value, span) if isinstance(type_.value, t.Map) else default(type_.value, ex.symbols.uids, span)
-    )
+    return empty(ex, type_.value, span) if isinstance(type_.value, t.Map) else default(type_.value, span)

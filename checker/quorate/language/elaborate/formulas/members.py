@@ -16,6 +16,7 @@ from quorate.language.elaborate.formulas.coercions import fits, lifted, plain, v
 from quorate.language.elaborate.formulas.sequence_bounds import resized
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 
 # A union has at most one member of each of these kinds, since their values are written alike.
 NUMBERS = t.Range | t.Order
@@ -51,16 +52,16 @@ def _tag(symbols: Symbols, union: t.Type, case: str, at: ir.Expr) -> ir.Expr:
     return ir.Const([*of(symbols, union)].index(case), type=enum, span=at.span)
 
 
-def _is_present(symbols: Symbols, option: ir.Expr) -> ir.Expr:
-    return build.compare(symbols.fresh_copy(option), "!=", ir.NoneValue(type=option.type, span=option.span))
+def _is_present(option: ir.Expr) -> ir.Expr:
+    return build.compare(freshened(option), "!=", ir.NoneValue(type=option.type, span=option.span))
 
 
 def test(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
     """Whether a copy of the value is of this member. It is false for none."""
     if isinstance(value.type, t.Option):
-        return build.all_of([_is_present(symbols, value), test(symbols, build.unwrapped(value), case)])
+        return build.all_of([_is_present(value), test(symbols, build.unwrapped(value), case)])
     tag = _tag(symbols, value.type, case, value)
-    return build.compare(ir.FieldOf(symbols.fresh_copy(value), t.CASE, type=tag.type, span=value.span), "==", tag)
+    return build.compare(ir.FieldOf(freshened(value), t.CASE, type=tag.type, span=value.span), "==", tag)
 
 
 def content(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
@@ -111,12 +112,12 @@ def _inside(symbols: Symbols, value: ir.Expr, wanted: t.Type, convert: _Conversi
             inner, nothing = convert(symbols, build.unwrapped(value), wanted), ir.NoneValue(type=type_, span=span)
             if isinstance(value, ir.NoneValue):
                 return inner and nothing
-            return inner and ir.If(_is_present(symbols, value), inner, nothing, type=type_, span=span)
+            return inner and ir.If(_is_present(value), inner, nothing, type=type_, span=span)
         case _, t.Option(item):
             inner = convert(symbols, value, item)
             return inner and lifted(inner, wanted)
         case t.Set(own), t.Set(item):
-            each = symbols.fresh("member", own, span, value)
+            each = ir.Binder("member", own, value, span)
             image = convert(symbols, ir.Local(each.name, each.uid, type=value_of(own), span=span), item)
             return image and ir.SetOf((each,), None, image, type=t.Set(image.type), span=span)
         case t.Seq(own), t.Seq(index, item) if isinstance(value, ir.SeqLiteral) and own == index:

@@ -37,7 +37,7 @@ from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import quantifier_hint
-from quorate.language.traverse import subterms
+from quorate.language.traverse import freshened, subterms
 from quorate.source import Span
 
 # --- bare names -------------------------------------------------------------------------------------
@@ -124,7 +124,7 @@ def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | N
     if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
         _only_a_type(ex, tree)
     enumerable(ex, type_, tree.span)
-    each = ex.symbols.fresh("member", type_, tree.span)
+    each = ir.Binder("member", type_, None, tree.span)
     return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
 
 
@@ -514,7 +514,7 @@ def call(
         ex.arity(definition.item.name.text, [p.name for p in parameters], len(arguments), span, note)
     values = ex.checks([(a, p.type) for a, p in zip(arguments, parameters, strict=True)], scope, note)
     if again is not None:
-        return ir.Recur((*first, *values), ex.symbols.fresh_copy(again.body), type=decl.type, span=span)
+        return ir.Recur((*first, *values), freshened(again.body), type=decl.type, span=span)
     return ir.Call(type=decl.type, span=span, name=decl.name, arguments=(*first, *values))
 
 
@@ -531,7 +531,7 @@ def define(ex: Expressions, definition: Definition, use: Span) -> ir.DefinitionD
         ex.report.error("Q0406", message, use, hint, note)
     with ex.measured(definition):
         scope = Scope(role=definition.role, reads=definition.reads)
-        node, scope = self_binder(ex, definition.role, scope)
+        node, scope = self_binder(definition.role, scope)
         parameters, scope = value_parameters(ex, definition.item.parameters, scope)
         item, parameters = definition.item, (*node, *parameters)
         result = None if item.result is None else type_of(ex, item.result)
@@ -562,6 +562,6 @@ def _recursive(
     if opened.synced and Disks(ex.symbols).on_disk(body) != body:
         message = f"`synced` cannot contain a call of `{item.name.text}` within this definition"
         ex.report.error("Q0430", message, opened.synced[0], "write a second definition for the values on the disk")
-    outer = tuple(ex.symbols.fresh(binder.name, binder.type, binder.span) for binder in inner)
+    outer = tuple(ir.Binder(binder.name, binder.type, None, binder.span) for binder in inner)
     arguments = tuple(local(binder, binder.span) for binder in outer)
     return outer, ir.Recursive(arguments, inner, measure, body, type=head.type, span=item.body.span)

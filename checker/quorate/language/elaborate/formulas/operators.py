@@ -19,6 +19,7 @@ from quorate.language.elaborate.formulas.sequence_bounds import alike, resized, 
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 from quorate.source import Span
 
 
@@ -143,7 +144,7 @@ def as_set(ex: Expressions, expr: ir.Expr) -> ir.Expr:
         case t.Set():
             return expr
         case t.Quorum(name):
-            binder = ex.symbols.fresh("member", ex.symbols.quorums[name].of, expr.span, expr)
+            binder = ir.Binder("member", ex.symbols.quorums[name].of, expr, expr.span)
             item = local(binder, expr.span)
             return ir.SetOf(type=t.Set(binder.type), span=expr.span, binders=(binder,), where=None, item=item)
         case t.Int():
@@ -271,7 +272,7 @@ def _union_in_range(ex: Expressions, tree: s.Comparison, value: ir.Expr, scope: 
     case = members.of_kind(ex.symbols, plain(value.type), members.NUMBERS) or ex.mismatch(value, "Int")
     number = members.content(ex.symbols, build.unwrapped(value) if isinstance(value.type, t.Option) else value, case)
     low, high = ex.checks([(bound, number.type) for bound in tree.operands[::2]], scope)
-    within = build.compare(low, "<=", number), build.compare(ex.symbols.fresh_copy(number), "<=", high)
+    within = build.compare(low, "<=", number), build.compare(freshened(number), "<=", high)
     return ir.And((members.test(ex.symbols, value, case), *within), type=t.Bool(), span=tree.span)
 
 
@@ -383,7 +384,7 @@ def _has_item(ex: Expressions, span: Span, container: ir.Expr, item: ir.Expr) ->
 def _as_set_of(ex: Expressions, container: ir.Expr, wanted: t.Type) -> ir.Expr | None:
     """The set of the elements as options or as longer sequences; None if they cannot be converted."""
     whole, span = items(ex, container) if isinstance(container.type, t.Seq) else container, container.span
-    each = ex.symbols.fresh("member", item_type(ex, container), span, whole)
+    each = ir.Binder("member", item_type(ex, container), whole, span)
     image = members.included(ex.symbols, resized(local(each, span), wanted), wanted)
     if image is None:
         return None

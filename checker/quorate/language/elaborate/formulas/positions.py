@@ -20,14 +20,14 @@ def positions(ex: Expressions, sequence: ir.Expr) -> tuple[ir.Binder, ir.Expr]:
         domain: ir.Expr = ir.Interval(ir.Const(1, type=index, span=span), length, type=t.Set(index), span=span)
     else:
         domain = between(ex, ir.Const(0, type=index, span=span), "<", length)
-    binder = ex.symbols.fresh("position", index, span, domain)
+    binder = ir.Binder("position", index, domain, span)
     return binder, ir.At(copied(ex, sequence), build.use(binder), type=value_of(sequence.type.item), span=span)
 
 
 def between(ex: Expressions, low: ir.Expr, operator: ir.BinaryOperator, high: ir.Expr) -> ir.Expr:
     """The set of the elements `x` of an order with `low operator x <= high`."""
     span = low.span.to(high.span)
-    binder = ex.symbols.fresh("element", high.type, span)
+    binder = ir.Binder("element", high.type, None, span)
     above = ir.Binary(operator, low, build.use(binder), type=t.Bool(), span=span)
     below = ir.Binary("<=", build.use(binder), high, type=t.Bool(), span=span)
     may_skip_high = operator == "<" and not total(ex.symbols, high)  # if no element is above `low`

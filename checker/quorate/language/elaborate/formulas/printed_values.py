@@ -19,6 +19,7 @@ from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.totality import has_integers
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 
 
 def listed_map(
@@ -34,7 +35,7 @@ def listed_map(
     keys = ex.checks([(entry.key, type_.key) for entry in listed], scope)
     values = ex.checks([(entry.value, type_.value) for entry in listed], scope)
     if rest is None and has_default(type_.value, ex.symbols.orders.values()):
-        key = ex.symbols.fresh("key", type_.key, span, _set_of(ex, keys))
+        key = ir.Binder("key", type_.key, _set_of(keys), span)
         return maps.over_set(ex, key, _selected(ex, key, keys, values), type_, span)
     item = value_of(type_.value)
     if rest is None:
@@ -42,10 +43,10 @@ def listed_map(
             problem = f"this map lacks a key, and `{t.show(type_.value)}` has no default value"
             ex.report.error("Q0315", problem, span, "add `_ -> …` with the value of all other keys")
         rest = build.unwrapped(ir.NoneValue(type=t.Option(item), span=span))  # a missing key is undefined
-    key = ex.symbols.fresh("key", type_.key, span)
+    key = ir.Binder("key", type_.key, None, span)
     if not keys:
         return ir.MapOf(key, rest, type=type_, span=span)
-    body = ir.If(_among(ex, key, keys), _selected(ex, key, keys, values), rest, type=item, span=span)
+    body = ir.If(_among(key, keys), _selected(ex, key, keys, values), rest, type=item, span=span)
     return _with_valid_keys(ex, ir.MapOf(key, body, type=type_, span=span), keys)
 
 
@@ -62,18 +63,18 @@ def _with_valid_keys(ex: Expressions, whole: ir.Expr, keys: Sequence[ir.Expr]) -
     assert isinstance(whole.type, t.Map)
     if not has_integers(ex.symbols, whole.type.key):
         return whole
-    key = ex.symbols.fresh("key", keys[0].type, whole.span, _set_of(ex, keys))
-    one, other = (build.at(ex.symbols.fresh_copy(whole), build.use(key)) for _ in range(2))
+    key = ir.Binder("key", keys[0].type, _set_of(keys), whole.span)
+    one, other = (build.at(freshened(whole), build.use(key)) for _ in range(2))
     checked = build.quantified("forall", [key], build.compare(one, "==", other))
-    return ir.If(checked, whole, ex.symbols.fresh_copy(whole), type=whole.type, span=whole.span)
+    return ir.If(checked, whole, freshened(whole), type=whole.type, span=whole.span)
 
 
-def _set_of(ex: Expressions, items: Sequence[ir.Expr]) -> ir.Expr:
-    return build.set_of(t.Set(items[0].type), [*map(ex.symbols.fresh_copy, items)], items[0].span)
+def _set_of(items: Sequence[ir.Expr]) -> ir.Expr:
+    return build.set_of(t.Set(items[0].type), [*map(freshened, items)], items[0].span)
 
 
-def _among(ex: Expressions, key: ir.Binder, keys: Sequence[ir.Expr]) -> ir.Expr:
-    return build.compare(local(key, key.span), "in", _set_of(ex, keys))
+def _among(key: ir.Binder, keys: Sequence[ir.Expr]) -> ir.Expr:
+    return build.compare(local(key, key.span), "in", _set_of(keys))
 
 
 def _selected(ex: Expressions, key: ir.Binder, keys: Sequence[ir.Expr], values: Sequence[ir.Expr]) -> ir.Expr:
@@ -81,13 +82,13 @@ def _selected(ex: Expressions, key: ir.Binder, keys: Sequence[ir.Expr], values: 
     if not (half := len(keys) // 2):
         return values[0]
     first, second = _selected(ex, key, keys[:half], values[:half]), _selected(ex, key, keys[half:], values[half:])
-    return ir.If(_among(ex, key, keys[:half]), first, second, type=first.type, span=key.span)
+    return ir.If(_among(key, keys[:half]), first, second, type=first.type, span=key.span)
 
 
 def quorum(ex: Expressions, tree: s.SetDisplay, scope: Scope, family: t.Quorum) -> ir.Expr:
     """The quorum with these members. It is undefined if there is none."""
     members = ex.check(tree, t.Set(ex.symbols.quorums[family.name].of), scope)
-    each = ex.symbols.fresh("quorum", family, tree.span)
+    each = ir.Binder("quorum", family, None, tree.span)
     same = build.compare(operators.as_set(ex, build.use(each)), "==", members)
     return ir.First(build.where(each, same), type=family, span=tree.span)
 

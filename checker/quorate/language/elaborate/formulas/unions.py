@@ -16,6 +16,7 @@ from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 from quorate.source import Span
 
 
@@ -67,8 +68,8 @@ def field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.Un
     having = [position for position, case in enumerate(union.cases) if word.text in dict(case)]
     if not isinstance(type_, t.Option):
         return ir.Unwrap(stored, type=type_, span=span)
-    has_it = build.any_of([_is(ex.symbols.fresh_copy(base), union, position, span) for position in having])
-    undefined = ir.Unwrap(ex.symbols.fresh_copy(stored), type=type_.item, span=span)
+    has_it = build.any_of([_is(freshened(base), union, position, span) for position in having])
+    undefined = ir.Unwrap(freshened(stored), type=type_.item, span=span)
     return ir.If(has_it, stored, ir.Lift(undefined, type=type_, span=span), type=type_, span=span)
 
 
@@ -94,7 +95,7 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
     if not isinstance(value.type, t.Option):
         return _is(value, union, cases.index(word.text), span, word)
     present = build.compare(value, "!=", ir.NoneValue(type=value.type, span=span))
-    content = ir.Unwrap(ex.symbols.fresh_copy(value), type=type_, span=value.span)
+    content = ir.Unwrap(freshened(value), type=type_, span=value.span)
     return ir.And((present, _is(content, union, cases.index(word.text), span, word)), type=t.Bool(), span=span)
 
 

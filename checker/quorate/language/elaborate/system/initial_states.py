@@ -19,7 +19,7 @@ from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import bottom_up, substitute, subterms
+from quorate.language.traverse import bottom_up, freshened, substitute, subterms
 
 
 def has_any(symbols: Symbols, role: Role | None, tree: s.ExprTree) -> bool:
@@ -45,7 +45,7 @@ def starts_with_any(symbols: Symbols, role: Role, name: str) -> bool:
 
 def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, scope: Scope) -> ir.Expr:
     """The condition that a value of this type agrees with an initial value, in which `any` matches everything."""
-    value, span = replace(ex.symbols.fresh_copy(value), type=value_of(type_)), tree.span
+    value, span = replace(freshened(value), type=value_of(type_)), tree.span
     match tree, type_:
         case _ if not has_any(ex.symbols, scope.role, tree):
             return ir.Binary("==", value, ex.check(tree, type_, scope), type=t.Bool(), span=span)
@@ -65,7 +65,7 @@ def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, sc
             isinstance(case := ex.symbols.lookup(word), EnumValue) and case.type == type_
         ):
             types = unions.parameters(ex, case, word, len(arguments), span)
-            binders = [ex.symbols.fresh("field", each, span) for each in types]
+            binders = [ir.Binder("field", each, None, span) for each in types]
             tests = [matches(ex, local(b, span), b.type, a, scope) for b, a in zip(binders, arguments, strict=True)]
             same = build.compare(value, "==", unions.construct(ex, case, [local(b, span) for b in binders], span))
             return build.quantified("exists", binders, build.all_of([*tests, same]))
@@ -114,7 +114,7 @@ class InitialStates:
         if len(uses) < 2:
             return self._inserted(send.value, values)
         # Queues are read several times. Without a parameter for them, the value would grow exponentially.
-        name, before = f"initial send {number}", self.symbols.fresh("before", uses[0].type, send.span)
+        name, before = f"initial send {number}", ir.Binder("before", uses[0].type, None, send.span)
         body = self._inserted(send.value, {**values, send.variable: build.use(before)})
         self.symbols.derived[name] = ir.DefinitionDecl(name, send.span, (before,), before.type, body)
         return ir.Call(name, (values[send.variable],), type=before.type, span=send.span)
@@ -125,15 +125,15 @@ class InitialStates:
 
         def inserted(part: ir.Expr) -> ir.Expr:
             if isinstance(part, ir.Read):
-                return symbols.fresh_copy(values.get(part.name, part))
+                return freshened(values.get(part.name, part))
             if not isinstance(part, ir.Call) or symbols.reads(symbols.definition(part.name).body).isdisjoint(values):
                 return part
             called = symbols.definition(part.name)
             arguments = {binder.uid: each for binder, each in zip(called.parameters, part.arguments, strict=True)}
-            body = symbols.fresh_copy(substitute(self._inserted(called.body, values), arguments))
-            tests = [generated.evaluated(symbols, x) for x in part.arguments]
+            body = freshened(substitute(self._inserted(called.body, values), arguments))
+            tests = [generated.evaluated(x) for x in part.arguments]
             # The arguments must be defined even if the body does not use them.
-            branches = body, symbols.fresh_copy(body)
+            branches = body, freshened(body)
             return ir.If(build.all_of(tests), *branches, type=part.type, span=part.span) if tests else body
 
         return bottom_up(expr, inserted)

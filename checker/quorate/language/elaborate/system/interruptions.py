@@ -101,15 +101,15 @@ class Interruptions:
         node = step.parameters[0]
         _, moved = Rounds(self.symbols).turn(self.role, build.use(node) if step.kind != "on" else None)
         uids: dict[int, int] = {}
-        choices = renamed_body([ir.Pick(binder, None, span) for binder in step.parameters], uids, self.symbols.uids)
+        choices = renamed_body([ir.Pick(binder, None, span) for binder in step.parameters], uids)
         uids[fault.parameters[0].uid] = uids[node.uid]
         return replace(
             fault,
             name=f"{fault.name} {where}",
             span=span,
             parameters=tuple(choice.binder for choice in choices if isinstance(choice, ir.Pick)),
-            body=renamed_body((*start, *moved, *fault.body), uids, self.symbols.uids),
-            ghost_updates=renamed_body(fault.ghost_updates, uids, self.symbols.uids),
+            body=renamed_body((*start, *moved, *fault.body), uids),
+            ghost_updates=renamed_body(fault.ghost_updates, uids),
             message=step.message,
             interrupts=step.kind,
         )

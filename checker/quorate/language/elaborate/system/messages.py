@@ -23,7 +23,7 @@ from quorate.language.ir import build
 from quorate.language.passes.peeks import peeks_at_repeated_lies
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.idioms import unused_names
-from quorate.language.traverse import reached
+from quorate.language.traverse import freshened, reached
 from quorate.source import Span, replacing
 
 
@@ -85,8 +85,8 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
             decl = declared(ex, word)
             fields = (None,) * len(decl.layout)
         case (argument,) if isinstance((one := ex.value(argument, scope)).type, t.Message):
-            decl, fresh_copy = ex.symbols.messages[one.type.name], ex.symbols.fresh_copy
-            fields = tuple(ir.FieldOf(fresh_copy(one), f, type=value_of(of), span=one.span) for f, of in decl.layout)
+            decl = ex.symbols.messages[one.type.name]
+            fields = tuple(ir.FieldOf(freshened(one), f, type=value_of(of), span=one.span) for f, of in decl.layout)
         case _:
             hint = "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"
             ex.report.error("Q0422", "`copies` counts messages in transit", tree.span, hint)
@@ -157,8 +157,8 @@ def _some(
     ex: Expressions, decl: ir.MessageDecl, messages: ir.Expr, fields: tuple[ir.Expr | None, ...], span: Span
 ) -> ir.Expr:
     """The condition that one of the messages has these fields. They are evaluated even if there is no message."""
-    partial = [generated.evaluated(ex.symbols, value) for value in fields if value and not total(ex.symbols, value)]
-    one = ex.symbols.fresh("message", t.Message(decl.name), span, messages)
+    partial = [generated.evaluated(value) for value in fields if value and not total(ex.symbols, value)]
+    one = ir.Binder("message", t.Message(decl.name), messages, span)
     tests = [
         build.compare(ir.FieldOf(type=value_of(type_), span=span, operand=build.use(one), field=name), "==", value)
         for (name, type_), value in zip(decl.layout, fields, strict=True)
@@ -215,7 +215,7 @@ def at_once(symbols: Symbols, statements: list[ir.Statement]) -> list[ir.Stateme
     match statements:
         case [ir.Assign(transit) as put, ir.Assign(_, ir.Binary("union", _, new) as more, span) as record]:
             if transit in symbols.reads(new):
-                name = symbols.fresh("messages", new.type, span)
+                name = ir.Binder("messages", new.type, None, span)
                 return [ir.Let(name, new, span), put, replace(record, value=replace(more, right=build.use(name)))]
         case _:
             pass

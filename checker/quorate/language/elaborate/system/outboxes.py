@@ -137,16 +137,16 @@ class Outbox(Networking):
         """For each kind of messages, the step that syncs the disk and sends one that waits."""
         for decl in self._kinds():
             span = self.role.queued[decl.name]
-            parameters = [self.symbols.fresh("self", self.role.type, span)]
+            parameters = [ir.Binder("self", self.role.type, None, span)]
             node = build.use(parameters[0])
             body = generated.working(self.symbols, node)
             if self._in_order(decl):
                 assert decl.receiver is not None
-                parameters.append(self.symbols.fresh("to", decl.receiver, span))
+                parameters.append(ir.Binder("to", decl.receiver, None, span))
                 domain = self.deliverable(decl, build.use(parameters[1]), span)
             else:
                 domain = self.waiting(decl, node)
-            parameters.append(self.symbols.fresh("m", t.Message(decl.name), span, domain))
+            parameters.append(ir.Binder("m", t.Message(decl.name), domain, span))
             message = build.use(parameters[-1])
             if self._in_order(decl):
                 body.append(ir.Require(build.compare(build.sender(decl, message), "==", node), span))
@@ -168,7 +168,7 @@ class Outbox(Networking):
         less = build.set_operation("minus", own, messages_of(message, None, span))
         if not self.of(decl).abstract:
             return [build.assign_at(queued, node, less)]
-        another = self.symbols.fresh("another", t.Bool(), span)
+        another = ir.Binder("another", t.Bool(), None, span)
         left = ir.If(type=own.type, span=span, condition=build.use(another), then=own, otherwise=less)
         return [ir.Pick(another, None, span), build.assign_at(queued, node, left)]
 

@@ -15,6 +15,7 @@ from quorate.language.elaborate.steps import Steps, full_name
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import freshened
 from quorate.support.frozen import frozen
 
 
@@ -39,7 +40,7 @@ class StepPatterns:
                 where, part = self._selection(pattern, same, scope, "`taken`")
                 if part is not None and not is_about_steps(part):
                     part = ir.Old(part, type=part.type, span=part.span)
-                guards = () if part is None and total(symbols, where) else map(symbols.fresh_copy, conditions)
+                guards = () if part is None and total(symbols, where) else map(freshened, conditions)
                 found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where]), part))
         return tuple(found)
 
@@ -59,7 +60,7 @@ class StepPatterns:
 
         def for_the_names(*tests: ir.Expr | None) -> ir.Expr:
             formula = build.all_of([*filter(None, (condition, *tests))])
-            return ex.symbols.fresh_copy(build.quantified("exists", binders, formula) if binders else formula)
+            return freshened(build.quantified("exists", binders, formula) if binders else formula)
 
         found: list[tuple[str, ir.Fairness]] = []
         for pattern, action in zip(item.steps, actions, strict=True):

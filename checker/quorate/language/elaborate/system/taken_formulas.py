@@ -19,7 +19,7 @@ from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.ir import build
 from quorate.language.refinement.steps import enumerated_step
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import substitute
+from quorate.language.traverse import freshened, substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -87,7 +87,7 @@ class TakenFormulas:
                     rest = [build.quantified("exists", (replace(line.binder, domain=domain),), build.all_of(rest))]
             stay = [build.compare(read, "==", _old(read)) for name, read in now.items() if name not in assigned]
             change = [build.compare(read, "!=", _old(read)) for name, read in now.items() if name in assigned]
-            yield self.ex.symbols.fresh_copy(build.all_of([*stay, build.any_of(change), *rest]))
+            yield freshened(build.all_of([*stay, build.any_of(change), *rest]))
 
     def _refusal(self, what: str, span: Span) -> Failed:
         hint = "use a range of integers in place of the order"

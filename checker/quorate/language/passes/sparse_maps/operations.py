@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
@@ -19,8 +19,8 @@ class Operations:
     `within` gives the conditions that a value is in the ranges of a type.
     """
 
-    def __init__(self, uids: Iterator[int], within: Callable[[ir.Expr, t.Type], tuple[ir.Expr, ...]]) -> None:
-        self._uids, self._within = uids, within
+    def __init__(self, within: Callable[[ir.Expr, t.Type], tuple[ir.Expr, ...]]) -> None:
+        self._within = within
         self.definitions: dict[tuple[str, t.Entry], ir.DefinitionDecl] = {}
 
     def keys(self, whole: ir.Expr, span: Span) -> ir.Expr:
@@ -29,7 +29,7 @@ class Operations:
 
     def total(self, bag: ir.Expr, initial: ir.Expr, span: Span) -> ir.Expr:
         """The sum of all values, without a lookup for each."""
-        each, so_far = self._each(bag), ir.Binder("sum", next(self._uids), t.Int(), None, span)
+        each, so_far = self._each(bag), ir.Binder("sum", t.Int(), None, span)
         more = ir.Binary("+", build.use(so_far), _field(each, "value"), type=t.Int(), span=span)
         return ir.Fold("sum", (each, so_far), initial, None, more, type=t.Int(), span=span)
 
@@ -71,7 +71,7 @@ class Operations:
     def _call(self, name: str, body: Callable[..., ir.Expr], entry: t.Entry, span: Span, **given: ir.Expr) -> ir.Expr:
         if (name, entry) not in self.definitions:
             types: dict[str, t.Type] = {"entries": t.Set(entry), "key": t.erased(entry.key), "value": entry.value}
-            parameters = tuple(ir.Binder(each, next(self._uids), types[each], None, span) for each in given)
+            parameters = tuple(ir.Binder(each, types[each], None, span) for each in given)
             value = body(*map(build.use, parameters))
             unique = f"map {name} {len(self.definitions) + 1}"
             self.definitions[name, entry] = ir.DefinitionDecl(unique, span, parameters, value.type, value)
@@ -86,8 +86,8 @@ class Operations:
         """The value, or for a complete map the entry as an option. At most one entry matches, in any order."""
         each, entry, span = self._each(whole), _entry(whole), whole.span
         value = ir.Lift(build.use(each), type=t.Option(entry), span=span) if entry.complete else _field(each, "value")
-        found = ir.Binder("found", next(self._uids), value.type, None, span)
-        absent, matches = default(value.type, self._uids, span), build.compare(_field(each, "key"), "==", key)
+        found = ir.Binder("found", value.type, None, span)
+        absent, matches = default(value.type, span), build.compare(_field(each, "key"), "==", key)
         return ir.Fold("fold", (each, found), absent, matches, value, type=value.type, span=span)
 
     def _with_at(self, whole: ir.Expr, key: ir.Expr, value: ir.Expr) -> ir.Expr:
@@ -99,10 +99,10 @@ class Operations:
         return build.set_operation("union", others, new)
 
     def _is_stored(self, value: ir.Expr) -> ir.Expr:
-        return build.compare(value, "!=", default(value.type, self._uids, value.span))
+        return build.compare(value, "!=", default(value.type, value.span))
 
     def _each(self, whole: ir.Expr) -> ir.Binder:
-        return ir.Binder("entry", next(self._uids), _entry(whole), whole, whole.span)
+        return ir.Binder("entry", _entry(whole), whole, whole.span)
 
 
 def _entry(whole: ir.Expr) -> t.Entry:

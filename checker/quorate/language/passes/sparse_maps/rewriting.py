@@ -6,7 +6,7 @@ its condition is false. Without such a set, it goes through all keys.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
 from functools import partial, reduce
 from typing import Any, TypeVar, cast
@@ -28,10 +28,10 @@ _T = TypeVar("_T")
 class Rewriting:
     """`stored` has the erased types of the maps to replace, each with whether it is `Entry.complete`."""
 
-    def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool], uids: Iterator[int]) -> None:
-        self._stored, self._uids, self._analysis = stored, uids, Analysis(spec)
+    def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool]) -> None:
+        self._stored, self._analysis = stored, Analysis(spec)
         self._keys = {each.key for each in stored if isinstance(each, t.Map)}
-        self.operations = Operations(uids, self._within)
+        self.operations = Operations(self._within)
         self._known = self._known_keys(spec)
         self._spec = spec  # the ends of ranges in records can have lookups
         self._spec = replace(spec, records=self.of(spec.records))
@@ -91,11 +91,11 @@ class Rewriting:
                 candidates = self._not_false(expr.where or expr.body, key)
         if not candidates:
             return None
-        key = replace(self.of(key), domain=freshened(self._unless_no_key(_union(candidates), key, expr), self._uids))
+        key = replace(self.of(key), domain=freshened(self._unless_no_key(_union(candidates), key, expr)))
         return replace(expr, binders=(key,), where=self.of(expr.where), body=self.of(expr.body))
 
     def _within(self, key: ir.Expr, type_: t.Type) -> tuple[ir.Expr, ...]:
-        return tuple(freshened(test, self._uids) for test in within(key, type_, self._spec, self._uids))
+        return tuple(freshened(test) for test in within(key, type_, self._spec))
 
     def _map(self, expr: ir.MapOf) -> ir.Expr:
         type_, key = self.of(expr.type), self.of(expr.binder)
@@ -105,7 +105,7 @@ class Rewriting:
             if not candidates:
                 return build.set_of(type_, (), expr.span)
             domain = self._unless_no_key(_union(candidates), expr.binder, expr.body)
-            key = replace(key, domain=freshened(domain, self._uids))
+            key = replace(key, domain=freshened(domain))
         return self.operations.map_of(type_, key, self.of(expr.body), expr.span)
 
     # --- checks of keys
@@ -161,7 +161,7 @@ class Rewriting:
 
     def _unless_no_key(self, keys: ir.Expr, key: ir.Binder, origin: ir.Expr) -> ir.Expr:
         """A set that is made of parts of `origin`. A loop over an empty key type evaluates none of them."""
-        tests = inhabited(self.of(key.type), self._spec, self._uids, keys.span)
+        tests = inhabited(self.of(key.type), self._spec, keys.span)
         if not tests or self._has_total_operands(origin, key):
             return keys
         nothing = ir.SetLiteral((), type=keys.type, span=keys.span)
@@ -194,7 +194,7 @@ class Rewriting:
 
     def _of_type(self, items: ir.Expr, type_: t.Type) -> ir.Expr:
         """The items whose integers are in the ranges of the type."""
-        each = ir.Binder("key", next(self._uids), t.erased(type_), items, items.span)
+        each = ir.Binder("key", t.erased(type_), items, items.span)
         tests = self._within(build.use(each), type_)
         return build.where(each, build.all_of(tests)) if tests else items
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from itertools import count
 from typing import assert_never
 
 from quorate.language import ir
@@ -14,7 +13,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.ir import build
 from quorate.language.passes.sparse_maps.rewriting import Rewriting
-from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
+from quorate.language.traverse import bottom_up, everything, freshened
 from quorate.source import Diagnostic, Span, SpecError
 
 
@@ -25,7 +24,7 @@ def with_sparse_maps(spec: ir.Spec) -> ir.Spec:
     """
     stored = _wanted(spec)
     while stored:
-        rewriting = Rewriting(spec, stored, unused_uids(spec))
+        rewriting = Rewriting(spec, stored)
         new = rewriting.of(spec)
         new = replace(new, definitions=(*rewriting.operations.definitions.values(), *new.definitions))
         types = {each.type for each in _enumerated(new)}
@@ -55,9 +54,8 @@ def rewrite_expression(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
     entries = {part.item for part in everything(spec) if isinstance(part, t.Set) and isinstance(part.item, t.Entry)}
     if not entries:
         return expr
-    uids = unused_uids((spec, expr))
-    rewriting = Rewriting(spec, {t.erased(_as_written(t.Set(each))): each.complete for each in entries}, uids)
-    expr = rewriting.of(freshened(expr, uids))
+    rewriting = Rewriting(spec, {t.erased(_as_written(t.Set(each))): each.complete for each in entries})
+    expr = rewriting.of(freshened(expr))
     for each in _enumerated(expr):
         if any(isinstance(part, t.Entry) for part in t.types_in(each.type, spec)):
             message = f"`{each.name}` cannot take every value of `{t.show(each.type)}`, because its maps are sparse"
@@ -67,13 +65,13 @@ def rewrite_expression(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
     def unfolded(part: ir.Expr) -> ir.Expr:
         if not isinstance(part, ir.Call) or part.name not in own.definitions:
             return part
-        body = own.unfolded(part, uids)  # it may not evaluate the arguments
+        body = own.unfolded(part)  # it may not evaluate the arguments
         strict = [
             build.compare(each, "==", each) for each in part.arguments if not isinstance(each, ir.Local | ir.Read)
         ]
         return ir.If(build.all_of(strict), body, body, type=part.type, span=part.span) if strict else body
 
-    return freshened(bottom_up(expr, unfolded), uids)
+    return freshened(bottom_up(expr, unfolded))
 
 
 def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
@@ -102,7 +100,7 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
 def _may_lack_values(key: t.Type, spec: ir.Spec) -> bool:
     """Whether a map within a key has values of a range that can be empty. A set of entries would not show this."""
     values = (part.value for part in t.types_in(key, spec) if isinstance(part, t.Map))
-    return any(inhabited(each, spec, count(), spec.span) for each in values)
+    return any(inhabited(each, spec, spec.span) for each in values)
 
 
 _COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)

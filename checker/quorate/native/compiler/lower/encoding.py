@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Sequence
-from dataclasses import field
 from functools import cached_property
 
 from quorate.interpret.domains import Domains, Value
@@ -37,7 +35,6 @@ class Encoding:
     shapes: sh.Shapes
     layout: Layout
     analysis: Analysis
-    uids: itertools.count[int] = field(default_factory=lambda: itertools.count(-(1 << 40), -1))
 
     @cached_property
     def protection(self) -> Protection:

@@ -213,7 +213,7 @@ class _Plan:
 def _opened(lower: Lowering, guard: ir.Expr) -> ir.Expr:
     """The guard, with the body of the definition if it is a call with simple arguments."""
     while isinstance(guard, ir.Call) and all(isinstance(a, ir.Local | ir.Const) for a in guard.arguments):
-        guard = lower.encoding.analysis.unfolded(guard, lower.encoding.uids)
+        guard = lower.encoding.analysis.unfolded(guard)
     return guard
 
 

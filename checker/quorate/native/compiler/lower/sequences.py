@@ -230,7 +230,7 @@ def change(lower: Lowering, to: c.Term, at: c.Term, shape: sh.Shape, expr: Netwo
             return (add_item(to, at, shape, lower.fitted(lower.value(message), shape.item)),)
         case ir.BagWithAll(messages=messages):
             assert isinstance(messages.type, ty.Set)
-            binder = ir.Binder("m", next(lower.encoding.uids), messages.type.item, messages, messages.span)
+            binder = ir.Binder("m", messages.type.item, messages, messages.span)
             openings, new = elements(lower, messages, binder)
             return nested(openings, (add_item(to, at, shape, lower.fitted(new, shape.item)),))
         case ir.BagWithout(message=message):

@@ -41,7 +41,7 @@ def set_of(lower: Lowering, expr: ir.SetOf) -> Lowered:
 def materialized(lower: Lowering, expr: ir.BagItems | ir.Heads | ir.Interval | ir.Subsets) -> Lowered:
     """A set for which `choices.elements` has a loop."""
     assert isinstance(expr.type, ty.Set)
-    binder = ir.Binder("item", next(lower.encoding.uids), expr.type.item, expr, expr.span)
+    binder = ir.Binder("item", expr.type.item, expr, expr.span)
     item = ir.Local(type=binder.type, span=expr.span, name="item", uid=binder.uid)
     return set_of(lower, ir.SetOf((binder,), None, item, type=expr.type, span=expr.span))
 
