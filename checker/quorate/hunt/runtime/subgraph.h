@@ -9,8 +9,10 @@
 
 #define GROUP_BITS 18
 
+#include "liveness/fair_graph.h"
 #include "liveness/fair_search.h"
 #include "novelty.h"
+#include "walks/walk.h"
 
 /* A clause for one choice of its names. Formulas are given as findings. */
 typedef struct {

@@ -13,7 +13,7 @@
 #include "model.h"
 #include "renamings.h"
 
-#ifndef GROUP_BITS
+#ifndef GROUP_BITS /* the including file may choose fewer */
 #define GROUP_BITS 20 /* a group is its place in a table of keys; 0: not fair */
 #endif
 #define GROUPS (1u << GROUP_BITS)
@@ -90,10 +90,13 @@ static void fail(FairGraph *g, uint32_t status)
     __atomic_compare_exchange_n(&g->status, &none, status, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED);
 }
 
-/* The file that builds the graph defines these. */
-static bool going(FairGraph *g);                                        /* whether to continue */
-static void abandon(FairGraph *g);                                      /* there are too many groups */
-static int compare_contents(const FairGraph *g, uint32_t s, uint32_t t); /* an order of the states */
+/* --- functions that the including file defines ------------------------------------------------------------------------ */
+
+/* Whether to continue. It must be false once the status is not FOUND_NONE, and may call `fail` for a limit. */
+static bool going(FairGraph *g);
+
+/* Stop all threads that add steps, because there are too many groups. The status is already set. */
+static void abandon(FairGraph *g);
 
 /* --- groups --------------------------------------------------------------------------------------------------------- */
 

@@ -3,8 +3,12 @@
 #define FAIR_PATHS_H
 
 #include "fair_graph.h"
+#include "renamings.h"
 
 #include <stdlib.h>
+
+/* The including file defines this: a total order of the states, as for `qsort`, that threads do not affect. */
+static int compare_contents(const FairGraph *g, uint32_t s, uint32_t t);
 
 static _Thread_local const FairGraph *sorting;
 

@@ -2,6 +2,7 @@
 #ifndef FAIR_SEARCH_H
 #define FAIR_SEARCH_H
 
+#include "fair_graph.h"
 #include "fair_paths.h"
 #include "symmetric_loops.h"
 

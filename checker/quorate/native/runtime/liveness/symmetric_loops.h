@@ -5,10 +5,13 @@
 #if defined SORTS && !defined SYMMETRIC_LOOPS_H
 #define SYMMETRIC_LOOPS_H
 
+#include "fair_graph.h"
 #include "fair_paths.h"
+#include "renamings.h"
 #include "search.h"
 
-static void state_on_path(const FairGraph *g, uint32_t place, State *state); /* of the kernel */
+/* The including file defines this: write the state at a place of the path, with the names that it has in the run. */
+static void state_on_path(const FairGraph *g, uint32_t place, State *state);
 
 /* A group that a search follows to a state, with the names of this state. `edge` leads there from the lead `before`.
  * `other` is another lead in the same state, or NONE. */

@@ -11,6 +11,11 @@
 #define ALONE_H
 
 #include "components.h"
+#include "containers/memory.h"
+#include "containers/table.h"
+#include "model_calls.h"
+#include "nodes.h"
+#include "search.h"
 
 typedef struct {
     Local *local;

@@ -13,7 +13,11 @@
 #ifndef CLASSES_H
 #define CLASSES_H
 
+#include "containers/memory.h"
+#include "containers/table.h"
+#include "model_calls.h"
 #include "nodes.h"
+#include "search.h"
 
 /* A local state in Tarjan's algorithm. */
 typedef struct {

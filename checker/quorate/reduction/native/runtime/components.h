@@ -12,8 +12,12 @@
 #ifndef COMPONENTS_H
 #define COMPONENTS_H
 
+#include "containers/memory.h"
+#include "containers/table.h"
 #include "counters.h"
+#include "model_calls.h"
 #include "nodes.h"
+#include "search.h"
 
 /* A draft is the key of a component that is being built: the address of its local state, then its inbox. */
 HOT Words *begin_draft(Worker *w, Words *draft, const Local *local)

@@ -8,6 +8,7 @@
 #define COUNTERS_H
 
 #include "model_calls.h"
+#include "search.h"
 
 HOT uint64_t ordered_counters(const Task *task)
 {

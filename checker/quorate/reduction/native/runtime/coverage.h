@@ -13,7 +13,15 @@
 #ifndef COVERAGE_H
 #define COVERAGE_H
 
+#include "components.h"
+#include "containers/memory.h"
+#include "containers/table.h"
+#include "counters.h"
 #include "expansion.h"
+#include "model_calls.h"
+#include "nodes.h"
+#include "search.h"
+#include "store.h"
 
 #define SAMPLE_WORDS (MOST_SAMPLES / 64)
 #define BUCKETS_AT_ONCE 256 /* for one thread; more need the shared cursor less often, but divide the work less evenly */

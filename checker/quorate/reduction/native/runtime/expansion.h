@@ -12,7 +12,13 @@
 #ifndef EXPANSION_H
 #define EXPANSION_H
 
+#include "components.h"
+#include "containers/memory.h"
+#include "containers/table.h"
 #include "goals.h"
+#include "model_calls.h"
+#include "nodes.h"
+#include "search.h"
 #include "store.h"
 
 /* Add the members that silent steps with the centre lead to, from the one at this position. */

@@ -17,6 +17,10 @@
 #define GOALS_H
 
 #include "components.h"
+#include "containers/memory.h"
+#include "containers/table.h"
+#include "model_calls.h"
+#include "search.h"
 #include "summaries.h"
 
 #define ALL_NODES UINT64_MAX

@@ -13,7 +13,10 @@
 #ifndef NODES_H
 #define NODES_H
 
+#include "containers/memory.h"
+#include "containers/table.h"
 #include "model_calls.h"
+#include "search.h"
 
 /* --- images --------------------------------------------------------------------------------------------------------- */
 

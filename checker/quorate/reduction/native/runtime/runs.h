@@ -11,7 +11,12 @@
 #ifndef RUNS_H
 #define RUNS_H
 
+#include "components.h"
+#include "containers/memory.h"
 #include "expansion.h"
+#include "model_calls.h"
+#include "nodes.h"
+#include "search.h"
 
 typedef struct {
     size_t cause; /* the step that first sent the message that this one handles; 0 if there is none */

@@ -12,6 +12,8 @@
  * - The *closure* of a component has all that silent steps lead to. A stored state stands for the product of these.
  * - An *image* is the result of a renaming of the symmetric sorts.
  * - A *round* is one search with fixed *classes* of equivalent messages (classes.h, search.c).
+ *
+ * The other headers get interface.h, model.h, values.h and vector.h through this one. They need nothing from search.c.
  */
 #ifndef SEARCH_H
 #define SEARCH_H
@@ -22,6 +24,7 @@
 #include <stdlib.h>
 
 #include "interface.h"
+#include "model.h"
 #include "values.h"
 #include "vector.h"
 

@@ -12,6 +12,12 @@
 #ifndef REDUCED_STORE_H
 #define REDUCED_STORE_H
 
+#include "components.h"
+#include "containers/memory.h"
+#include "containers/table.h"
+#include "counters.h"
+#include "model_calls.h"
+#include "search.h"
 #include "symmetry.h"
 
 typedef struct {

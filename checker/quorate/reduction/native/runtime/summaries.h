@@ -10,7 +10,9 @@
 #ifndef SUMMARIES_H
 #define SUMMARIES_H
 
-#include "model_calls.h"
+#include "containers/memory.h"
+#include "containers/table.h"
+#include "search.h"
 
 #define SUMMARY_CHAINS ((size_t)1 << 16)
 #define MOST_SUMMARY_WORDS ((size_t)1 << 22)

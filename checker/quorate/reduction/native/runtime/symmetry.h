@@ -11,6 +11,10 @@
 #define REDUCED_SYMMETRY_H
 
 #include "components.h"
+#include "containers/memory.h"
+#include "model_calls.h"
+#include "nodes.h"
+#include "search.h"
 
 #define CACHED_RENAMINGS (1 << 16) /* entries of each cache of a thread; more save renamings, and cost memory */
 

@@ -8,6 +8,7 @@
 #ifndef QUEUE_H
 #define QUEUE_H
 
+#include "../search.h"
 #include "memory.h"
 
 /* A thread that takes more states at once needs the lock less often, but follows the priorities less closely. */

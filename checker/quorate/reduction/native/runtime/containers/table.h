@@ -11,6 +11,7 @@
 #ifndef TABLE_H
 #define TABLE_H
 
+#include "../search.h"
 #include "memory.h"
 
 /* A value that is only a key. */
