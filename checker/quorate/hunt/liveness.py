@@ -91,9 +91,8 @@ class _Graph:
 
     def walker(self, starts: Sequence[State]) -> FairWalker:
         if self._walker is None or self._walker.program.capacity < self._capacity:
-            self._walker = FairWalker.compiled(
-                Problem(self.interpreter, tuple(self.goals.goals)), self._capacity, starts
-            )
+            problem = Problem(self.interpreter, tuple(self.goals.goals))
+            self._walker = FairWalker.compiled(problem, self._capacity, starts)
             self.step_work = step_work(self._walker.program)
         return self._walker
 

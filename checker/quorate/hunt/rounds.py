@@ -230,10 +230,9 @@ class _Hunter:
             return End.COMPLETE
         if result.ending is SearchEnd.MEMORY and not result.steps:
             return End.MEMORY
-        if (
-            result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()
-        ) and self.walker.program.capacity < MOST_CAPACITY:
-            self._compile(2 * self.walker.program.capacity)
+        capacity = self.walker.program.capacity
+        if (result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()) and capacity < MOST_CAPACITY:
+            self._compile(2 * capacity)
         return None
 
     def _needs_longer_lists(self) -> bool:

@@ -295,11 +295,11 @@ def _found(problem: Problem, program: Program, library: Library, search: SearchR
             found.append(Found(subject, ()))
             continue
         depth, is_step = finding
-        capacity = depth + 1 + is_step
+        length = depth + 1 + is_step
         if subject == problem.target and isinstance(search, Search):
-            runs = list(search.runs_to_target(number, capacity))
+            runs = list(search.runs_to_target(number, length))
         else:
-            runs = [search.run_to(number, capacity)]
+            runs = [search.run_to(number, length)]
         for packed in runs:
             if program.sorts and program.view is None:
                 # If a step violates a step property, the state after it is not canonical yet.

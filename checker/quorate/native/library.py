@@ -333,8 +333,8 @@ class Search:
     def spread(self, numbers: range, masks: Sequence[bytes], sketches: int) -> None:
         """Add the states with these numbers to the sketches at an address, after the search; see spread.h."""
         first, end, joined = ctypes.c_uint64(numbers.start), ctypes.c_uint64(numbers.stop), _words(b"".join(masks))
-        capacity = _words(masks[0])
-        self._c.search_spread(self._search, first, end, joined, len(masks) - 1, ctypes.c_void_p(sketches), capacity)
+        scratch = _words(masks[0])  # for one state
+        self._c.search_spread(self._search, first, end, joined, len(masks) - 1, ctypes.c_void_p(sketches), scratch)
 
     def successors(self, packed: bytes, most: int) -> set[bytes] | None:
         """The canonical states after the steps from any state, or None if there are more than `most` steps.

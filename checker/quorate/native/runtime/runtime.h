@@ -70,9 +70,9 @@ uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t capacity);
 void search_counts(const Search *search, uint64_t *taken, uint64_t *discovered, uint64_t *bounds);
 void search_finding(const Search *search, uint32_t finding, Finding *out);
 /* Write the run to a finding into `states`: `depth + 1` packed states (one more for a step) of `state_bytes` bytes
- * each. Returns their number, 0 if there is no run or it has more than `capacity` states, and -1 if there is no memory. With
- * symmetry, all states are canonical, except for the state after the step of a finding. The result does not depend on the
- * number of threads. */
+ * each. Returns their number, 0 if there is no run or it has more than `capacity` states, and -1 if there is no memory.
+ * With symmetry, all states are canonical, except for the state after the step of a finding. The result does not depend
+ * on the number of threads. */
 int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t capacity);
 /* Let `search_trace` lead to another witness of the finding with STOP_TARGET: the least MOST_WITNESSES states that show
  * it are numbered from 0. Returns false if there is no witness with this number. */
@@ -83,8 +83,8 @@ const uint64_t *search_samples(const Search *search);
 bool search_has(const Search *search, const uint64_t *state); /* after the search: whether it has stored the state */
 /* After the search: write the stored state with a number. Returns false if there is none, or only its hash is stored. */
 bool search_state(const Search *search, uint64_t number, uint64_t *state);
-/* Write the canonical states after the steps from any state into `out`, at most `capacity`. Returns the number of all. Steps
- * to the same state may be missing. The search must be one that never runs. */
+/* Write the canonical states after the steps from any state into `out`, at most `capacity`. Returns the number of all.
+ * Steps to the same state may be missing. The search must be one that never runs. */
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t capacity);
 /* Continue with other code for the same model, also while the search runs. So a search can start with code that was
  * compiled quickly. `other` belongs to a library that was compiled from the same text and macros with more

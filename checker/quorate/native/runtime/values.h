@@ -203,7 +203,8 @@ SHARED void list_remove(uint64_t *w, unsigned at, unsigned head, unsigned width,
 }
 
 /* Add an item to a set (unless it is there), to a bag, or to the end of a queue; false if the list is full. */
-HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
+HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
+                 const uint64_t *item, unsigned start)
 {
     unsigned position = list_seek(w, at, head, width, item, start);
     return list_at(w, at, head, width, position, item, start)
@@ -211,8 +212,8 @@ HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsign
 }
 
 /* Like `set_put`, for the entries of a map. A model has many such calls, and most of them add the greatest item. */
-static __attribute__((noinline, unused)) bool
-entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
+static __attribute__((noinline, unused)) bool entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width,
+                                                        unsigned capacity, const uint64_t *item, unsigned start)
 {
     unsigned count = (unsigned)load(w, at, head), end = at + head + count * width;
     if (count >= capacity || (count > 0 && compare_rows(w, end - width, item, start, width) >= 0))
@@ -222,12 +223,14 @@ entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capa
     return true;
 }
 
-HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
+HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
+                 const uint64_t *item, unsigned start)
 {
     return list_insert(w, at, head, width, capacity, list_seek(w, at, head, width, item, start), item, start);
 }
 
-HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item, unsigned start)
+HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
+                   const uint64_t *item, unsigned start)
 {
     return list_insert(w, at, head, width, capacity, (unsigned)load(w, at, head), item, start);
 }

@@ -2,7 +2,7 @@
  *
  * Their memory belongs to an `owner`, such as a worker or a walk. A file that uses them defines
  *     void *enlarged(Owner *owner, void *items, size_t *capacity, size_t needed, size_t size)
- * which returns a copy of the `capacity` items with space for at least `needed`, and sets `capacity`. If there is no memory, it
+ * which returns a copy of the items with space for at least `needed`, and updates `capacity`. If there is no memory, it
  * does not return.
  */
 #ifndef VECTOR_H

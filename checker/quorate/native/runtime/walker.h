@@ -36,7 +36,7 @@ struct Worker {
 
     /* Only ever set or increased by the kernel. */
     bool alive;       /* a step other than a fault was computed, so the state is not a deadlock */
-    bool has_error;      /* a step from the state, or `terminal`, is undefined */
+    bool has_error;   /* a step from the state, or `terminal`, is undefined */
     uint64_t cuts;    /* the bounds that disabled a step */
     uint64_t dropped; /* steps that were left out because a list was full */
     uint64_t offers;  /* steps that were offered: a measure of the work */

@@ -115,7 +115,7 @@ class Walker:
 
     @classmethod
     def compiled(cls, problem: Problem, capacity: int, starts: Sequence[State]) -> Self:
-        """The walker with the least `capacity`, doubled as needed, for these states.
+        """The walker for a problem. The `capacity` of its lists is doubled until the start states fit.
 
         Raises Unavailable and SpecError.
         """

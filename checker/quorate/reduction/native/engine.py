@@ -49,12 +49,11 @@ def search(
     require(ALLOWED, problem)
     require(parts.ALLOWED, problem)
     clock, capacity, careful = clock or Stopwatch(), FIRST_CAPACITY, False
+    symmetric = Reductions.SYMMETRY in reductions
     while capacity <= MOST_CAPACITY:
         try:
             with compiling():
-                program = generate(
-                    problem, split, capacity, symmetric=Reductions.SYMMETRY in reductions, careful=careful
-                )
+                program = generate(problem, split, capacity, symmetric=symmetric, careful=careful)
                 description = Description(problem, split, program)
                 task = description.task(careful=careful)
                 libraries = compiled(program.text)

@@ -76,7 +76,8 @@ typedef struct {
 
 static bool is_over(const Search *s)
 {
-    return s->samples->failed || s->samples->work >= s->query->most_work || s->query->result_count == s->query->result_capacity;
+    return s->samples->failed || s->samples->work >= s->query->most_work
+           || s->query->result_count == s->query->result_capacity;
 }
 
 /* --- other states -------------------------------------------------------------------------------------------------- */

@@ -29,7 +29,8 @@ static void sort_level(const FairGraph *g, uint32_t *from, uint32_t count)
 static bool put(FairGraph *g, uint32_t s)
 {
     if (g->path_length == g->path_capacity) {
-        uint32_t capacity = g->path_capacity ? g->path_capacity * 2 : 256, *path = realloc(g->path, capacity * sizeof *path);
+        uint32_t capacity = g->path_capacity ? g->path_capacity * 2 : 256;
+        uint32_t *path = realloc(g->path, capacity * sizeof *path);
         if (!path) fail(g, FAIR_MEMORY);
         if (!path) return false;
         g->path = path;

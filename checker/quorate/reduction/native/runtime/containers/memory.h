@@ -129,8 +129,8 @@ HOT bool is_stamped(const Stamps *stamps, uint32_t number)
 HOT bool stamp(Worker *w, Stamps *stamps, uint32_t number)
 {
     if (number >= stamps->capacity) {
-        size_t capacity = 2 * (size_t)number + 64;
-        stamps->at = copied(w, PRIVATE, stamps->at, stamps->capacity * sizeof *stamps->at, capacity * sizeof *stamps->at);
+        size_t capacity = 2 * (size_t)number + 64, size = sizeof *stamps->at;
+        stamps->at = copied(w, PRIVATE, stamps->at, stamps->capacity * size, capacity * size);
         stamps->capacity = capacity;
     }
     if (stamps->at[number] == stamps->now) return false;
