@@ -9,7 +9,7 @@ import pytest
 import quorate
 from quorate.explore.answer import End
 from quorate.explore.problem import Options
-from quorate.hunt import optimiser, shortening
+from quorate.hunt import rounds, shortening
 from quorate.hunt.hunt import hunt, question_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
 from quorate.native import build
@@ -119,17 +119,17 @@ def test_a_seed_repeats_a_hunt_on_any_number_of_threads():
 @pytest.mark.slow
 def test_a_seed_takes_the_same_steps_with_optimised_code(monkeypatch):
     plan, models = replace(WALKS, seed=5, rounds=6, steps=1_500), []
-    before, look = hunted(plan=plan), optimiser.Optimiser.look
+    before, poll = hunted(plan=plan), rounds._Hunter._poll_optimiser
 
     def at_once(self):
-        models.append(self._walker.model._name)
-        look(self)
-        while self._compilation is not None:
-            look(self)
+        models.append(self.walker.model._name)
+        poll(self)
+        while self.optimiser._compilation is not None:
+            poll(self)
 
-    monkeypatch.setattr(optimiser.Optimiser, "look", at_once)
-    monkeypatch.setattr(optimiser, "LEAST_SECONDS", 0)
-    monkeypatch.setattr(optimiser, "PATIENCE", 0)
+    monkeypatch.setattr(rounds._Hunter, "_poll_optimiser", at_once)
+    monkeypatch.setattr(rounds, "LEAST_PATIENCE", 0)
+    monkeypatch.setattr(rounds, "PATIENCE", 0)
     assert replace(hunted(plan=plan, threads=1), seconds=0) == replace(before, seconds=0)
     assert len(set(models)) == 2
 

@@ -105,23 +105,23 @@ def test_switching_to_optimised_code_does_not_change_the_result(
     assert (unoptimised.end, unoptimised.states) == (End.COMPLETE, 8**6)
 
     adopted: list[bool] = []
-    adopt, look = Search.adopt, engine.SearchWatch.look
+    adopt, poll = Search.adopt, engine.SearchWatch.poll
 
     def record_adoption(search: Search, library: object) -> bool:
         adopted.append(adopt(search, library))  # type: ignore[arg-type]
         return adopted[-1]
 
     def wait_for_compiler(watch: engine.SearchWatch, search: Search) -> None:
-        look(watch, search)
-        if watch.compilation is not None:
-            watch.compilation._process.wait()
-            look(watch, search)
+        poll(watch, search)
+        if watch.optimiser._compilation is not None:
+            watch.optimiser._compilation._process.wait()
+            poll(watch, search)
 
     monkeypatch.setenv("QUORATE_CACHE", str(tmp_path))
     monkeypatch.setattr(engine, "SECONDS_PER_CHARACTER", 0.0)
     monkeypatch.setattr(engine, "EVERY", 0.001)
     monkeypatch.setattr(Search, "adopt", record_adoption)
-    monkeypatch.setattr(engine.SearchWatch, "look", wait_for_compiler)
+    monkeypatch.setattr(engine.SearchWatch, "poll", wait_for_compiler)
     optimised = engine.explore(question, options)
     assert adopted == [True]
     assert summarise(question, replace(optimised, seconds=0.0)) == summarise(
@@ -154,7 +154,7 @@ def test_background_compilation_falls_back_to_untuned_code(wrapper):
     with closing(Compilation(ANSWER)) as compilation:
         while not compilation.done:
             time.sleep(0.01)
-        assert compilation.library().answer() == 42
+        assert compilation.result().answer() == 42
     assert build.kept(ANSWER).answer() == 42 and build.compiler_notes() == ()
 
 

@@ -22,12 +22,11 @@ from quorate.explore.interpreted.simulate import WalkProgress
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.hunt.novelty import NoveltyWalker
-from quorate.hunt.optimiser import Optimiser
 from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
-from quorate.native.build import compiler_notes
-from quorate.native.engine import EVERY, step_work
+from quorate.native.build import Optimiser, compiler_notes
+from quorate.native.engine import EVERY, SECONDS_PER_CHARACTER, step_work
 from quorate.native.kernels import MOST_CAPACITY
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_capacity
@@ -60,6 +59,11 @@ WALK_FACTOR = 3
 
 LEAST_SHORTENING = 1.0
 """The seconds for making runs shorter, if the budget has fewer left."""
+
+PATIENCE = 15
+"""The processor time before the optimiser starts, as a multiple of its own. It saves only 10 to 25 % of a step."""
+LEAST_PATIENCE = 15.0
+"""The same in seconds for a small model, for which the compiler still needs about a second."""
 
 
 @frozen
@@ -153,11 +157,18 @@ class _Hunter:
             self.pending.pop().walking.stop()
         self.walker = NoveltyWalker.compiled(self.question, capacity, self._starts(0))
         self.compilers.close()
-        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker)))
+        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker.optimised)))
+        patience = max(LEAST_PATIENCE, PATIENCE * SECONDS_PER_CHARACTER * len(self.walker.program.text))
+        self.optimise_at = self.clock.processor_seconds + patience
         self.unchanged_since = self.number, self.steps, self.dropped
         free = self.options.budget.memory_left
         self.threads = max(1, min(self.threads, free // ROUND_MEMORY))
         self.memory = min(free // self.threads, self.options.budget.memory or ROUND_MEMORY)
+
+    def _poll_optimiser(self) -> None:
+        """Give later walks the optimised model when it is ready. A seed takes the same steps with both models."""
+        model = self.optimiser.poll(lambda _: self.clock.processor_seconds >= self.optimise_at)
+        self.walker.model = model or self.walker.model
 
     def _advance(self) -> End | None:
         """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""
@@ -169,7 +180,7 @@ class _Hunter:
         if self.options.budget.is_late:
             return End.TIME
         wait(self._running(), EVERY, FIRST_COMPLETED)
-        self.optimiser.look()
+        self._poll_optimiser()
         if self.report is not None:
             counts = [each.walking.counts for each in self.pending]
             states = max([self.states, *(each.states for each in counts)])
@@ -278,7 +289,7 @@ class _Hunter:
             if stops:
                 raise stop_for(stops[0])
             budget.check_time()
-            self.optimiser.look()
+            self._poll_optimiser()
             if self.report is not None:
                 stage = f"shortening a run of {count(length, 'step')}"
                 now = WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage)

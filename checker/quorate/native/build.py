@@ -14,6 +14,7 @@ import shlex
 import shutil
 import tempfile
 import threading
+from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
@@ -196,16 +197,37 @@ class Compilation:
         except OSError as error:
             raise BuildError(f"the compiled library cannot be loaded: {error}") from None
 
-    def library(self) -> ctypes.CDLL | None:
-        """Like `result`, but None if the compiler failed."""
-        with suppress(BuildError):
-            return self.result()
-        return None
-
     def close(self) -> None:
         """End the compiler if it is still running, and delete its files."""
         processes.end(self._process)
         self._scratch.cleanup()
+
+
+class Optimiser:
+    """Compiles a faster library for a running search, in the background. Without `work`, there is nothing to do.
+
+    Call `poll` from time to time, and `close` at the end.
+    """
+
+    def __init__(self, work: Work | None) -> None:
+        self._work = work
+        self._compilation: Compilation | None = None
+
+    def poll(self, is_due: Callable[[Work], bool]) -> ctypes.CDLL | None:
+        """Start the compiler when the work is due. Returns the library once, when it is ready."""
+        with suppress(BuildError):  # the current code is also correct, only slower
+            if self._work is not None and is_due(self._work):
+                work, self._work = self._work, None
+                self._compilation = Compilation(work)
+            if self._compilation is not None and self._compilation.done:
+                with closing(self):
+                    return self._compilation.result()
+        return None
+
+    def close(self) -> None:
+        if self._compilation is not None:
+            self._compilation.close()
+            self._compilation = None
 
 
 def _start_compiler(command: list[str], scratch: Path) -> processes.Process:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import weakref
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Protocol
@@ -21,7 +20,7 @@ from quorate.explore.visited import Visited
 from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.build import BuildError, Compilation, Work, build, compiler_notes, kept
+from quorate.native.build import Optimiser, Work, build, compiler_notes, kept
 from quorate.native.comparison import StoredStates, compare
 from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
@@ -54,7 +53,7 @@ the search.
 LONG = 60_000
 """A program with more characters gains less from optimisation, so its search waits up to three times as long."""
 
-EVERY = 0.1  # seconds between two calls of `SearchWatch.look`
+EVERY = 0.1  # seconds between two calls of `SearchWatch.poll`
 
 
 class SearchResults(StoredStates, Protocol):
@@ -99,7 +98,7 @@ def explore(
                 library, better = libraries(work, options.budget)
         except STOPS as stop:
             return replace(nothing(problem, End.by(stop)), seconds=clock.seconds)
-        watch = SearchWatch(progress, clock, better, options.may_optimise)
+        watch = SearchWatch(progress, clock, Optimiser(better), options.may_optimise)
         answer = (searcher or _search)(problem, options, program, library, watch)
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
@@ -125,9 +124,8 @@ class SearchWatch:
 
     progress: Callable[[Progress], None] | None
     clock: Stopwatch
-    better: Work | None
+    optimiser: Optimiser
     may_optimise: Callable[[Progress], bool] | None = None
-    compilation: Compilation | None = None
     paused: float = 0.0
     """The seconds in which the search has waited for `progress`."""
 
@@ -158,30 +156,22 @@ class SearchWatch:
             if options.count_work is not None:
                 options.count_work(search.counts().transitions * step_work(program))
 
-        def look() -> None:
+        def poll() -> None:
             count()
-            self.look(search)
+            self.poll(search)
 
-        outcome = search.run(look, EVERY)
+        outcome = search.run(poll, EVERY)
         count()
         return outcome
 
-    def look(self, search: Search) -> None:
+    def poll(self, search: Search) -> None:
+        """Report progress, and switch to optimised code when it is ready."""
         self.report(search)
-        if self.better is not None and self._is_due(search, self.better):
-            with suppress(BuildError):  # the current code is also correct, only slower
-                self.compilation = Compilation(self.better)
-            self.better = None
-        if self.compilation is not None and self.compilation.done:
-            made = self.compilation.library()
-            if made is not None:
-                search.adopt(Library(made))
-            self.close()
+        if (library := self.optimiser.poll(partial(self._is_due, search))) is not None:
+            search.adopt(Library(library))
 
     def close(self) -> None:
-        if self.compilation is not None:
-            self.compilation.close()
-        self.compilation = None
+        self.optimiser.close()
 
 
 def step_work(program: Program) -> int:

@@ -21,7 +21,7 @@ from quorate.language import ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.build import FAIR_RUNS, Work, build
+from quorate.native.build import FAIR_RUNS, Optimiser, Work, build
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import bits
 from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings, state_of
@@ -148,7 +148,7 @@ def _explored(
     progress: Callable[[Progress], None] | None,
 ) -> NativeRuns | None:
     """Search with `program` and return the fair runs, or None if a collection exceeds the compiled capacity."""
-    watch = SearchWatch(progress, clock, None)
+    watch = SearchWatch(progress, clock, Optimiser(None))
     try:
         search = library.search(settings(problem, replace(options, depth=None)))
     except OutOfMemory:

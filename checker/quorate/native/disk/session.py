@@ -159,7 +159,7 @@ class DiskSession:
             return empty
         with closing(search), closing(task.watch):
             levels = MemoryLevels(search, self._shards, empty)
-            outcome = search.run(lambda: task.watch.look(search), native.EVERY)
+            outcome = search.run(lambda: task.watch.poll(search), native.EVERY)
             if outcome is SearchEnd.CAPACITY:
                 raise ListsTooShort
             answer = task.answer(search, outcome.end)
@@ -187,14 +187,14 @@ class DiskSession:
     def _watched(self, task: _Task, search: LevelSearch, estimator: Estimator, work: Callable[[], _T]) -> _T:
         """The result of work on a search, which reports its progress and stops at the time limit or at Ctrl-C."""
 
-        def look() -> None:
+        def poll() -> None:
             if task.options.budget.is_late:
                 self._shards.stop(End.TIME)
             if task.watch.progress is not None:
                 with suppress(ShardLost):  # the search notices it as well
                     task.watch.progress(estimator.progress(search.state, task.seconds))
 
-        return in_thread(work, look, _EVERY, lambda why: self._shards.stop(End(why)))
+        return in_thread(work, poll, _EVERY, lambda why: self._shards.stop(End(why)))
 
     def _note(self, stored: int) -> str:
         count = len(set(self._shards.owners))

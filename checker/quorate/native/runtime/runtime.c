@@ -97,7 +97,7 @@ static void work(Worker *w)
         uint64_t end = first + chunk < search->level_end ? first + chunk : search->level_end;
         __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->expand_range(w, first, end);
         while (__atomic_load_n(&search->paused, __ATOMIC_RELAXED)) nanosleep(&(struct timespec){0, PAUSE_NANOSECONDS}, NULL);
-        look_at_clock(search);
+        poll_limits(search);
     }
     __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->flush(w);
     finish(w);

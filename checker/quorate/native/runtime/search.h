@@ -231,6 +231,6 @@ void halt(Search *search, Ending outcome);
 void keep_witness(Search *search, const uint64_t *state);
 void keep_sample(Search *search, uint64_t hash, const uint64_t *state);
 void meet_to_grow(Worker *w);      /* waits for all workers, and grows the table with them */
-void look_at_clock(Search *search);
+void poll_limits(Search *search);  /* ends the search at its limit on time or states */
 
 #endif

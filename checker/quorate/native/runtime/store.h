@@ -312,7 +312,7 @@ bool take_block(Worker *w)
     return fits;
 }
 
-void look_at_clock(Search *search)
+void poll_limits(Search *search)
 {
     double most = search->options.max_seconds;
     if (most > 0 && now() - search->start > most) halt(search, STOPPED_TIME);

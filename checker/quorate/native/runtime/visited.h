@@ -354,7 +354,7 @@ HOT uint32_t take_batch(Worker *w)
     uint32_t count = w->pending;
     w->pending = 0;
     __atomic_store_n(&w->transitions, w->steps, __ATOMIC_RELAXED);
-    if ((++w->ticks & 31) == 0) look_at_clock(search);
+    if ((++w->ticks & 31) == 0) poll_limits(search);
     if (__atomic_load_n(&search->growing, __ATOMIC_ACQUIRE)) meet_to_grow(w);
     for (uint32_t i = 0; i < count; i++) approach(search, &batch[i]);
 #if SEGMENTS

@@ -53,14 +53,14 @@ def _compiled(question: Problem, walks: Walks, options: Options, progress: OnPro
 
 
 def _watched(walking: Walking, progress: OnProgress, clock: Stopwatch, budget: Budget) -> WalkResult:
-    def look() -> None:
+    def poll() -> None:
         counts = walking.counts
         if budget.is_late:
             walking.stop("time")
         if progress is not None:
             progress(WalkProgress(counts.states, counts.steps, counts.depth, 0, clock.seconds))
 
-    return in_thread(walking.run, look, EVERY, walking.stop)
+    return in_thread(walking.run, poll, EVERY, walking.stop)
 
 
 def _answer(walker: Walker, result: WalkResult, end: End) -> Answer:

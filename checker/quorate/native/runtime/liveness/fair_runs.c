@@ -62,7 +62,7 @@ const Kernel kernel = {VISITED_MEMBERS, .batch_bytes = sizeof(Part), .begin = in
 /* Also checks the time. */
 static bool going(FairGraph *g)
 {
-    look_at_clock(g->search);
+    poll_limits(g->search);
     if (__atomic_load_n(&g->search->stopped, __ATOMIC_RELAXED)) fail(g, FAIR_STOPPED);
     return __atomic_load_n(&g->status, __ATOMIC_RELAXED) == FOUND_NONE;
 }
