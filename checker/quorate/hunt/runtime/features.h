@@ -5,6 +5,7 @@
 #ifndef FEATURES_H
 #define FEATURES_H
 
+#include "values.h"
 #include "walks/walk.h"
 
 #define FIELDS 64 /* if there are more, some share a number */
@@ -61,10 +62,7 @@ typedef struct {
 
 static uint64_t leaf_value(const Leaf *leaf, const uint64_t *state)
 {
-    uint32_t word = leaf->at / 64, shift = leaf->at % 64;
-    uint64_t value = state[word] >> shift;
-    if (shift + leaf->width > 64) value |= state[word + 1] << (64 - shift);
-    value &= (UINT64_C(1) << leaf->width) - 1;
+    uint64_t value = load(state, leaf->at, leaf->width);
     for (const Digit *digit = leaf->digits, *end = digit + leaf->digit_count; digit < end; digit++) {
         if (value < digit->skip) return 0;
         value = (value - digit->skip) / digit->weight % digit->base;

@@ -4,8 +4,11 @@
 
 #include <pthread.h>
 #include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define STACK_BYTES ((size_t)64 << 20) /* as in build.py */
+#define OWN 128 /* two cache lines: distance between data that different threads write */
 
 /* Returns whether the thread has started. */
 static inline bool start_thread(pthread_t *thread, void *(*function)(void *), void *argument)
@@ -15,6 +18,14 @@ static inline bool start_thread(pthread_t *thread, void *(*function)(void *), vo
     bool started = !pthread_attr_setstacksize(&attributes, STACK_BYTES) && !pthread_create(thread, &attributes, function, argument);
     pthread_attr_destroy(&attributes);
     return started;
+}
+
+/* Allocate zeroed memory. Nothing else uses its cache lines or, because of prefetching, adjacent ones. */
+static inline void *own_memory(size_t bytes)
+{
+    void *memory;
+    bytes = (bytes / OWN + 1) * OWN;
+    return posix_memalign(&memory, OWN, bytes) ? NULL : memset(memory, 0, bytes);
 }
 
 #endif

@@ -207,14 +207,6 @@ Ending search_run(Search *search)
 
 /* --- allocation ------------------------------------------------------------------------------------------------------ */
 
-/* Allocate zeroed memory. Nothing else uses its cache lines or, because of prefetching, adjacent ones. */
-static void *own_memory(size_t bytes)
-{
-    void *memory;
-    bytes = (bytes / OWN + 1) * OWN;
-    return posix_memalign(&memory, OWN, bytes) ? NULL : memset(memory, 0, bytes);
-}
-
 static bool new_worker(Worker *w, Search *search)
 {
     const Shape *shape = &search->kernel.shape;
@@ -387,10 +379,7 @@ bool search_state(const Search *search, uint64_t number, uint64_t *state)
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t capacity)
 {
     Pursuit pursuit = {.all = out, .capacity = capacity};
-    search->workers->pursuit = &pursuit;
-    search->kernel.expand_one(search->workers, state);
-    search->kernel.flush(search->workers);
-    search->workers->pursuit = NULL;
+    run_pursuit(&search->kernel, search->workers, state, &pursuit);
     return pursuit.count;
 }
 

@@ -27,7 +27,6 @@
 #define BATCH 64  /* states that a worker collects before it looks them up */
 #define BLOCK 256 /* entries that a worker takes from the arena at once */
 #define CACHE_LINE 64
-#define OWN 128 /* two cache lines: distance between data that different threads write */
 
 #define SEGMENT_WORDS 4 /* states of more words are compressed */
 
@@ -168,6 +167,16 @@ struct Search {
     double start;
     uint64_t bytes;
 };
+
+/* Take the steps from a state, or begin if it is NULL. The new states go to the pursuit, and are not stored. */
+static inline void run_pursuit(const Kernel *code, Worker *w, const uint64_t *state, Pursuit *pursuit)
+{
+    w->pursuit = pursuit;
+    if (state) code->expand_one(w, state);
+    else code->begin(w);
+    code->flush(w);
+    w->pursuit = NULL;
+}
 
 static inline double now(void)
 {

@@ -45,17 +45,14 @@ static bool step_back(Search *search, Worker *w, uint32_t depth, const uint64_t 
     bool any = false;
     if (index == NO_INDEX) return false;
     uint64_t bits = link_parent(search, index);
-    w->pursuit = &pursuit;
     for (uint64_t at = search->levels[depth - 1]; (at = next_candidate(search, at, end, bits)) != NO_INDEX; at++) {
         search->kernel.load_entry(search, entry_at(search, at), other);
         pursuit.hit = false;
-        search->kernel.expand_one(w, other);
-        search->kernel.flush(w);
+        run_pursuit(&search->kernel, w, other, &pursuit);
         if (!pursuit.hit || (any && compare_words(other, before, search->kernel.state_words) >= 0)) continue;
         memcpy(before, other, sizeof other);
         any = true;
     }
-    w->pursuit = NULL;
     return any;
 }
 
@@ -84,13 +81,9 @@ static bool walk_hashes(Search *search, Worker *w, uint32_t depth, uint64_t *sta
     for (uint32_t k = 0; whole && k < depth; k++) {
         uint64_t *state = states + (size_t)k * search->kernel.state_words;
         Pursuit pursuit = {.hash = hashes[k], .best = state};
-        w->pursuit = &pursuit;
-        if (k) search->kernel.expand_one(w, state - search->kernel.state_words);
-        else search->kernel.begin(w);
-        search->kernel.flush(w);
+        run_pursuit(&search->kernel, w, k ? state - search->kernel.state_words : NULL, &pursuit);
         whole = pursuit.hit;
     }
-    w->pursuit = NULL;
     return whole;
 }
 

@@ -65,7 +65,7 @@ class Task(ctypes.Structure):
 
 
 class ReducedCounts(ctypes.Structure):
-    _fields_ = _words("stored expanded waiting transitions rounds locals messages bytes work")
+    _fields_ = _words("stored expanded waiting transitions work")
 
 
 def compiled(text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:

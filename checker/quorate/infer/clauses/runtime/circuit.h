@@ -126,7 +126,7 @@ static bool is_zero(const Cell *a)
 
 /* The entries of a table. The keys before `link` have selected `cell`. A key that differs between the states is tried
  * with each of its values, which is faster than a lookup for each state. */
-static const Cell *load(Evaluation *e, int32_t table, const int32_t *domain, int32_t link, size_t cell, Cell *out)
+static const Cell *look_up(Evaluation *e, int32_t table, const int32_t *domain, int32_t link, size_t cell, Cell *out)
 {
     const Gate *gates = e->circuit->gates;
     const Block *block = e->block;
@@ -142,7 +142,8 @@ static const Cell *load(Evaluation *e, int32_t table, const int32_t *domain, int
     memset(out, 0, LANES);
     for (size_t k = 0; k < size; k++) {
         Cell key = (Cell)(block->low[*domain] + (int32_t)k);
-        lanes_or_and(out, load(e, table, domain + 1, gates[link].b, cell * size + k, second), lanes_equal_to(third, keys, &key));
+        lanes_or_and(out, look_up(e, table, domain + 1, gates[link].b, cell * size + k, second),
+                     lanes_equal_to(third, keys, &key));
     }
     e->work += 4 * size;
     return out;
@@ -154,7 +155,7 @@ static const Cell *values(Evaluation *e, int32_t number, Cell *out)
     Cell first[LANES], second[LANES], one = 0;
     e->work += 3;
     if (g->operation <= ELEMENTS) return memset(out, value_in_lane(e, number), LANES);
-    if (g->operation == LOAD) return load(e, g->a, e->circuit->tables[g->a].domain, g->b, 0, out);
+    if (g->operation == LOAD) return look_up(e, g->a, e->circuit->tables[g->a].domain, g->b, 0, out);
     if (g->operation >= SOME) {
         int32_t outer = e->registers[g->a];
         memset(second, 0, LANES);

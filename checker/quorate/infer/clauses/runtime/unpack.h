@@ -3,6 +3,7 @@
 #define UNPACK_H
 
 #include "circuit.h"
+#include "values.h"
 
 #define MOST_SLOTS 127
 
@@ -35,16 +36,8 @@ typedef struct {
     int32_t lane;
 } Unpacker;
 
-static uint64_t bits_at(const uint64_t *row, size_t at, int32_t width)
-{
-    if (!width) return 0;
-    uint64_t code = row[at / 64] >> at % 64;
-    if (at % 64 + (size_t)width > 64) code |= row[at / 64 + 1] << (64 - at % 64);
-    return code & ((UINT64_C(1) << width) - 1);
-}
-
 /* A block without cells is only measured. */
-static void store(Unpacker *u, const Part *part, size_t cell, int64_t value)
+static void put_cell(Unpacker *u, const Part *part, size_t cell, int64_t value)
 {
     Block *b = u->block;
     if (b->cells) b->cells[(b->first[part->table] + cell) * (size_t)b->stride + (size_t)u->lane] = (Cell)value;
@@ -58,20 +51,20 @@ static void fill_slot(Unpacker *u, const Part *set, int32_t slot, const uint64_t
     if (slot >= MOST_SLOTS) return;
     if (slot >= *size) *size = slot + 1;
     cell = cell * (size_t)*size + (size_t)slot;
-    store(u, set, cell, 1);
+    put_cell(u, set, cell, 1);
     unpack(u, &u->parts[set->child], row, at, cell);
 }
 
 static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at, size_t cell)
 {
     const Part *item = &u->parts[part->child];
-    uint64_t code = part->codes ? bits_at(row, at, part->bits) : 0;
+    uint64_t code = part->codes ? load(row, at, part->bits) : 0;
     size_t width = (size_t)item->bits, count = (size_t)part->count, size = (size_t)u->block->size[part->domain];
     switch (part->form) {
-    case SCALAR: store(u, part, cell, (int64_t)code + part->low); break;
+    case SCALAR: put_cell(u, part, cell, (int64_t)code + part->low); break;
     case OPTION:
-        if (!(part->codes ? code : bits_at(row, at, 1))) break;
-        store(u, part, cell, 1);
+        if (!(part->codes ? code : load(row, at, 1))) break;
+        put_cell(u, part, cell, 1);
         code--;
         unpack(u, item, part->codes ? &code : row, part->codes ? 0 : at + 1, cell);
         break;
@@ -86,23 +79,23 @@ static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at
         for (size_t k = 0; k < count && k < size; k++) unpack(u, item, row, at + k * width, cell * size + k);
         break;
     case SEQUENCE: {
-        uint64_t length = bits_at(row, at + count * width, part->head);
-        store(u, part, cell, (int64_t)length);
+        uint64_t length = load(row, at + count * width, part->head);
+        put_cell(u, part, cell, (int64_t)length);
         for (size_t k = 1; k <= length && k < size; k++) unpack(u, item, row, at + (count - k) * width, cell * size + k);
         break;
     }
     case BIT_SET:
-        for (size_t k = 0; k < count && k < size; k++) store(u, part, cell * size + k, (int64_t)bits_at(row, at + k, 1));
+        for (size_t k = 0; k < count && k < size; k++) put_cell(u, part, cell * size + k, has_bit(row, at + k));
         break;
     case SLOTS_OF_BITS:
         for (int32_t first = 0, slot = 0; first < part->count; first += 32)
-            FOR_EACH_BIT(k, bits_at(row, at + (size_t)first, part->count - first < 32 ? part->count - first : 32)) {
+            FOR_EACH_BIT(k, load(row, at + (size_t)first, part->count - first < 32 ? part->count - first : 32)) {
                 code = (uint64_t)first + k;
                 fill_slot(u, part, slot++, &code, 0, cell);
             }
         break;
     case SLOTS_OF_LIST:
-        for (size_t k = 0, length = bits_at(row, at, part->head); k < length; k++)
+        for (size_t k = 0, length = load(row, at, part->head); k < length; k++)
             fill_slot(u, part, (int32_t)k, row, at + (size_t)part->head + k * width, cell);
     }
 }
@@ -110,7 +103,7 @@ static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at
 static void unpack_states(const Packing *packing, const uint64_t *states, Block *block)
 {
     for (Unpacker u = {packing->parts, block, 0}; u.lane < block->count; u.lane++, states += packing->state_words) {
-        uint64_t number = bits_at(states, (size_t)packing->world_at, packing->world_bits);
+        uint64_t number = load(states, (size_t)packing->world_at, packing->world_bits);
         const uint64_t *world = packing->worlds + number * (uint64_t)packing->world_words;
         for (const Root *root = packing->roots; root < packing->roots + packing->root_count; root++)
             unpack(&u, &packing->parts[root->part], root->of_world ? world : states, (size_t)root->at, 0);

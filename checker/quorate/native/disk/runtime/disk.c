@@ -102,10 +102,7 @@ uint64_t disk_leads_to(Job *job, Search *search, const uint64_t *before, const u
 {
     uint64_t reached[job->kernel->state_words];
     Pursuit pursuit = {.hash = job->kernel->hash_state(after), .target = after, .best = reached};
-    search->workers->pursuit = &pursuit;
-    job->kernel->expand_one(search->workers, before);
-    job->kernel->flush(search->workers);
-    search->workers->pursuit = NULL;
+    run_pursuit(job->kernel, search->workers, before, &pursuit);
     return pursuit.hit;
 }
 

@@ -105,7 +105,7 @@ typedef struct {
 
 typedef struct {
     uint64_t stored, expanded, waiting, transitions; /* in the current round */
-    uint64_t rounds, locals, messages, bytes, work;
+    uint64_t work;
 } Counts;
 
 typedef struct Search Search;

@@ -59,7 +59,7 @@ static void prepare(Worker *w)
         uint64_t **states[] = {&each->alone, &each->whole[0], &each->whole[1], &each->renamed};
         for (size_t i = 0; i < 4; i++) *states[i] = allocate(w, PRIVATE, 8 * task->state_words);
         each->marks = allocate(w, PRIVATE, 8 * search->mark_words);
-        each->seen = allocate(w, PRIVATE, 8 * search->mark_words + CACHE_LINES); /* apart from the next thread's */
+        each->seen = allocate(w, PRIVATE, 8 * search->mark_words + OWN); /* apart from the next thread's */
     }
     search->no_messages = intern(w, BATCHES, NULL, 0);
     for (uint32_t node = 0; node <= w->centre; node++) add_slot(w, node, NULL);
@@ -193,17 +193,11 @@ static const size_t key_positions[TABLES] = {
     [MEETS] = offsetof(Meet, of),             [CENSUS] = offsetof(Plain, words),
 };
 
-static void *zeroed(size_t bytes)
-{
-    void *memory;
-    return posix_memalign(&memory, CACHE_LINES, bytes) ? NULL : memset(memory, 0, bytes);
-}
-
 Search *reduced_new(const Task *task)
 {
     uint32_t mark_words = MARK_NEEDS_CENTRE(task, (uint32_t)task->action_count) / 64 + 1;
     size_t workers = task->threads * sizeof(Worker), findings = (FIRST_GOAL + task->goal_count) * sizeof(Finding);
-    Search *search = zeroed(sizeof(Search) + workers + findings + 8 * mark_words);
+    Search *search = own_memory(sizeof(Search) + workers + findings + 8 * mark_words);
     if (!search) return NULL;
     search->task = task;
     search->end = RUNNING;
@@ -237,8 +231,7 @@ Search *reduced_new(const Task *task)
 
 void reduced_counts(const Search *search, Counts *out)
 {
-    *out = (Counts){search->stored, search->expanded, search->waiting, 0, search->rounds,
-                    count_of(search, LOCALS), count_of(search, MESSAGES), search->bytes, 0};
+    *out = (Counts){search->stored, search->expanded, search->waiting, 0, 0};
     for (uint32_t i = 0; i < search->task->threads; i++) out->work += GET(search->workers[i].work);
     for (uint32_t i = 0; i < search->task->threads; i++) out->transitions += GET(search->workers[i].transitions);
 }

@@ -13,7 +13,7 @@
  * - An *image* is the result of a renaming of the symmetric sorts.
  * - A *round* is one search with fixed *classes* of equivalent messages (classes.h, search.c).
  *
- * The other headers get interface.h, model.h, values.h and vector.h through this one. They need nothing from search.c.
+ * The other headers get the shared ones, such as model.h and vector.h, through this one. None of them needs search.c.
  */
 #ifndef SEARCH_H
 #define SEARCH_H
@@ -25,14 +25,14 @@
 
 #include "interface.h"
 #include "model.h"
+#include "model_thread.h"
 #include "values.h"
 #include "vector.h"
 
 #define GET(place) atomic_load_explicit(&(place), memory_order_acquire)
 #define SET(place, value) atomic_store_explicit(&(place), value, memory_order_release)
 #define BIT(i) (UINT64_C(1) << (i))
-#define CACHE_LINES 128 /* bytes that a processor fetches together */
-#define APART __attribute__((aligned(CACHE_LINES)))
+#define APART __attribute__((aligned(OWN)))
 
 /* The beginning of each interned value. Values of one table are numbered from 0. */
 typedef struct {
