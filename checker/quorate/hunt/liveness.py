@@ -27,6 +27,7 @@ from quorate.hunt.rounds import (
     GROWTH_ROUNDS,
     MOST_STARTS,
     ROUND_MEMORY,
+    SAMPLED_STARTS,
     STEPS_PER_DROPPED,
     WAIT_FACTOR,
     WALK_FACTOR,
@@ -87,7 +88,7 @@ class _Graph:
 
     def starts(self, chance: Random) -> Sequence[State]:
         few = self._all_starts
-        return self.interpreter.some_initial(MOST_STARTS // 4, chance) if few is None else few
+        return self.interpreter.some_initial(SAMPLED_STARTS, chance) if few is None else few
 
     def walker(self, starts: Sequence[State]) -> FairWalker:
         if self._walker is None or self._walker.program.capacity < self._capacity:

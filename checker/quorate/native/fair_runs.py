@@ -23,7 +23,6 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import FAIR_RUNS, Optimiser, Work, build
 from quorate.native.compiler.program import Program, generate
-from quorate.native.compiler.shapes import bits
 from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings, state_of
 from quorate.native.fair_comparison import compare_graph
 from quorate.native.fair_goals import FairGoals, GoalChoice
@@ -37,6 +36,7 @@ from quorate.native.library import (
     Search,
     SearchEnd,
 )
+from quorate.native.spread import mask_of
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
 
 MOST_FAIR_STEPS, MOST_STATES = 1 << 19, (1 << 31) - 2  # as in fair_graph.h
@@ -199,8 +199,5 @@ def strong_actions(interpreter: Interpreter) -> list[bool]:
 def observed_bits(interpreter: Interpreter, program: Program) -> bytes:
     """The bits of a state whose change counts: not ghost state, and not the counters of limits."""
     kinds = {v.name: v.kind for v in interpreter.spec.variables}
-    number = 0
-    for field in program.layout.fields:
-        if kinds.get(field.name) not in ("ghost", "limit"):
-            number |= ((1 << bits(field.shape)) - 1) << field.at
-    return number.to_bytes(program.layout.state_bytes, "little")
+    observed = (field for field in program.layout.fields if kinds.get(field.name) not in ("ghost", "limit"))
+    return mask_of(observed).to_bytes(program.layout.state_bytes, "little")

@@ -350,7 +350,7 @@ class Search:
     def fair_graph(self, observed: bytes, strong: Sequence[bool]) -> NativeFairGraph:
         """The steps of all stored states with their fairness; see fair_runs.c. `observed` are the bits of a state whose
         change counts, and `strong` has an entry for each action. Close it before the search."""
-        return NativeFairGraph(self, self._c, self._search, self._shape, observed, strong)
+        return NativeFairGraph(self, self._c, self._shape.state_bytes, observed, strong)
 
     def close(self) -> None:
         """Free the memory of the search."""
@@ -375,7 +375,7 @@ class _Question(ctypes.Structure):
         ("lasting", ctypes.c_uint64),
         ("initial", ctypes.c_uint32),
         ("within", ctypes.c_uint32),
-        ("excluded", ctypes.POINTER(ctypes.c_uint8)),
+        ("excluded", ctypes.c_char_p),
         ("missed", ctypes.c_uint64),
     )
 
@@ -394,9 +394,8 @@ class NativeQuestion:
 
 
 def _question(wanted: NativeQuestion) -> _Question:
-    excluded = (ctypes.c_uint8 * len(wanted.excluded))(*wanted.excluded)
-    pointer = ctypes.cast(excluded, ctypes.POINTER(ctypes.c_uint8))  # keeps the array alive
-    return _Question(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, pointer, wanted.missed)
+    excluded = bytes(wanted.excluded)
+    return _Question(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, excluded, wanted.missed)
 
 
 class _FairNode(ctypes.Structure):
@@ -428,23 +427,15 @@ class NativeFairGraph:
     """The stored states with their fair steps. Check `status` before other methods are called."""
 
     def __init__(
-        self,
-        search: Search,
-        library: ctypes.CDLL,
-        handle: ctypes.c_void_p,
-        shape: _Shape,
-        observed: bytes,
-        strong: Sequence[bool],
+        self, search: Search, library: ctypes.CDLL, state_bytes: int, observed: bytes, strong: Sequence[bool]
     ) -> None:
-        self._c, self._search, self._shape = library, search, shape
+        self._c, self._search, self._state_bytes = library, search, state_bytes
         library.fair_graph.restype = ctypes.c_void_p
         library.fair_occurs.restype = library.fair_limited.restype = library.fair_meets_bound.restype = ctypes.c_bool
         library.fair_node.restype = library.fair_edge.restype = ctypes.c_bool
-        words = (shape.state_bytes + 7) // 8
-        bits, kinds = (ctypes.c_uint64 * words)(), (ctypes.c_uint8 * len(strong))(*strong)
-        ctypes.memmove(bits, observed, len(observed))
+        bits, kinds = _words(observed.ljust(state_bytes, b"\0")), bytes(strong)
         self._kept = (bits, kinds)  # the graph reads them
-        self._graph = ctypes.c_void_p(search.call(lambda: library.fair_graph(handle, bits, kinds)))
+        self._graph = ctypes.c_void_p(search.call(lambda: library.fair_graph(search.handle, bits, kinds)))
 
     @property
     def status(self) -> FairStatus:
@@ -465,7 +456,7 @@ class NativeFairGraph:
             return None
         loop_from, states = ctypes.c_uint32(), []
         for place in range(self._c.fair_path(self._graph, ctypes.byref(loop_from))):
-            packed = (ctypes.c_uint8 * self._shape.state_bytes)()
+            packed = (ctypes.c_uint8 * self._state_bytes)()
             self._c.fair_state(self._graph, place, packed)
             states.append(bytes(packed))
         return states, loop_from.value

@@ -26,7 +26,7 @@ def stored_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | Non
     """The spread of as many states of a search that has ended as can be read in `MOST_SECONDS`."""
     parts = parts_of(spec)
     groups = [layout.fields, *(tuple(layout.fields[i] for i in part) for part in parts.values())]
-    masks = [_mask(group).to_bytes(8 * layout.state_words, "little") for group in groups]
+    masks = [mask_of(group).to_bytes(8 * layout.state_words, "little") for group in groups]
     try:
         sketches = (_Sketch * (1 + 2 * len(parts)))()
     except MemoryError:
@@ -45,5 +45,6 @@ def stored_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | Non
     return ranked(done, variables, estimated=any(each.level for each in sketches)) if done else None
 
 
-def _mask(fields: Iterable[Field]) -> int:
+def mask_of(fields: Iterable[Field]) -> int:
+    """The bits of these fields in a packed state."""
     return sum(((1 << bits(field.shape)) - 1) << field.at for field in fields)

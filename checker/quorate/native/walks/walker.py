@@ -22,7 +22,7 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import SOURCES, WALKER, Work
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
-from quorate.native.engine import QUICK, state_of
+from quorate.native.engine import QUICK, packed_form, state_of
 from quorate.native.kernels import TooManyItems, capacities, compiling, with_runtime
 from quorate.native.library import SearchEnd, Stop
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
@@ -101,8 +101,7 @@ def first_capacity(spec: ir.Spec) -> int:
 
 
 def _packed(program: Program, state: State) -> bytes:
-    packed = program.layout.encode(state if program.has_world else state[:-1])
-    return packed.ljust(8 * program.layout.state_words, b"\0")
+    return packed_form(program, state).ljust(8 * program.layout.state_words, b"\0")
 
 
 class Walker:
