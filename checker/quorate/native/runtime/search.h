@@ -27,7 +27,6 @@
 #define BATCH 64  /* states that a worker collects before it looks them up */
 #define BLOCK 256 /* entries that a worker takes from the arena at once */
 #define CACHE_LINE 64
-#define OWN 128 /* two cache lines: distance between data that different threads write */
 
 #define SEGMENT_WORDS 4 /* states of more words are compressed */
 
@@ -169,6 +168,16 @@ struct Search {
     uint64_t bytes;
 };
 
+/* Take the steps from a state, or begin if it is NULL. The new states go to the pursuit, and are not stored. */
+static inline void run_pursuit(const Kernel *code, Worker *w, const uint64_t *state, Pursuit *pursuit)
+{
+    w->pursuit = pursuit;
+    if (state) code->expand_one(w, state);
+    else code->begin(w);
+    code->flush(w);
+    w->pursuit = NULL;
+}
+
 static inline double now(void)
 {
     struct timespec t;
@@ -231,6 +240,6 @@ void halt(Search *search, Ending outcome);
 void keep_witness(Search *search, const uint64_t *state);
 void keep_sample(Search *search, uint64_t hash, const uint64_t *state);
 void meet_to_grow(Worker *w);      /* waits for all workers, and grows the table with them */
-void look_at_clock(Search *search);
+void poll_limits(Search *search);  /* ends the search at its limit on time or states */
 
 #endif

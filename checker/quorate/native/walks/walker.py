@@ -22,7 +22,7 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import SOURCES, WALKER, Work
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
-from quorate.native.engine import QUICK, state_of
+from quorate.native.engine import QUICK, packed_form, state_of
 from quorate.native.kernels import TooManyItems, capacities, compiling, with_runtime
 from quorate.native.library import SearchEnd, Stop
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
@@ -101,8 +101,7 @@ def first_capacity(spec: ir.Spec) -> int:
 
 
 def _packed(program: Program, state: State) -> bytes:
-    packed = program.layout.encode(state if program.has_world else state[:-1])
-    return packed.ljust(8 * program.layout.state_words, b"\0")
+    return packed_form(program, state).ljust(8 * program.layout.state_words, b"\0")
 
 
 class Walker:
@@ -115,7 +114,7 @@ class Walker:
 
     @classmethod
     def compiled(cls, problem: Problem, capacity: int, starts: Sequence[State]) -> Self:
-        """The walker with the least `capacity`, doubled as needed, for these states.
+        """The walker for a problem. The `capacity` of its lists is doubled until the start states fit.
 
         Raises Unavailable and SpecError.
         """

@@ -3,8 +3,12 @@
 #define FAIR_PATHS_H
 
 #include "fair_graph.h"
+#include "renamings.h"
 
 #include <stdlib.h>
+
+/* The including file defines this: a total order of the states, as for `qsort`, that threads do not affect. */
+static int compare_contents(const FairGraph *g, uint32_t s, uint32_t t);
 
 static _Thread_local const FairGraph *sorting;
 
@@ -25,7 +29,8 @@ static void sort_level(const FairGraph *g, uint32_t *from, uint32_t count)
 static bool put(FairGraph *g, uint32_t s)
 {
     if (g->path_length == g->path_capacity) {
-        uint32_t capacity = g->path_capacity ? g->path_capacity * 2 : 256, *path = realloc(g->path, capacity * sizeof *path);
+        uint32_t capacity = g->path_capacity ? g->path_capacity * 2 : 256;
+        uint32_t *path = realloc(g->path, capacity * sizeof *path);
         if (!path) fail(g, FAIR_MEMORY);
         if (!path) return false;
         g->path = path;
