@@ -20,7 +20,7 @@ from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.passes.fair_loss import needs_losses
-from quorate.language.traverse import binders, children
+from quorate.language.traverse import binders, children, computed_names
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import UNLIMITED
 
@@ -207,6 +207,8 @@ def work(problem: Problem) -> int:
         inner = sum(map(operations, children(expr)))
         if isinstance(expr, ir.Call):
             inner += operations(bodies[expr.name])
-        return max(1, inner) * prod(min(domains.size(b.type), MANY) for b in binders(expr))
+        return max(1, inner) * prod(
+            min(domains.size(b.type), MANY) for b in binders(expr) if b not in computed_names(expr)
+        )
 
     return 1 + sum(operations(clause) for goal in problem.goals for clause in goal.clauses)

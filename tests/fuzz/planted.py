@@ -119,8 +119,8 @@ FAULTS = {
         "history_changes_nothing",
         34,
         (Executor.step, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
-        (ActionSteps.under, "if history", "if False"),
-        (_Taking.must_be_defined, "if history", "if False"),
+        (ActionSteps.under, "if is_ghost", "if False"),
+        (_Taking.must_be_defined, "if is_ghost", "if False"),
     ),
     "lie_again": fault("induction_agrees", 538, (Networking.is_absent, "if (self._forgets(decl) or", "if (False or")),
     "literal_beyond_window": fault(

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
@@ -144,8 +146,8 @@ def test_what_is_inherited(head: str, inherited: str) -> None:
 
 def test_a_private_proof_leaves_its_names_to_extensions() -> None:
     own = "state seen: Bool = false\ninvariant Small\n    forall is_seen in Node: not seen\n"
-    closed, plain = (canonical_form(loaded(f"spec New extends {base}\n{own}")) for base in ("closed", "plain"))
-    assert closed == plain
+    closed, plain = (replace(loaded(f"spec New extends {base}\n{own}"), bases=()) for base in ("closed", "plain"))
+    assert canonical_form(closed) == canonical_form(plain)
 
 
 def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> None:

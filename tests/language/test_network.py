@@ -90,7 +90,7 @@ def test_every_network_can_be_replaced_by_the_monotonic_set(flags: str) -> None:
     of = network(flags, as_set=True)
     losses = [a for a in of.actions if a.kind == "lose"]
     assert canonical_form([a for a in of.actions if a not in losses]) == canonical_form(network(SET).actions)
-    assert of.variables == network(SET).variables
+    assert canonical_form(of.variables) == canonical_form(network(SET).variables)
     assert bool(losses) == ("lossy" in flags) and not any(a.body for a in losses)
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Literal, TypeAlias, assert_never
 
 from quorate.bounds import EQUAL_LIES, Limit
-from quorate.export.expressions import LIMIT, TlaExpressions, TlaScope
+from quorate.export.expressions import LimitValue, TlaExpressions, TlaScope
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, equation, indented, is_true, tuple_of
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
@@ -341,4 +341,4 @@ def _limit(bound: Bound) -> ir.Expr:
     assert isinstance(bound.bound, Limit)
     condition, name = bound.condition, bound.bound.name
     assert isinstance(condition, ir.Binary) and isinstance(condition.right, ir.Const)
-    return replace(condition, right=ir.Read(LIMIT + name, type=ty.Int(), span=bound.span))
+    return replace(condition, right=LimitValue(name, type=ty.Int(), span=bound.span))

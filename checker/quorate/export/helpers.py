@@ -30,7 +30,6 @@ HELPERS = {
         "ListedBefore(list, x, y) == \\E i, j \\in DOMAIN list : i < j /\\ list[i] = x /\\ list[j] = y",
         "The order of the items of a sequence.",
     ),
-    "OnlyNode": ("OnlyNode(S) == CHOOSE x \\in S : S = {x}", "The node of a single role."),
     "Following": ("Following(x, last) == CASE x < last -> x + 1", "The next element of an order."),
     "Preceding": ("Preceding(x) == CASE x > 0 -> x - 1", "The previous element of an order."),
     "Replaced": (

@@ -177,7 +177,7 @@ class Module:
         if self.constraints:
             yield from ("", *defined("Constraint", self.expressions.lines(build.all_of(self.constraints), TlaScope())))
         if self.step_constraints:
-            allowed = or_unchanged(build.all_of(self.step_constraints), self.spec.variables)
+            allowed = or_unchanged(build.all_of(self.step_constraints), self.spec)
             allowed = false_past_the_end(allowed, self.expressions.analysis)
             yield from ("", *defined("StepConstraint", self.expressions.lines(allowed, TlaScope(primed=True))))
         if (count := self.actions.message_count()) is not None:

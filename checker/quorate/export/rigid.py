@@ -11,7 +11,7 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.failures import Ranges
-from quorate.language.analyses.order_bounds import LAST
+from quorate.language.analyses.order_bounds import Last
 from quorate.language.ir import build
 from quorate.language.traverse import free
 
@@ -101,7 +101,7 @@ class _Extents:
             case ir.Length() if not upper:
                 return ir.Const(0, type=ty.Int(), span=number.span)
             case ir.Length(operand=ir.Node(type=ty.Seq(ty.Order(name), _))):
-                return ir.Read(LAST + name, type=ty.Int(), span=number.span)
+                return Last(name, type=ty.Int(), span=number.span)
             case ir.Length(operand=ir.Node(type=ty.Seq(ty.Range(_, high), _))):
                 return self.end(high, upper=True)
         if not isinstance(declared := self._declared(number), ty.Range) or not self._ranges.fits(number, declared):

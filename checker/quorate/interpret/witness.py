@@ -16,6 +16,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import place, text
 from quorate.language import ir, types
+from quorate.language.ir import build
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, MapValue, ShownValue, show
@@ -49,7 +50,7 @@ def _why_no_abstract_step(reasons: _Reasons, refinement: ir.Refinement) -> tuple
     assert reasons.old is not None
     changes: list[Clause] = []
     for name, image in refinement.images:
-        before, after = reasons.shown(ir.Old(image, type=image.type, span=image.span), {}), reasons.shown(image, {})
+        before, after = reasons.shown(build.old(image), {}), reasons.shown(image, {})
         changes += _changes(name, before, after)
     headline = f"no step of `{PurePath(refinement.abstract.name).stem}` changes the image like this"
     attempts = closest(reasons.interpreter, refinement, reasons.old, reasons.state)
@@ -82,7 +83,7 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
         return Clause(f"`{step.name}` requires {what}", witnesses, place(guard.span), found.because)
     effect = attempt.missed[0]
     variable, image = refinement.images[step.effects.index(effect)]
-    if result(effect) == ir.Old(image, type=image.type, span=image.span):
+    if result(effect) == build.old(image):
         return Clause(f"`{step.name}` does not change {variable}", chosen, place(step.span))
     given = (f"{variable} afterwards", reasons.shown(result(effect), names))
     return Clause(f"`{step.name}` gives {variable} another value", (*chosen, given), place(effect.span))

@@ -13,8 +13,8 @@ VERSION = 1
 with a default changes nothing."""
 
 
-def canonical_form(root: object) -> list[object]:
-    """The content of a part as a flat list of plain values, without positions and fields that have their default.
+def canonical_form(root: object) -> tuple[object, ...]:
+    """The content of a part as a flat tuple of plain values, without positions and fields that have their default.
 
     The names that the part binds are numbered in order.
     """
@@ -36,4 +36,4 @@ def canonical_form(root: object) -> list[object]:
             used = [f.name for f in fields(part) if not is_position(f) and getattr(part, f.name) != f.default]
             found.append((type(part).__name__, *used))
             todo += [getattr(part, name) for name in used]
-    return found
+    return tuple(found)

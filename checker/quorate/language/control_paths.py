@@ -15,10 +15,8 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.ir import (
     ActionDecl,
-    And,
     Assign,
     At,
-    Binary,
     Binder,
     Call,
     Choice,
@@ -26,7 +24,6 @@ from quorate.language.ir import (
     Construct,
     Expr,
     FieldOf,
-    If,
     Invoke,
     Let,
     Lift,
@@ -42,6 +39,7 @@ from quorate.language.ir import (
     WithAt,
     WithField,
     Within,
+    build,
     new_uid,
 )
 from quorate.language.traverse import bottom_up, children, free, rebuild, subterms
@@ -343,21 +341,11 @@ class _Lowering:
 
         def unfold(e: Expr) -> Expr:
             if isinstance(e, Call) and self.analysis.definition_reads(e.name) & written:
-                return self._after(e.arguments, self._opened(self.analysis.unfolded(e), written))
+                partial = [argument for argument in e.arguments if not self.analysis.total(argument)]
+                return build.after(partial, self._opened(self.analysis.unfolded(e), written))
             return e
 
         return bottom_up(expr, unfold) if written else expr
-
-    def _after(self, arguments: tuple[Expr, ...], body: Expr) -> Expr:
-        """The body, evaluated after the arguments that may be undefined, even where it does not use them."""
-        partial = (argument for argument in arguments if not self.analysis.total(argument))
-        tests = tuple(Binary("==", argument, argument, type=ty.Bool(), span=argument.span) for argument in partial)
-        if not tests:
-            return body
-        if isinstance(body.type, ty.Bool):
-            return And((*tests, body), type=body.type, span=body.span)
-        first = tests[0] if len(tests) == 1 else And(tests, type=ty.Bool(), span=body.span)
-        return If(first, body, body, type=body.type, span=body.span)
 
     def _lowered(self, expr: Expr, at: _Progress) -> Expr:
         match expr:

@@ -22,6 +22,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.prove.instance.queries import RunQuery, Says, Statement
@@ -196,7 +197,7 @@ class _PlanCheck:
     def liveness_is_covered(self) -> None:
         """Each liveness property has no obligation at all, or is refused, or has all that the proof rule demands."""
         for p in self.spec.liveness:
-            own = Counter(Demand(o.kind, o.path) for o in self.plan.obligations if o.about == p.name)
+            own = Counter(Demand(o.kind, canonical_form(o.path)) for o in self.plan.obligations if o.about == p.name)
             if own and Demand("refused") not in own:
                 _require(demanded(self.spec, claims(self.spec)[p.name]) <= own, "a goal is missing", p.name)
         attempted = (r for r in self.spec.rankings if self.about[r.name, 0])

@@ -160,7 +160,7 @@ class _Walk:
     def body(self, body: Iterable[ir.Statement], context: _Context) -> None:
         for statement in body:
             match statement:
-                case ir.Assign(name, ir.Binary("union", ir.Read(same), new)) if name in self.kinds and same == name:
+                case ir.Send(messages=new):
                     self.expr(new, context)
                 case ir.Assign(name, value) if name in self.kinds:
                     self.add(name, _Context())

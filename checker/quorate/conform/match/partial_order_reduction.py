@@ -117,7 +117,7 @@ def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives
     found = {n for b in action.parameters if b.domain and b is not message for n in analysis.reads(b.domain)}
     for statement in deciding(spec, action):
         match statement:
-            case ir.Assign(name, ir.Binary(operator="union", right=new)) if name in sent:
+            case ir.Send(name, messages=new) if name in sent:
                 found |= analysis.reads(new)
             case ir.Assign(name, value):
                 found |= analysis.reads(value) - ({name} & messages(spec))

@@ -118,7 +118,7 @@ class Foldable:
             case ir.Node(type=ty.Seq(index, _)):
                 yield self._names(index), f"they are positions of a sequence at {line}"
         used = {ranging[uid] for uid in free(expr) if uid in ranging} if binders(expr) else set()
-        for binder in binders(expr):
+        for binder in () if isinstance(expr, ir.LetIn) else binders(expr):
             if isinstance(binder.type, ty.Order):
                 yield used & {binder.type.name}, f"{line} ranges over pairs of them"
                 used.add(binder.type.name)

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything, reached
+from quorate.language.traverse import computed_names, everything, reached
 
 _COMPARISONS = ("<", "<=", ">", ">=")
 
@@ -93,24 +93,13 @@ def in_use(spec: ir.Spec) -> ir.Spec:
 def whole_types(spec: ir.Spec, root: object) -> Iterator[ty.Type]:
     """The types whose values a part of the spec counts, or of which it tries all values."""
     found = list(reached(spec, root))
-    given = {id(binder) for part in found for binder in _given_a_value(part)}
+    given = {id(binder) for part in found for binder in computed_names(part)}
     for part in found:
         match part:
             case ir.Binder(domain=None) if id(part) not in given:
                 yield part.type
             case ir.SizeOf(of=type_) | ir.ConstantDecl(type=type_) | ir.VariableDecl(type=type_, initial=None):
                 yield type_
-
-
-def _given_a_value(part: object) -> tuple[ir.Binder, ...]:
-    """The names of this part of a spec that stand for one computed value."""
-    match part:
-        case ir.Let(binder=binder) | ir.Fold(binders=(_, binder)):
-            return (binder,)
-        case ir.DefinitionDecl(parameters=given) | ir.ProcedureDecl(parameters=given) | ir.Recursive(binders=given):
-            return given
-        case _:
-            return ()
 
 
 def _chosen(spec: ir.Spec, steps: list[object]) -> set[ty.Type]:

@@ -6,10 +6,12 @@ Both analyses list the forms that cannot fail. All others count as failing.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis, has_range
+from quorate.language.ir import build
 from quorate.language.traverse import children, everything
 
 _STRICT = (ir.Lift, ir.FieldOf, ir.WithField, ir.Construct, ir.SetLiteral, ir.BagWith, ir.BagWithAll, ir.Enqueue)
@@ -33,6 +35,8 @@ def definedness_test(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
             return ir.If(condition, inner(then), inner(otherwise), type=t.Bool(), span=span)
         case ir.If(condition):
             return inner(condition)
+        case ir.LetIn(body=body):
+            return replace(expr, body=inner(body), type=t.Bool())
         case ir.MapOf(binder, body):
             return ir.Quantified("forall", (binder,), None, inner(body), type=t.Bool(), span=span)
         case ir.SetOf(binders, where, item):
@@ -41,7 +45,7 @@ def definedness_test(analysis: Analysis, expr: ir.Expr) -> ir.Expr | None:
             parts = tuple(filter(None, (definedness_test(analysis, child) for child in children(expr))))
             return parts[0] if len(parts) == 1 else ir.And(parts, type=t.Bool(), span=span)
         case _:
-            return ir.Binary("==", expr, expr, type=t.Bool(), span=span)
+            return build.evaluated(expr)
 
 
 def _is_strict(analysis: Analysis, expr: ir.Expr) -> bool:
@@ -72,7 +76,7 @@ class Ranges:
         for part in everything((spec.actions, spec.procedures, spec.variables)):
             if isinstance(part, ir.Binder):
                 self._binders[part.uid] = part
-            elif isinstance(part, ir.Let):
+            elif isinstance(part, ir.Let | ir.LetIn):
                 self._values.setdefault(part.binder.uid, []).append(part.value)
             elif isinstance(part, ir.Invoke):
                 for binder, argument in zip(parameters[part.procedure], part.arguments, strict=True):
@@ -90,7 +94,7 @@ class Ranges:
                 return True
             case ir.Local(uid=uid), _ if uid in self._values:
                 return all(self.fits(value, type_) for value in self._values[uid])
-            case ir.Old(operand) | ir.Binary("minus" | "intersect", operand), _:
+            case ir.Old(operand) | ir.LetIn(body=operand) | ir.Binary("minus" | "intersect", operand), _:
                 return self.fits(operand, type_)
             case ir.If(_, first, second) | ir.Binary("union", first, second), _:
                 return self.fits(first, type_) and self.fits(second, type_)

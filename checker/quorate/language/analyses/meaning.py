@@ -15,7 +15,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
-from quorate.language.traverse import everything, expressions, free
+from quorate.language.traverse import everything, expressions, free, map_branches
 from quorate.source import Span
 
 _FOR_PROOFS = {"name", "span", "source", "bases", "proofs", "step_proofs", "rankings", "folded", "instances"}
@@ -94,10 +94,9 @@ def _updates(body: tuple[ir.Statement, ...], ghosts: AbstractSet[str], used: set
                 continue
             case ir.Let(binder, value) if binder.uid not in used and not ir.is_assertion(value):
                 continue
-            case ir.Choice(branches, otherwise, span):
-                inner = tuple((test, _updates(part, ghosts, used)) for test, part in branches)
-                statement = ir.Choice(inner, _updates(otherwise, ghosts, used), span)
-                if not statement.otherwise and not any(part for _, part in inner):
+            case ir.Choice():
+                statement = map_branches(statement, lambda part: _updates(part, ghosts, used))
+                if not statement.otherwise and not any(part for _, part in statement.branches):
                     continue
         used.update(*map(free, expressions(statement)))
         kept.append(statement)

@@ -18,9 +18,12 @@ from quorate.language.analyses.preconditions import Preconditions, given
 from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, free, freshened, reached
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
-LAST = "last "
-"""`Read(LAST + name)` is the greatest element of the order `name`."""
+
+@frozen
+class Last(ir.Read):
+    """The greatest element of the order `name`. A spec has no such constant, so only these conditions have it."""
 
 
 class OrderBounds(Preconditions):
@@ -77,7 +80,7 @@ def false_past_the_end(formula: ir.Expr, analysis: Analysis) -> ir.Expr:
     """
 
     def with_last(expr: ir.Expr) -> ir.Expr:
-        if not (isinstance(expr, ir.Binary) and isinstance(expr.right, ir.Read) and expr.right.name.startswith(LAST)):
+        if not (isinstance(expr, ir.Binary) and isinstance(expr.right, Last)):
             return expr
         if expr.operator == "<=" and isinstance(expr.left, ir.Const):  # this position may not be an element
             return has_elements_after(replace(expr.left, value=0), int(expr.left.value))
@@ -137,7 +140,7 @@ def _last(expr: ir.Expr) -> ir.Expr | None:
             | ir.Previous() | ir.Size() | ir.SizeOf() | ir.Length() | ir.Prefix() | ir.Suffix() | ir.SentMatch()
             | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur()
             | ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.InTransit() | ir.Heads()
-            | ir.Enqueue() | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.First()
+            | ir.Enqueue() | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.First() | ir.LetIn()
         ):  # fmt: skip
             return None
         case _:
@@ -145,5 +148,5 @@ def _last(expr: ir.Expr) -> ir.Expr | None:
 
 
 def _compare(left: ir.Expr, operator: ir.BinaryOperator, order: str, span: Span) -> ir.Expr:
-    last = ir.Read(LAST + order, type=ty.Order(order), span=span)
+    last = Last(order, type=ty.Order(order), span=span)
     return ir.Binary(operator, left, last, type=ty.Bool(), span=span)

@@ -64,9 +64,13 @@ class Preconditions(ABC):
             case ir.Extreme(binder=binder, where=where, key=key):
                 return self._for_each((binder,), where, key)
             case ir.Old(operand=operand):
-                return tuple(ir.Old(c, type=c.type, span=c.span) for c in self.conditions(operand))
+                return tuple(map(build.old, self.conditions(operand)))
             case ir.Fold():
                 return self._folded(expr)
+            case ir.LetIn(binder, value, body):
+                inner = self.conditions(body)
+                named = (replace(expr, body=c, type=c.type) if binder.uid in free(c) else c for c in inner)
+                return (*self.conditions(value), *named)
             case ir.Call(arguments=arguments):
                 passed = tuple(c for argument in arguments for c in self.conditions(argument))
                 return (*passed, *self.conditions(self.analysis.unfolded(expr)))

@@ -57,6 +57,7 @@ CONTROL = (
     | named(ir.Read, "name")
     | named(ir.Old, "operand")
     | named(ir.Call, "name arguments")
+    | named(ir.LetIn, "binder value body")
     | named((ir.And, ir.Or), "items")
     | named(ir.Binary, operator="=>")
     | named(ir.If, "condition then otherwise")
@@ -124,6 +125,8 @@ SENT = (
     | named(ir.VariableDecl, "message", kind="sent")
     | named(ir.ActionDecl, "message", kind="on lose")
     | named(ir.SentMatch, "messages fields")
+    | named(ir.Send, "variable value")
+    | named(ir.IdleStep, "items action")
 )
 """Messages, their handlers, and the set of all that were sent. On this set, a loss is a step that changes nothing."""
 

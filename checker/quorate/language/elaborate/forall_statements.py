@@ -137,7 +137,7 @@ def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope:
     for statement in statements:
         assert isinstance(statement, ir.Assign)
         value = _for_all(ex, names, *_where_first(ex, where, statement), line)
-        found.append(ir.Assign(statement.variable, freshened(value), tree.span))
+        found.append(replace(statement, value=freshened(value), span=tree.span))
     return found
 
 
@@ -147,8 +147,8 @@ def _where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tupl
     A set of messages has one condition, after the domains of all its names. Where the order matters, the condition of
     the `forall` moves into the domain of the receivers.
     """
-    match one.value:
-        case ir.Binary("union", _, ir.SetOf((receiver,)) as new) as more if (
+    match one:
+        case ir.Send(value=ir.Binary() as more, messages=ir.SetOf((receiver,)) as new) if (
             where is not None and receiver.domain is not None and not total(ex.symbols, where, receiver.domain)
         ):
             some = as_set(ex, receiver.domain)
@@ -165,14 +165,14 @@ def _for_all(
 ) -> ir.Expr:
     """The value of a set, a bag or the queues after the change for each choice."""
     where, value = where and names.closed(ex, where), names.closed(ex, one.value)
-    match value:
-        case ir.Binary(operator="union", right=ir.SetLiteral(items=(message,)) as new):
-            return replace(value, right=ir.SetOf(names.binders, where, message, type=new.type, span=new.span))
-        case ir.Binary(operator="union", right=ir.SetOf() as new):
+    match one, value:
+        case ir.Send(), ir.Binary(right=ir.SetLiteral(items=(message,)) as new) as more:
+            return replace(more, right=ir.SetOf(names.binders, where, message, type=new.type, span=new.span))
+        case ir.Send(), ir.Binary(right=ir.SetOf() as new) as more:
             tests = [test for test in (where, new.where) if test is not None]
             both = build.all_of(tests) if tests else None
-            return replace(value, right=replace(new, binders=(*names.binders, *new.binders), where=both))
-        case ir.BagWith() | ir.BagWithAll():
+            return replace(more, right=replace(new, binders=(*names.binders, *new.binders), where=both))
+        case _, ir.BagWith() | ir.BagWithAll():
             pass
         case _:
             _check_order(ex, names, value, line)

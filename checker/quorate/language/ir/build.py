@@ -5,7 +5,7 @@ Types and spans are taken from the operands.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Literal
 
 from quorate.language import ir
@@ -48,6 +48,11 @@ def use(binder: ir.Binder) -> ir.Local:
 
 def quantified(kind: Literal["forall", "exists"], binders: Sequence[ir.Binder], body: ir.Expr) -> ir.Expr:
     return ir.Quantified(type=t.Bool(), span=body.span, kind=kind, binders=tuple(binders), where=None, body=body)
+
+
+def old(expr: ir.Expr) -> ir.Expr:
+    """The value before the step."""
+    return ir.Old(expr, type=expr.type, span=expr.span)
 
 
 def unwrapped(option: ir.Expr) -> ir.Expr:
@@ -98,3 +103,25 @@ def receiver(decl: ir.MessageDecl, message: ir.Expr) -> ir.Expr:
 
 def set_operation(operator: Literal["union", "minus"], left: ir.Expr, right: ir.Expr) -> ir.Expr:
     return ir.Binary(type=left.type, span=left.span, operator=operator, left=left, right=right)
+
+
+def send(store: ir.Read, messages: ir.Expr, span: Span) -> ir.Send:
+    """The statement that adds a set of messages to a variable."""
+    return ir.Send(store.name, set_operation("union", store, messages), span)
+
+
+def let(name: str, value: ir.Expr, body: Callable[[ir.Expr], ir.Expr]) -> ir.Expr:
+    """The expression that `body` makes of a new name for the value."""
+    binder = ir.Binder(name, value.type, None, value.span)
+    inside = body(use(binder))
+    return ir.LetIn(binder, value, inside, type=inside.type, span=inside.span)
+
+
+def after(earlier: Sequence[ir.Expr], value: ir.Expr) -> ir.Expr:
+    """The value, once the `earlier` expressions are evaluated. It matters if one of them can fail."""
+    return let("unused", earlier[0], lambda _: after(earlier[1:], value)) if earlier else value
+
+
+def evaluated(expr: ir.Expr) -> ir.Expr:
+    """A condition that evaluates the expression, and is true if it has a value."""
+    return after([expr], truth(True, expr.span))

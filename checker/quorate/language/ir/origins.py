@@ -43,6 +43,7 @@ class Origin(enum.Enum):
     DUPLICATED = enum.auto()  # whether a received message stays in transit
     KEEPS_CONNECTIONS = enum.auto()  # whether a crash leaves old connections
     OLD_QUEUES = enum.auto()
+    PARAMETER = enum.auto()  # of the step that an `IdleStep` describes
 
     # variables
     OLD_CONNECTIONS = enum.auto()

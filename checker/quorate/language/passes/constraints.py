@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection
 from dataclasses import replace
 
 from quorate.bounds import Constraint
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.changes import changes
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, written
+from quorate.language.traverse import binders, bottom_up, freshened, substitute, subterms, written
 
 
 def with_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
@@ -28,9 +29,7 @@ def with_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
         changed = written(spec, action)
         tests = [each for each in on_states(constraints) if analysis.reads(each) & changed]
-        tests += [
-            or_unchanged(each, (v for v in spec.variables if v.name in changed)) for each in on_steps(constraints)
-        ]
+        tests += [or_unchanged(_for_action(each, action), spec, changed) for each in on_steps(constraints)]
         return replace(action, body=(*action.body, *map(within, tests)))
 
     return replace(
@@ -46,17 +45,34 @@ def on_steps(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
     return tuple(filter(is_about_steps, constraints))
 
 
-def or_unchanged(constraint: ir.Expr, variables: Iterable[ir.VariableDecl]) -> ir.Expr:
+def or_unchanged(constraint: ir.Expr, spec: ir.Spec, assigned: Collection[str] | None = None) -> ir.Expr:
     """A constraint on steps does not cut one that changes nothing, which would then count as enabled for fairness."""
     span = constraint.span
-    reads = (ir.Read(v.name, type=t.erased(v.type), span=span) for v in variables if v.is_of_system)
-    same = [build.compare(now, "==", ir.Old(now, type=now.type, span=span)) for now in reads]
-    return ir.Or((build.all_of(same or [build.truth(True, span)]), constraint), type=t.Bool(), span=span)
+    return ir.Or((build.not_(changes(spec, assigned, span)), constraint), type=t.Bool(), span=span)
+
+
+def _for_action(constraint: ir.Expr, action: ir.ActionDecl) -> ir.Expr:
+    """The constraint for the steps of one action. Equal states do not show which `IdleStep` a step is, but it knows."""
+
+    def own(part: ir.Expr) -> ir.Expr:
+        if not isinstance(part, ir.IdleStep):
+            return part
+        if part.action != action.qualified:
+            return build.truth(False, part.span)
+        chosen = (b for each in subterms(part) for b in binders(each) if b.origin is ir.Origin.PARAMETER)
+        values = {name.uid: build.use(given) for name, given in zip(chosen, action.parameters, strict=True)}
+
+        def unbound(each: ir.Expr) -> ir.Expr:
+            return each.body if isinstance(each, ir.Quantified) and each.binders[0].uid in values else each
+
+        return substitute(bottom_up(part.items[0], unbound), values)
+
+    return bottom_up(constraint, own)
 
 
 def step_conditions(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Expr, ...]:
     """The constraints on steps as they are applied: they also depend on variables that they do not name."""
-    return tuple(or_unchanged(each, spec.variables) for each in on_steps(decl.constraints))
+    return tuple(or_unchanged(each, spec) for each in on_steps(decl.constraints))
 
 
 def with_only_cut_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:

@@ -23,7 +23,7 @@ from quorate.language.ir import build
 from quorate.language.passes.lies import repeatable
 from quorate.language.passes.round_ends import needs_round_ends
 from quorate.language.passes.step_tests import if_changed
-from quorate.language.traverse import everything, freshened, reached
+from quorate.language.traverse import everything, freshened, map_body, reached
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -31,7 +31,9 @@ ALLOWED = Allowlist(
     "the model of fair-lossy links",
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
-"""Only the actions that `handle` a message receive one, and only a union sends one. Bags and queues are unchanged."""
+"""Only the actions that `handle` a message receive one, and only a `Send` sends one. Bags and queues are unchanged."""
+
+USES_LINK = "uses a link"
 
 
 def has_more_steps(spec: ir.Spec) -> bool:
@@ -76,6 +78,26 @@ def _may_be_idle(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     return network.kind == "set" or t.Message(str(action.message)) in built
 
 
+def with_link_flag(spec: ir.Spec, action: ir.ActionDecl) -> tuple[ir.Spec, ir.ActionDecl]:
+    """The spec and the action with a ghost variable `USES_LINK`, which a step sets if it receives or sends a message on
+    the links that `with_losses` adds. Such a step can change what is in transit, even if the message is not new."""
+    kinds = {each.message for each in spec.actions if each.handles and is_fair_set(spec.network_of(each.message))}
+    stores = {v.name for v in spec.variables if v.message in kinds}
+    flag = ir.VariableDecl(USES_LINK, action.span, t.Bool(), None, "ghost")
+
+    def flagged(old: ir.Statement) -> Iterator[ir.Statement]:
+        if isinstance(old, ir.Send) and old.variable in stores:
+            some = build.compare(old.messages, "!=", ir.SetLiteral((), type=old.messages.type, span=old.span))
+            yield ir.Assign(USES_LINK, build.any_of([_read(flag), some]), old.span)
+        yield old
+
+    body = map_body((repeatable(action) if action.message in kinds else action).body, flagged)
+    if action.handles and action.message in kinds:
+        body = (*body, ir.Assign(USES_LINK, build.truth(True, action.span), action.span))
+    procedures = tuple(replace(each, body=map_body(each.body, flagged)) for each in spec.procedures)
+    return replace(spec, variables=(*spec.variables, flag), procedures=procedures), replace(action, body=body)
+
+
 def with_arrivals(spec: ir.Spec) -> ir.Spec:
     """The spec in which each step of a handler changes the state, so that it counts as taken."""
     if not any(_may_be_idle(spec, action) for action in spec.actions):
@@ -100,7 +122,7 @@ def with_losses(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     sets = {v.name: tuple(_links(spec, v)) for v in fair}
     links = {name: found for name, found in sets.items() if found}
     bare = _InTransit(links, ()).spec(spec)
-    read = {part.name for part in everything(bare) if isinstance(part, ir.Read)}
+    read = {part.name for part in everything((bare, decl.constraints)) if isinstance(part, ir.Read)}
     return _InTransit(links, {name for name in links if counted or name in read}).spec(spec)
 
 
@@ -145,7 +167,7 @@ class _Links:
     def send(self, messages: ir.Expr, span: Span) -> ir.Assign:
         messages = freshened(messages)
         if self.node is None:
-            return ir.Assign(self.variable.name, build.set_operation("union", _read(self.variable), messages), span)
+            return build.send(_read(self.variable), messages, span)
         node = replace(self.node, uid=ir.new_uid())
         more = build.set_operation("union", self.to(node), messages)
         return ir.Assign(self.variable.name, build.map_of(node, more), span)
@@ -189,7 +211,7 @@ class _InTransit:
                 *(self._action(action, at_times=is_fair_at_times(spec, action)) for action in spec.actions),
                 *losses,
             ),
-            procedures=tuple(replace(p, body=self._body(p.body)) for p in spec.procedures),
+            procedures=tuple(replace(p, body=map_body(p.body, self._statement)) for p in spec.procedures),
             initially=tuple(new for formula in spec.initially for new in self._initially(formula)),
             liveness=tuple(_excluding(property_, losses) for property_ in spec.liveness),
         )
@@ -210,7 +232,9 @@ class _InTransit:
 
     def _action(self, action: ir.ActionDecl, *, at_times: bool) -> ir.ActionDecl:
         is_fair = any(found[0].variable.message == action.message for found in self.links.values())
-        body = self._body((repeatable(action) if is_fair else action).body)  # a lost lie can be sent again
+        body = map_body(
+            (repeatable(action) if is_fair else action).body, self._statement
+        )  # a lost lie can be sent again
         if not action.handles or not is_fair:
             return replace(action, body=body)
         node, message = action.parameters
@@ -229,20 +253,12 @@ class _InTransit:
         where = build.all_of([action.fairness.where, build.compare(build.use(message), "in", links.to(node))])
         return replace(action, body=body, fairness=replace(action.fairness, where=where))
 
-    def _body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
-        return tuple(new for statement in body for new in self._statement(statement))
-
     def _statement(self, statement: ir.Statement) -> Iterator[ir.Statement]:
-        match statement:
-            case ir.Assign(name, sent, span) if name in self.links:
-                assert isinstance(sent, ir.Binary) and sent.operator == "union"
-                yield from (each.send(sent.right, span) for each in self.links[name])
-                if name in self.kept:  # last, because the new messages may depend on those sent before
-                    yield statement
-            case ir.Choice(branches, otherwise, span):
-                yield ir.Choice(tuple((test, self._body(part)) for test, part in branches), self._body(otherwise), span)
-            case _:
-                yield statement
+        if isinstance(statement, ir.Send) and statement.variable in self.links:
+            yield from (each.send(statement.messages, statement.span) for each in self.links[statement.variable])
+            if statement.variable not in self.kept:
+                return
+        yield statement  # last, because the new messages may depend on those sent before
 
 
 def _excluding(property_: ir.Liveness, losses: Iterable[ir.ActionDecl]) -> ir.Liveness:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 from enum import Enum, auto
 from functools import cached_property
@@ -16,7 +16,7 @@ from quorate.language.analyses.liveness import formulas, watched_steps
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.traverse import expressions, free, reached, statements
+from quorate.language.traverse import expressions, free, map_body, map_branches, reached, statements
 
 
 class HistoryErrors(Enum):
@@ -70,16 +70,11 @@ def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
         return spec
     total = Analysis(spec).total
 
-    def kept(updates: tuple[ir.Statement, ...]) -> Iterator[ir.Statement]:
-        for update in updates:
-            if isinstance(update, ir.Choice):
-                branches = tuple((test, tuple(kept(body))) for test, body in update.branches)
-                yield ir.Choice(branches, tuple(kept(update.otherwise)), update.span)
-            elif not (isinstance(update, ir.Assign) and update.variable in dropped):
-                yield update
+    def kept(update: ir.Statement) -> list[ir.Statement]:
+        return [] if isinstance(update, ir.Assign) and update.variable in dropped else [update]
 
     def without(action: ir.ActionDecl) -> ir.ActionDecl:
-        rest = tuple(kept(action.ghost_updates))
+        rest = map_body(action.ghost_updates, kept)
         if rest == action.ghost_updates:
             return action
         return replace(action, ghost_updates=_needed(rest, set(), lambda value: not total(value)))
@@ -263,11 +258,9 @@ class _History:
                         kept.append(ir.Let(ir.Binder("defined", t.Bool(), None, span), test, span))
                 case ir.Let(binder, _) if self.locals[binder.uid] & dropped:
                     pass
-                case ir.Choice(branches, otherwise, span):
+                case ir.Choice(branches):
                     tests = frozenset[str]().union(*(self._reads(test) for test, _ in branches))
-                    inner = tuple((test, self.without(part, dropped, checked)) for test, part in branches)
-                    rest = self.without(otherwise, dropped, checked)
-                    choice = ir.Choice(inner, rest, span)
+                    choice = map_branches(statement, lambda part: self.without(part, dropped, checked))
                     if not tests & dropped and (choice == statement or not self._is_idle(choice, checked)):
                         kept.append(choice)
                 case _:

@@ -119,7 +119,7 @@ def _adds(body: Iterable[ir.Statement], spec: ir.Spec) -> set[str]:
     found: set[str] = set()
     for statement in statements(body):
         match statement:
-            case ir.Assign(variable, ir.Binary(operator="union")):
+            case ir.Send(variable):
                 found.add(variable)
             case ir.Assign(variable, value):
                 if any(isinstance(e, ir.BagWith | ir.BagWithAll | ir.Enqueue) for e in subterms(value)):

@@ -13,7 +13,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import reached
+from quorate.language.traverse import map_body, reached
 
 
 def peeked(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
@@ -57,7 +57,7 @@ class _Weakening:
         self.analysis = Analysis(spec)
 
     def body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
-        return tuple(map(self._statement, body))
+        return map_body(body, lambda statement: [self._statement(statement)])
 
     def binders(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
         return tuple(replace(each, domain=each.domain and self._weaker(each.domain)) for each in binders)
@@ -68,8 +68,6 @@ class _Weakening:
                 return replace(statement, condition=self._weaker(condition))
             case ir.Pick(binder, where) if where is None or self.analysis.total(where):
                 return replace(statement, binder=self.binders((binder,))[0], where=where and self._weaker(where))
-            case ir.Choice(branches, otherwise, span):
-                return ir.Choice(tuple((test, self.body(part)) for test, part in branches), self.body(otherwise), span)
             case _:
                 return statement
 

@@ -52,10 +52,10 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
         partial(select_claims, decl=decl),
         partial(without_unread_history, decl=decl, errors=HistoryErrors.OF_SENDS, fair_runs=True),
         partial(with_observable_lies, decl=decl),
-        partial(with_constraints, decl=decl),
         with_round_ends,
         partial(with_losses, decl=decl),
         with_arrivals,
+        partial(with_constraints, decl=decl),
     )
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.bounds import Constraint
 from quorate.language import ir
-from quorate.language import types as t
+from quorate.language.analyses.changes import changes
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import false_past_the_end, passed_orders
 from quorate.language.ir import build
@@ -28,8 +28,8 @@ class StepTests:
     def restricted(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action with only these steps."""
         guard = ir.Require(self._matches(action), action.span)
-        changes = ir.Require(self._changes(action), action.span)
-        return replace(action, body=(*action.body, changes, *self._defined(action), guard))
+        moves = ir.Require(self._changes(action), action.span)
+        return replace(action, body=(*action.body, moves, *self._defined(action), guard))
 
     def recording(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
         """The action that stores whether its step is one of these."""
@@ -46,11 +46,7 @@ class StepTests:
         return replace(action, body=(*action.body, ir.Choice(((self._changes(action), then),), (), flag.span)))
 
     def _changes(self, action: ir.ActionDecl) -> ir.Expr:
-        assigned = written(self._spec, action)
-        variables = (v for v in self._spec.variables if v.name in assigned and v.is_of_system)
-        reads = (ir.Read(v.name, type=t.erased(v.type), span=action.span) for v in variables)
-        differences = [build.compare(ir.Old(now, type=now.type, span=now.span), "!=", now) for now in reads]
-        return build.any_of(differences or [build.truth(False, action.span)])
+        return changes(self._spec, written(self._spec, action), action.span)
 
     def _matches(self, action: ir.ActionDecl) -> ir.Expr:
         """No step has an argument past the end of an order. Such an argument must not disable the step."""
@@ -66,19 +62,14 @@ class StepTests:
         So a bound that is always true evaluates it first."""
         if not passed_orders(self._spec, [step.condition for step in self._steps if step.is_of(action)]):
             return ()
-        same = build.compare(self._matches(action), "==", self._matches(action))
-        return (ir.Within(same, Constraint("true"), action.span, origin=ir.Origin.EVALUATION),)
+        return (
+            ir.Within(
+                build.evaluated(self._matches(action)), Constraint("true"), action.span, origin=ir.Origin.EVALUATION
+            ),
+        )
 
 
 def if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
     """The body of the action, followed by more statements if it has changed a variable."""
-    span, assigned = action.span, written(spec, action)
-    before, differences = [], []
-    for variable in (v for v in spec.variables if v.name in assigned and v.is_of_system):
-        now = ir.Read(variable.name, type=t.erased(variable.type), span=span)
-        binder = ir.Binder("before", now.type, None, span)
-        old = ir.Local(binder.name, binder.uid, type=now.type, span=span)
-        before.append(ir.Let(binder, now, span))
-        differences.append(ir.Binary("!=", old, now, type=t.Bool(), span=span))
-    changed = ir.Or((*differences, ir.Const(False, type=t.Bool(), span=span)), type=t.Bool(), span=span)
-    return (*before, *action.body, ir.Choice(((changed, then),), (), span))
+    changed = changes(spec, written(spec, action), action.span)
+    return (*action.body, ir.Choice(((changed, then),), (), action.span))

@@ -172,7 +172,7 @@ class _Refinement:
     # --- steps
 
     def _steps(self) -> Iterator[ir.AbstractStep]:
-        state = {name: _before(image) for name, image in self.now.items()}
+        state = {name: build.old(image) for name, image in self.now.items()}
         state |= {afterwards(name): image for name, image in self.now.items()}
         for step in abstract_steps(self.translation.abstract, self._refusal):
             yield self.translation.copy(step, state)
@@ -183,7 +183,7 @@ class _Refinement:
         return Failed()
 
     def _step_property(self, steps: Sequence[ir.AbstractStep]) -> ir.Property:
-        same = [build.compare(image, "==", _before(image)) for image in self.now.values()]
+        same = [build.compare(image, "==", build.old(image)) for image in self.now.values()]
         stutters = build.all_of(same or [build.truth(True, self.head)])
         moves = freshened(build.any_of([stutters, *map(formula, steps)]))
         fits = (clause for variable in self.abstract.variables for clause in self._fits(variable))
@@ -241,10 +241,6 @@ def _visible(abstract: ir.Spec, mapped: set[str]) -> ir.Spec:
     reads = Analysis(abstract).reads
     kept = tuple(p for p in abstract.properties if all(ghosts.isdisjoint(reads(clause)) for clause in p.clauses))
     return without_history(replace(abstract, properties=kept), errors=HistoryErrors.OF_SENDS)
-
-
-def _before(image: ir.Expr) -> ir.Expr:
-    return ir.Old(image, type=image.type, span=image.span)
 
 
 def _clause(condition: ir.Expr, line: Span) -> ir.Expr:

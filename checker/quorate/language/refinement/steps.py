@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.analyses.failures import definedness_test
-from quorate.language.analyses.order_bounds import LAST, OrderBounds, has_elements_after
+from quorate.language.analyses.order_bounds import Last, OrderBounds, has_elements_after
 from quorate.language.analyses.ranges import is_some, within
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
 from quorate.language.ir import build
@@ -138,11 +138,11 @@ class _Relation:
     def _without_last(self, expr: ir.Expr) -> ir.Expr:
         """A comparison with the last element of an order, which has no name in a spec, in other words."""
         match expr:
-            case ir.Binary("<", element, ir.Read(name)) if name.startswith(LAST):
+            case ir.Binary("<", element, Last()):
                 return has_elements_after(element, 1)
-            case ir.Binary("<=", ir.Const(count) as end, ir.Read(name)) if name.startswith(LAST):
+            case ir.Binary("<=", ir.Const(count) as end, Last()):
                 return has_elements_after(replace(end, value=0), int(count))
-            case ir.Binary(right=ir.Read(name)) if name.startswith(LAST):
+            case ir.Binary(right=Last()):
                 raise self.orders.refusal(f"`{expr.span.text}`, which can reach the end of an order,", expr.span)
             case _:
                 return expr

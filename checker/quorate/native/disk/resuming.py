@@ -54,8 +54,8 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
         "--no-deadlock": not options.deadlock,
         "--continue": not options.stop_at_first,
     }
-    properties = tuple(replace(each, explicit=False) for each in spec.properties)
-    searched = replace(spec, properties=properties, proofs=(), step_proofs=(), rankings=(), folded=(), instances=())
+    searched = replace(spec, bases=(), proofs=(), step_proofs=(), rankings=(), folded=(), instances=())
+    searched = replace(searched, properties=tuple(replace(each, explicit=False) for each in spec.properties))
     values = (
         [sorted(each.items()) for each in (domains.sizes, domains.families)],
         [sorted(world.constants.items()) for world in instance.worlds],

@@ -9,16 +9,17 @@ from typing import NamedTuple
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.control_paths import Path, paths
+from quorate.language.canonical import canonical_form
+from quorate.language.control_paths import paths
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.planning.transitions import ObligationKind
 
 
 class Demand(NamedTuple):
-    """An obligation of a liveness property. `path` is None if it is about one state."""
+    """An obligation of a liveness property. `path` is the canonical form of its path, or of None for one state."""
 
     kind: ObligationKind
-    path: Path | None = None
+    path: object = canonical_form(None)
 
 
 def demanded(spec: ir.Spec, claim: Claim) -> Counter[Demand]:
@@ -29,7 +30,7 @@ def demanded(spec: ir.Spec, claim: Claim) -> Counter[Demand]:
     found = Counter(map(Demand, _of_states(spec, claim)))
     for action in spec.actions:
         kinds = list(_of_steps(spec, claim, action))
-        found.update(Demand(kind, path) for path in paths(spec, action) for kind in kinds)
+        found.update(Demand(kind, path) for path in map(canonical_form, paths(spec, action)) for kind in kinds)
     return found
 
 

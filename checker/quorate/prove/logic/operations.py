@@ -50,6 +50,8 @@ OPERATIONS: Mapping[str, Meaning] = {
         ("m[n] := a", "f[a] := n2", "l[n] := a", "k[p] := a"),
         "the map does not have the key, or the sequence the position", ("Q0602",)),
     "Call": Meaning("`d(x)`", "the body, with x bound", "the same", ("first(a) == b",)),
+    "LetIn": Meaning("an operand that is used twice", "the body, with a name bound", "the same",
+        ("forall x in {n, n2}: min(max(x, n), n2) == x",)),
     "Not": Meaning("`not`", "not", "negation", ("not t",)),
     "And": Meaning("`and`", "and, up to the first false item", "conjunction",
         ("t and u", "o != none and the o == a")),

@@ -11,7 +11,6 @@ from contextlib import closing
 from dataclasses import replace
 from itertools import chain
 
-from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.prove.logic import terms as t
@@ -82,7 +81,7 @@ def image_changes(plan: ProofPlan) -> Iterator[tuple[str, list[tuple[Assumption,
     for refinement in plan.spec.refinements:
         if refinement.steps and refinement.name not in plan.refused:
             images = [image for _, image in refinement.images]
-            same = build.all_of([build.compare(x, "==", ir.Old(x, type=x.type, span=x.span)) for x in images])
+            same = build.all_of([build.compare(x, "==", build.old(x)) for x in images])
             changes = ((step, t.not_(plan.evaluator.truth(same, step.after))) for step in plan.transitions)
             yield refinement.name, [(*step.guards, Assumption("change", x)) for step, x in changes if x != t.FALSE]
 

@@ -98,15 +98,12 @@ class Alone:
 
     def _uses_centre(self, statement: ir.Statement) -> bool:
         match statement:
-            case ir.Assign(name, ir.Binary("union", ir.Read(same), new)) if name == same and self._is_sent(name):
+            case ir.Send(messages=new):
                 return self._reads_centre(new)
             case ir.Assign(name) if name not in self.local:
                 return True
             case _:
                 return any(map(self._reads_centre, expressions(statement)))
-
-    def _is_sent(self, name: str) -> bool:
-        return any(v.name == name and v.kind == "sent" for v in self.analysis.spec.variables)
 
     def _reads_centre(self, expr: ir.Expr) -> bool:
         return not self.analysis.reads(expr) <= self.local

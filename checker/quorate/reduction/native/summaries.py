@@ -152,8 +152,8 @@ class _Summariser:
             yield from (Term((), value, is_aggregate=True) for value in values)
         elif isinstance(expr, ir.Old):
             for term in self.terms(expr.operand):
-                names = (replace(name, domain=name.domain and _old(name.domain)) for name in term.names)
-                yield replace(term, names=tuple(names), value=_old(term.value))
+                names = (replace(name, domain=name.domain and build.old(name.domain)) for name in term.names)
+                yield replace(term, names=tuple(names), value=build.old(term.value))
         elif isinstance(expr, ir.Call):
             for each in (*expr.arguments, self.analysis.unfolded(expr)):
                 yield from self.terms(each)
@@ -177,7 +177,7 @@ class _Summariser:
 
     def all_values(self, expr: ir.Expr) -> Iterator[Term]:
         """The variables of nodes that the expression reads, before and after a step."""
-        return (Term((), value) for read in self.variables(expr) for value in (read, _old(read)))
+        return (Term((), value) for read in self.variables(expr) for value in (read, build.old(read)))
 
     def aggregated(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         """All that the fixed nodes contribute to an aggregate, to the size of a set or to its extreme, or nothing."""
@@ -213,7 +213,7 @@ class _Summariser:
             case ir.Not(operand):
                 return self.surely(operand, not value)
             case ir.Old(operand):
-                return _old(self.surely(operand, value))
+                return build.old(self.surely(operand, value))
             case ir.Binary("=>", left, right):
                 return self.surely(build.any_of([build.not_(left), right]), value)
             case ir.And(items) | ir.Or(items) if isinstance(formula, ir.And) is value:
@@ -257,7 +257,3 @@ def _is_use(expr: ir.Expr, name: ir.Binder) -> bool:
 
 def _is_fixed(node: ir.Expr) -> ir.Expr:
     return build.not_(build.compare(node, "in", open_nodes(node.type, node.span)))
-
-
-def _old(expr: ir.Expr) -> ir.Expr:
-    return ir.Old(expr, type=expr.type, span=expr.span)

@@ -23,7 +23,7 @@ class Usage:
         parts = list(everything((spec.actions, spec.procedures, spec.definitions, spec.properties)))
         procedures = {each.name: each for each in spec.procedures}
         for part in parts:
-            if isinstance(part, ir.Let):
+            if isinstance(part, ir.Let | ir.LetIn):
                 self._named[part.binder.uid] = [part.value]
             elif isinstance(part, ir.Invoke):
                 for binder, argument in zip(procedures[part.procedure].parameters, part.arguments, strict=True):
@@ -49,7 +49,9 @@ class Usage:
             case ir.Call(name=name):
                 body = self._definitions[name].body
                 return self.heads(body) if is_alias(self._definitions[name]) else [name]
-            case ir.Lift(operand=operand) | ir.Unwrap(operand=operand) | ir.Old(operand=operand):
+            case (
+                ir.Lift(operand=operand) | ir.Unwrap(operand=operand) | ir.Old(operand=operand) | ir.LetIn(body=operand)
+            ):
                 return self.heads(operand)
             case ir.FieldOf(operand=ir.Local(type=ty.Message(kind)), field=field):
                 return [f"{kind}.{field}"]

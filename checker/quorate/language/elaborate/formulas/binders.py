@@ -88,24 +88,13 @@ class Iteration:
         return copied(ex, substitute(bottom_up(expr, self._outside_of_old), self.items))
 
     def _outside_of_old(self, expr: ir.Expr) -> ir.Expr:
-        """For `old(…)`, the same value with the items looked up before it. There, they would be those of the old state.
-
-        The typed form has no `let` for expressions, so a fold over one element binds each item.
-        """
-        if not isinstance(expr, ir.Old):
-            return expr
-        used = [b for b in self.written if b.uid in self.items and b.uid in free(expr)]
-        if not used:
-            return expr
-        span, type_ = expr.span, expr.type
-        option = type_ if isinstance(type_, t.Option) else t.Option(type_)
-        found: ir.Expr = expr if option is type_ else ir.Lift(expr, type=option, span=span)
-        for binder in used:
-            only = build.set_of(t.Set(binder.type), (build.use(binder),), span)
-            item, unused = ir.Binder(binder.name, binder.type, only, span), ir.Binder("_", option, None, span)
-            body, nothing = substitute(found, {binder.uid: build.use(item)}), ir.NoneValue(type=option, span=span)
-            found = ir.Fold("fold", (item, unused), nothing, None, body, type=option, span=span)
-        return found if option is type_ else ir.Unwrap(found, type=type_, span=span)
+        """For `old(…)`, the same value with the items looked up before it, and not in the old state."""
+        for binder in self.written if isinstance(expr, ir.Old) else ():
+            if binder.uid in self.items and binder.uid in free(expr):
+                item = ir.Binder(binder.name, binder.type, None, expr.span)
+                body = substitute(expr, {binder.uid: build.use(item)})
+                expr = ir.LetIn(item, build.use(binder), body, type=expr.type, span=expr.span)
+        return expr
 
 
 def iteration(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> Iteration:

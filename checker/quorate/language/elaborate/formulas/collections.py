@@ -14,7 +14,7 @@ from quorate.language.elaborate.context import Intended, NeedsType, Scope
 from quorate.language.elaborate.formulas import maps, members, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
 from quorate.language.elaborate.formulas.coercions import brief, plain, value_of
-from quorate.language.elaborate.formulas.copies import after
+from quorate.language.elaborate.formulas.copies import after, shared
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.sequence_bounds import widened
 from quorate.language.ir import build
@@ -265,7 +265,7 @@ def _keys(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.
 
 def _merge(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     left, right = use.arguments
-    return maps.merged(ex, *operators.pair(ex, left, right, ex.doubled(scope, use.span), plain(wanted)), use.span)
+    return maps.merged(ex, *operators.pair(ex, left, right, scope, plain(wanted)), use.span)
 
 
 def _updated(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
@@ -288,14 +288,17 @@ def _old(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.E
 
 def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     left, right = use.arguments
-    first, second = operators.pair(ex, left, right, ex.doubled(scope, use.span), wanted)
+    first, second = operators.pair(ex, left, right, scope, wanted)
     first, second = (members.as_kind(ex.symbols, each, members.NUMBERS) for each in (first, second))
     if not t.is_ordered(first.type):
         operators.unordered(ex, first.type, use.span)
     operator: ir.BinaryOperator = ">=" if use.name == "max" else "<="
-    test = ir.Binary(type=t.Bool(), span=use.span, operator=operator, left=first, right=second)
-    then, otherwise = freshened(first), freshened(second)
-    return ir.If(type=first.type, span=use.span, condition=test, then=then, otherwise=otherwise)
+
+    def chosen(a: ir.Expr, b: ir.Expr) -> ir.Expr:
+        test = ir.Binary(operator, a, b, type=t.Bool(), span=use.span)
+        return ir.If(test, freshened(a), freshened(b), type=a.type, span=use.span)
+
+    return shared(first, second, chosen)
 
 
 Function: TypeAlias = tuple[Callable[[Expressions, Use, Scope, t.Type | None], ir.Expr], tuple[str, ...]]

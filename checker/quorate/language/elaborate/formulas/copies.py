@@ -1,17 +1,34 @@
-"""Operands that occur more than once in the typed form, which has no `let` for expressions."""
+"""Operands that the typed form needs more than once, or in another order than they are written."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from itertools import islice
 
 from quorate.language import ir
 from quorate.language.analyses.expanded_size import MOST_OPERATIONS
-from quorate.language.elaborate import generated
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, subterms
+from quorate.language.traverse import free, freshened, subterms
+
+_SMALL = 400  # operations
+
+
+def shared(first: ir.Expr, second: ir.Expr, body: Callable[[ir.Expr, ir.Expr], ir.Expr]) -> ir.Expr:
+    """What `body` makes of two operands, which it evaluates in this order, and then uses again.
+
+    It gets names for them, unless copies are harmless. Analyses see more in a copy, and equal ranges stay equal.
+    """
+    if _may_be_copied(first) and _may_be_copied(second):
+        return body(first, second)
+    return build.let("first", first, lambda a: build.let("second", second, lambda b: body(a, b)))
+
+
+def _may_be_copied(expr: ir.Expr) -> bool:
+    """Whether the expression is small, and stays so. Each copy of a copy of a name would multiply its expansion."""
+    parts = [*islice(subterms(expr), _SMALL)]
+    return len(parts) < _SMALL and not any(isinstance(part, ir.If | ir.LetIn) and free(part) for part in parts)
 
 
 def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
@@ -24,5 +41,4 @@ def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
 
 def after(ex: Expressions, earlier: Iterable[ir.Expr], value: ir.Expr) -> ir.Expr:
     """The value, once the `earlier` operands are evaluated. For a typed form that has them in a later place."""
-    tests = [generated.evaluated(copied(ex, each)) for each in earlier if not total(ex.symbols, each)]
-    return ir.If(build.all_of(tests), value, copied(ex, value), type=value.type, span=value.span) if tests else value
+    return build.after([copied(ex, each) for each in earlier if not total(ex.symbols, each)], value)

@@ -153,7 +153,7 @@ class Expressions:
         """The scope of an expression that will occur twice in the typed form."""
         if scope.copies >= MAX_COPIES:
             message = f"this expression expands to more than {MAX_COPIES} copies of its operands"
-            hint = "name the operands with `let` or `define`: `max(a, b)` and `a < b < c` duplicate them"
+            hint = "name the operands with `let` or `define`: `a < b < c` duplicates them"
             self.report.error("Q0417", message, span, hint)
         return replace(scope, copies=2 * scope.copies)
 

@@ -14,10 +14,11 @@ from quorate.language.analyses.defaults import default, has_default
 from quorate.language.elaborate.context import NeedsType
 from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.coercions import fits, value_of
-from quorate.language.elaborate.formulas.copies import copied
+from quorate.language.elaborate.formulas.copies import after, shared
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.totality import has_integers, total
+from quorate.language.elaborate.totality import has_integers
 from quorate.language.ir import build
+from quorate.language.traverse import freshened
 from quorate.source import Span
 
 
@@ -36,13 +37,13 @@ def merged(ex: Expressions, first: ir.Expr, second: ir.Expr, span: Span) -> ir.E
     """`merge(m, n)`. It is undefined if `n` is, also if `m` has every key."""
     type_ = _type_of(ex, first)
     key = _key(type_, span)
-    own = _at(copied(ex, first), key)
-    value = ir.If(_has(ex, first, key), own, _at(second, key), type=own.type, span=span)
-    found = ir.MapOf(key, value, type=type_, span=span)
-    if total(ex.symbols, second):
-        return found
-    checked = build.compare(copied(ex, second), "==", copied(ex, second))
-    return ir.If(checked, found, empty(ex, type_, span), type=type_, span=span)
+
+    def both(a: ir.Expr, b: ir.Expr) -> ir.Expr:
+        own = _at(freshened(a), key)
+        value = ir.If(_has(ex, a, key), own, _at(b, key), type=own.type, span=span)
+        return after(ex, [b], ir.MapOf(key, value, type=type_, span=span))
+
+    return shared(first, second, both)
 
 
 def over_set(ex: Expressions, binder: ir.Binder, body: ir.Expr, wanted: t.Type | None, span: Span) -> ir.Expr:
@@ -63,8 +64,7 @@ def over_set(ex: Expressions, binder: ir.Binder, body: ir.Expr, wanted: t.Type |
     if not has_integers(ex.symbols, wanted.key):
         return found
     lookup = _at(empty(ex, wanted, span), binder)  # undefined for an element that is not a key
-    checked = copied(ex, build.quantified("forall", [binder], build.compare(lookup, "==", lookup)))
-    return ir.If(checked, found, empty(ex, wanted, span), type=wanted, span=span)
+    return after(ex, [build.quantified("forall", [binder], build.evaluated(lookup))], found)
 
 
 def _type_of(ex: Expressions, whole: ir.Expr) -> t.Map:

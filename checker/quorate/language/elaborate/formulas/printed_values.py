@@ -64,9 +64,8 @@ def _with_valid_keys(ex: Expressions, whole: ir.Expr, keys: Sequence[ir.Expr]) -
     if not has_integers(ex.symbols, whole.type.key):
         return whole
     key = ir.Binder("key", keys[0].type, _set_of(keys), whole.span)
-    one, other = (build.at(freshened(whole), build.use(key)) for _ in range(2))
-    checked = build.quantified("forall", [key], build.compare(one, "==", other))
-    return ir.If(checked, whole, freshened(whole), type=whole.type, span=whole.span)
+    lookup = build.at(freshened(whole), build.use(key))
+    return build.after([build.quantified("forall", [key], build.evaluated(lookup))], whole)
 
 
 def _set_of(items: Sequence[ir.Expr]) -> ir.Expr:

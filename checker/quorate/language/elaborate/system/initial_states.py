@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import generated
 from quorate.language.elaborate.context import EnumValue, Role, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import unions
 from quorate.language.elaborate.formulas.binders import bind_one, local
@@ -131,9 +130,6 @@ class InitialStates:
             called = symbols.definition(part.name)
             arguments = {binder.uid: each for binder, each in zip(called.parameters, part.arguments, strict=True)}
             body = freshened(substitute(self._inserted(called.body, values), arguments))
-            tests = [generated.evaluated(x) for x in part.arguments]
-            # The arguments must be defined even if the body does not use them.
-            branches = body, freshened(body)
-            return ir.If(build.all_of(tests), *branches, type=part.type, span=part.span) if tests else body
+            return replace(build.after(part.arguments, body), span=part.span)
 
         return bottom_up(expr, inserted)

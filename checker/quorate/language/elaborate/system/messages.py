@@ -10,7 +10,6 @@ from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import generated
 from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
@@ -157,7 +156,7 @@ def _some(
     ex: Expressions, decl: ir.MessageDecl, messages: ir.Expr, fields: tuple[ir.Expr | None, ...], span: Span
 ) -> ir.Expr:
     """The condition that one of the messages has these fields. They are evaluated even if there is no message."""
-    partial = [generated.evaluated(value) for value in fields if value and not total(ex.symbols, value)]
+    partial = [build.evaluated(freshened(value)) for value in fields if value and not total(ex.symbols, value)]
     one = ir.Binder("message", t.Message(decl.name), messages, span)
     tests = [
         build.compare(ir.FieldOf(type=value_of(type_), span=span, operand=build.use(one), field=name), "==", value)
@@ -213,10 +212,10 @@ def at_once(symbols: Symbols, statements: list[ir.Statement]) -> list[ir.Stateme
     They differ if the messages depend on those in transit, which the first statement changes.
     """
     match statements:
-        case [ir.Assign(transit) as put, ir.Assign(_, ir.Binary("union", _, new) as more, span) as record]:
+        case [ir.Assign(transit) as put, ir.Send(_, ir.Binary(left=ir.Read() as sent), span, messages=new)]:
             if transit in symbols.reads(new):
                 name = ir.Binder("messages", new.type, None, span)
-                return [ir.Let(name, new, span), put, replace(record, value=replace(more, right=build.use(name)))]
+                return [ir.Let(name, new, span), put, build.send(sent, build.use(name), span)]
         case _:
             pass
     return statements

@@ -39,7 +39,7 @@ class StepPatterns:
                 same = replace(action, parameters=each.parameters[: len(action.parameters)])
                 where, part = self._selection(pattern, same, scope, "`taken`")
                 if part is not None and not is_about_steps(part):
-                    part = ir.Old(part, type=part.type, span=part.span)
+                    part = build.old(part)
                 guards = () if part is None and total(symbols, where) else map(freshened, conditions)
                 found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where]), part))
         return tuple(found)

@@ -7,19 +7,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import cast
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.changes import changes, system_state
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.control_paths import paths
+from quorate.language.control_paths import Path, paths
 from quorate.language.elaborate.context import Failed, Scope
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.ir import build
+from quorate.language.passes.fair_loss import USES_LINK, with_link_flag
 from quorate.language.refinement.steps import enumerated_step
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import freshened, substitute
+from quorate.language.traverse import bottom_up, freshened
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -50,7 +53,7 @@ class TakenFormulas:
         """The condition that the two states differ, and that one of the steps leads from one to the other."""
         scope.reads.mark("state", tree.span)
         cases = [] if self.draft is None else list(self._cases(self.draft, tree, scope))
-        some = build.any_of(cases or [_old(build.truth(False, tree.span))])
+        some = build.any_of(cases or [build.old(build.truth(False, tree.span))])
         return ir.Or((some,), type=t.Bool(), span=tree.span, origin=ir.Origin.TAKEN)
 
     def _cases(self, draft: Draft, tree: s.Taken, scope: Scope) -> Iterator[ir.Expr]:
@@ -66,28 +69,35 @@ class TakenFormulas:
             yield from self._of_action(spec, replace(actions[match.action], ghost_updates=()), match)
 
     def _of_action(self, spec: ir.Spec, action: ir.ActionDecl, match: ir.StepMatch) -> Iterator[ir.Expr]:
-        analysis = Analysis(spec)
-        now = {v.name: ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.is_of_system}
+        """The cases in which a step changes a variable, and those in which it only uses a fair-lossy link."""
         for path in paths(spec, action):
-            if not (assigned := now.keys() & {update.variable for update in path.updates}):
-                continue
-            step = enumerated_step(analysis, path, self._refusal)
-            names = {a.uid: build.use(b) for a, b in zip(action.parameters, path.parameters, strict=True)}
-            rest: list[ir.Expr] = []
-            for variable, effect in zip(spec.variables, step.effects, strict=True):
-                if variable.name in assigned:
-                    assert isinstance(effect, ir.Binary)
-                    rest.append(replace(effect, left=now[variable.name], right=_old(effect.right)))
-            rest += [substitute(test, names) for test in (match.where, match.condition) if test is not None]
-            for line in reversed(step.body):
-                if isinstance(line, ir.Require):
-                    rest.insert(0, _old(line.condition))
-                else:
-                    domain = None if line.binder.domain is None else _old(line.binder.domain)
-                    rest = [build.quantified("exists", (replace(line.binder, domain=domain),), build.all_of(rest))]
-            stay = [build.compare(read, "==", _old(read)) for name, read in now.items() if name not in assigned]
-            change = [build.compare(read, "!=", _old(read)) for name, read in now.items() if name in assigned]
-            yield freshened(build.all_of([*stay, build.any_of(change), *rest]))
+            if system_state(spec, path.writes):
+                yield self._of_path(spec, path, match, changes(spec, path.writes, path.span))
+        marked, flagged = with_link_flag(spec, action)
+        for path in paths(marked, flagged):
+            if USES_LINK in path.writes:
+                path = replace(path, parameters=tuple(replace(p, origin=ir.Origin.PARAMETER) for p in path.parameters))
+                case = self._of_path(marked, path, match, None)
+                yield ir.IdleStep((case,), action.qualified, type=t.Bool(), span=case.span)
+
+    def _of_path(self, spec: ir.Spec, path: Path, match: ir.StepMatch, change: ir.Expr | None) -> ir.Expr:
+        """The condition that the path leads from one state to the other, with this `change`. Without one, the states
+        are equal, and the path uses a link."""
+        step, state = enumerated_step(Analysis(spec), path, self._refusal), system_state(spec)
+        values = {v.name: cast(ir.Binary, effect).right for v, effect in zip(spec.variables, step.effects, strict=True)}
+        rest = [build.compare(now, "==", build.old(values[now.name])) for now in state if now.name in path.writes]
+        rest += filter(None, (match.where, match.condition))
+        if change is None:
+            rest.insert(0, build.old(bottom_up(values[USES_LINK], _before_any_use)))
+        for line in reversed(step.body):
+            if isinstance(line, ir.Require):
+                rest.insert(0, build.old(line.condition))
+            else:
+                domain = line.binder.domain and build.old(line.binder.domain)
+                rest = [build.quantified("exists", (replace(line.binder, domain=domain),), build.all_of(rest))]
+        stay = (now for now in state if change is None or now.name not in path.writes)
+        same = [build.compare(now, "==", build.old(now)) for now in stay]
+        return freshened(build.all_of([*same, *filter(None, [change]), *rest]))
 
     def _refusal(self, what: str, span: Span) -> Failed:
         hint = "use a range of integers in place of the order"
@@ -95,5 +105,5 @@ class TakenFormulas:
         return Failed()
 
 
-def _old(expr: ir.Expr) -> ir.Expr:
-    return ir.Old(expr, type=expr.type, span=expr.span)
+def _before_any_use(expr: ir.Expr) -> ir.Expr:
+    return build.truth(False, expr.span) if isinstance(expr, ir.Read) and expr.name == USES_LINK else expr

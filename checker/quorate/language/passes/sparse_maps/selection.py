@@ -13,7 +13,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.ir import build
 from quorate.language.passes.sparse_maps.rewriting import Rewriting
-from quorate.language.traverse import bottom_up, everything, freshened
+from quorate.language.traverse import bottom_up, computed_names, everything, freshened
 from quorate.source import Diagnostic, Span, SpecError
 
 
@@ -65,11 +65,8 @@ def rewrite_expression(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
     def unfolded(part: ir.Expr) -> ir.Expr:
         if not isinstance(part, ir.Call) or part.name not in own.definitions:
             return part
-        body = own.unfolded(part)  # it may not evaluate the arguments
-        strict = [
-            build.compare(each, "==", each) for each in part.arguments if not isinstance(each, ir.Local | ir.Read)
-        ]
-        return ir.If(build.all_of(strict), body, body, type=part.type, span=part.span) if strict else body
+        strict = [each for each in part.arguments if not isinstance(each, ir.Local | ir.Read)]
+        return build.after(strict, own.unfolded(part))
 
     return freshened(bottom_up(expr, unfolded))
 
@@ -110,11 +107,8 @@ def _enumerated(whole: ir.Spec | ir.Expr) -> Iterator[ir.Binder | ir.ConstantDec
     """The constants, and the variables and bound names that take every value."""
     given: set[int] = set()
     for part in everything(whole):
+        given.update(binder.uid for binder in computed_names(part))
         match part:
-            case ir.Let(binder) | ir.Fold(binders=(_, binder)):
-                given.add(binder.uid)
-            case ir.DefinitionDecl(parameters=names) | ir.ProcedureDecl(parameters=names) | ir.Recursive(binders=names):
-                given.update(binder.uid for binder in names)
             case ir.Binder(domain=None) if part.uid not in given:
                 yield part
             case ir.ConstantDecl() | ir.VariableDecl(initial=None):
