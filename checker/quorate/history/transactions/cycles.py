@@ -11,6 +11,7 @@ from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from quorate.history.transactions.dependencies import Dependency, FoundAnomaly
+from quorate.history.transactions.levels import ClientOrder
 from quorate.history.transactions.reading import Transaction
 from quorate.support.budget import Budget
 from quorate.support.graphs import components
@@ -133,7 +134,7 @@ def _joined(cycle: Sequence[Dependency]) -> list[Dependency]:
 
 def shortened(finding: FoundAnomaly, transactions: Sequence[Transaction]) -> FoundAnomaly:
     """A cycle in real time, with one edge for each part whose ends are ordered in real time. It keeps its name."""
-    if not finding.name.endswith("-realtime"):
+    if finding.order != "realtime":
         return finding
     kept = next(kind for kind in ("rw", "wr", "ww") if any(edge.kind == kind for edge in finding.cycle))
     start = next(i for i, edge in enumerate(finding.cycle) if edge.kind == kept)
@@ -146,7 +147,7 @@ def shortened(finding: FoundAnomaly, transactions: Sequence[Transaction]) -> Fou
             first = transactions[cycle[i].source]
             if first.outcome == "ok" and first.end < transactions[edge.target].begin:
                 cycle[i:] = [Dependency(cycle[i].source, edge.target, "realtime")]
-    return _finding(finding.name.removesuffix("-realtime"), cycle)
+    return _finding(finding.kind, cycle)
 
 
 def _is_overwritten(first: Dependency, second: Dependency) -> bool:
@@ -155,9 +156,9 @@ def _is_overwritten(first: Dependency, second: Dependency) -> bool:
     return first.kind == second.kind == "ww" and (first.key, first.new) == (second.key, second.old)
 
 
-def _finding(name: str, cycle: Sequence[Dependency]) -> FoundAnomaly:
+def _finding(kind: str, cycle: Sequence[Dependency]) -> FoundAnomaly:
     kinds = {edge.kind for edge in cycle}
-    suffix = "-realtime" if "realtime" in kinds else "-process" if "process" in kinds else ""
+    order: ClientOrder | None = "realtime" if "realtime" in kinds else "process" if "process" in kinds else None
     start = min(range(len(cycle)), key=lambda i: cycle[i].source)
     turned = (*cycle[start:], *cycle[:start])
-    return FoundAnomaly(name + suffix, tuple(edge.source for edge in turned), cycle=turned)
+    return FoundAnomaly(kind, tuple(edge.source for edge in turned), cycle=turned, order=order)

@@ -38,12 +38,20 @@ class Dependency(NamedTuple):
 
 
 class FoundAnomaly(NamedTuple):
-    """An anomaly with a `cycle`, or with a `text` in which T1, T2, ... are the `transactions`."""
+    """An anomaly with a `cycle`, or with a `text` in which T1, T2, ... are the `transactions`.
 
-    name: str
+    `order` is the order of the clients on which the anomaly depends, if there is one.
+    """
+
+    kind: str
     transactions: tuple[int, ...]
     text: str = ""
     cycle: tuple[Dependency, ...] = ()
+    order: ClientOrder | None = None
+
+    @property
+    def name(self) -> str:
+        return self.kind if self.order is None else f"{self.kind}-{self.order}"
 
 
 class Version(NamedTuple):

@@ -32,13 +32,9 @@ def described(
 ) -> tuple[Anomaly, ...]:
     """For each name, the example with the fewest transactions. The most severe anomaly comes first."""
     by_name: dict[str, list[FoundAnomaly]] = {}
-    for finding in sorted(findings, key=lambda f: (list(MEANINGS).index(_kind(f)), len(f.transactions))):
+    for finding in sorted(findings, key=lambda f: (list(MEANINGS).index(f.kind), len(f.transactions))):
         by_name.setdefault(finding.name, []).append(finding)
     return tuple(_anomaly(same[0], len(same), transactions, lists) for same in by_name.values())
-
-
-def _kind(finding: FoundAnomaly) -> str:
-    return finding.name.removesuffix("-process").removesuffix("-realtime")
 
 
 def _anomaly(finding: FoundAnomaly, count: int, transactions: Sequence[Transaction], lists: bool) -> Anomaly:
@@ -47,7 +43,7 @@ def _anomaly(finding: FoundAnomaly, count: int, transactions: Sequence[Transacti
     if any(edge.assumed for edge in finding.cycle):
         reasons.append("No read shows the assumed order of writes. Each other order also gives a forbidden cycle.")
     texts = tuple(_transaction(transactions[i], lists) for i in finding.transactions)
-    return Anomaly(finding.name, MEANINGS[_kind(finding)], count, texts, tuple(reasons or [finding.text]))
+    return Anomaly(finding.name, MEANINGS[finding.kind], count, texts, tuple(reasons or [finding.text]))
 
 
 def _transaction(transaction: Transaction, lists: bool) -> str:
