@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import leading, subterms
-from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import clause_name
 
@@ -46,7 +46,9 @@ class Adviser:
 
     def for_hints(self) -> str:
         """The obligation does not follow from folded definitions and the given instances."""
-        given = dict.fromkeys(f"`{f.name}`" for f in self.o.hypotheses if f.name.endswith(")"))
+        clauses = {f.name for f in (self.o.unguided or self.o).hypotheses}
+        instances = (f for f in self.o.hypotheses if f.basis is Basis.CURRENT and f.name not in clauses)
+        given = dict.fromkeys(f"`{f.name}`" for f in instances)
         changes = [f"`unfolding` with some of {', '.join(self.o.folded)}"] if self.o.folded else []
         changes += [f"other arguments or `_` in {', '.join(given)}, or a further instance"] if given else []
         return "; or ".join(changes) or "remove the hints of its `proof`"
