@@ -23,6 +23,7 @@ from quorate.language.load import Loaded, load
 from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
+from quorate.report.stored_names import without_branch
 from quorate.report.text.repair import answer, lacks_only_rankings, report
 from quorate.report.text.style import named_sentence, seconds
 from quorate.report.text.trace import View
@@ -212,7 +213,7 @@ class _SearchLine(ProgressLine):
         self.advice = now.advice
         counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
         self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
-        self.text += f", to prove {now.subject.partition(' [')[0]}" if now.subject else ""  # without its branch
+        self.text += f", to prove {without_branch(now.subject)}" if now.subject else ""
 
     def refresh(self) -> None:
         self.limits.tick()

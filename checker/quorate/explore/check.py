@@ -16,7 +16,7 @@ from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
-from quorate.explore.liveness.results import of_error
+from quorate.explore.liveness.results import of_error, why_undecided
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.reporting.coverage import coverage_of
@@ -229,9 +229,7 @@ def to_verdict(
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
     if open_ and verdict.assurance is Assurance.EXHAUSTIVE:
-        reason = "; ".join(
-            dict.fromkeys(f"{result.name} is not decided: {result.message.partition('; ')[0]}" for result in open_)
-        )
+        reason = "; ".join(dict.fromkeys(f"{result.name} is not decided: {why_undecided(result)}" for result in open_))
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
     if unconfirmed and verdict.assurance is Assurance.EXHAUSTIVE:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))

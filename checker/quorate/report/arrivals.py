@@ -18,6 +18,7 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 
+from quorate.report.stored_names import role_of
 from quorate.source import printable
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
 
@@ -134,7 +135,7 @@ def _messages(networks: Iterable[ShownValue]) -> Iterator[RecordValue]:
 
 
 def _node(step: Step) -> str | None:
-    return None if step.node is None else _name(step.action.partition(".")[0], step.node)
+    return None if step.node is None else _name(role_of(step), step.node)
 
 
 def _name(role: str, node: str) -> str:

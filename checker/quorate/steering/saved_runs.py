@@ -21,6 +21,7 @@ from quorate.language.passes.round_ends import FAULTS_END
 from quorate.report.formats.itf import value_to_itf
 from quorate.report.formats.saved import read_json, saved_results, unsuitable
 from quorate.report.formats.step_names import stored_event
+from quorate.report.stored_names import lost_in
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Verdict
@@ -42,8 +43,7 @@ class SavedRun:
     def for_spec(self, spec: ir.Spec) -> SavedRun:
         """The run without the steps that only the fair runs of the spec have. A lost message is never received."""
         kinds = [decl.name for decl in spec.messages if is_fair_set(spec.network_of(decl.name))]
-        lost = {name for name in self.steps if name.endswith(" is lost") and name.split()[0].split("(")[0] in kinds}
-        kept = [n for n, name in enumerate(self.steps) if name != FAULTS_END and name not in lost]
+        kept = [n for n, name in enumerate(self.steps) if name != FAULTS_END and lost_in(name) not in kinds]
         states = (self.states[0], *(self.states[n + 1] for n in kept))
         return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
 

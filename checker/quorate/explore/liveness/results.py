@@ -26,6 +26,11 @@ def known(property_: ir.Liveness, status: Status, message: str = "") -> Property
     return PropertyResult(property_.name, property_.kind, status, place(property_.span), message=message)
 
 
+def why_undecided(result: PropertyResult) -> str:
+    """The message of an undecided result without its advice. A verdict stores both as one text: `reason; advice`."""
+    return result.message.partition("; ")[0]
+
+
 def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
     name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Literal, TypeAlias
 
+from quorate.report.stored_names import role_of
 from quorate.report.text.style import printable
 from quorate.report.text.trace import message
 from quorate.support.frozen import frozen
@@ -157,7 +158,7 @@ def nodes(trace: Trace) -> dict[str, str]:
             found |= {show(key): variable.role for key, _ in value.entries}
     for step in trace.steps:
         if step.node is not None:
-            found.setdefault(step.node, step.action.partition(".")[0])
+            found.setdefault(step.node, role_of(step))
     return found
 
 

@@ -21,6 +21,7 @@ from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram
 from quorate.report.html.openings import TONES, Opening, openings
 from quorate.report.results import Report, Result, of_verdict
 from quorate.report.shared_runs import SharedRun, length, shared_runs
+from quorate.report.stored_names import handled_by
 from quorate.report.text import exploration, proof
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
@@ -47,6 +48,7 @@ from quorate.verdict import (
     Verdict,
     show,
 )
+from quorate.verdict.check import COMPLETE
 from quorate.verdict.values import readable_sizes
 
 if TYPE_CHECKING:
@@ -54,6 +56,7 @@ if TYPE_CHECKING:
     from markupsafe import Markup
 
 _WIDE = Style(width=1_000_000)  # the browser wraps lines
+_PROOF_TONES = {Assurance.PROVED: "good", Assurance.INDUCTIVE: "good", Assurance.VIOLATED: "bad"}
 
 
 @frozen
@@ -285,7 +288,7 @@ def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: 
 
 def _handled(verdict: Verdict) -> frozenset[str] | None:
     names = [action.name for action in verdict.census.actions] or [o.action for o in verdict.obligations if o.action]
-    return frozenset(name.partition(".on ")[2] for name in names) if names else None
+    return frozenset(map(handled_by, names)) if names else None
 
 
 def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_Run]:
@@ -311,26 +314,29 @@ def _about(verdict: Verdict) -> str:
 
 
 def _summary(verdict: Verdict, result: Result) -> Summary:
-    line = verdict_line(verdict, _WIDE)
+    line, tone = verdict_line(verdict, _WIDE), _tone(verdict)
     rows = []
     for p in verdict.properties:
-        words, tone = proof.status_cell(p, verdict) if is_proof(verdict) else exploration.status_cell(p, verdict)
+        words, shade = proof.status_cell(p, verdict) if is_proof(verdict) else exploration.status_cell(p, verdict)
         if p.name in result.known:
-            words, tone = f"{words} (known violation)", "plain"
-        rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), tone))
+            words, shade = f"{words} (known violation)", "plain"
+        rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
     if result.outcome is Outcome.KNOWN:
-        line = f"{result.outcome.value}: {line}"
-    head = line.partition(":")[0]
-    tones = {
-        "holds": "good",
-        "violated": "bad",
-        "violated as expected": "expected",
-        Outcome.KNOWN.value: "expected",
-        "as expected": "good",
-        "not as expected": "bad",
-    }
+        line, tone = f"{result.outcome.value}: {line}", "expected"
     coverage = "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
-    return Summary(_about(verdict), printable(line), tones.get(head, "warn"), tuple(rows), coverage)
+    return Summary(_about(verdict), printable(line), tone, tuple(rows), coverage)
+
+
+def _tone(verdict: Verdict) -> str:
+    """The tone of the first words of an answer. Unlike in a terminal, the remarks after them do not change it."""
+    if is_proof(verdict):
+        return _PROOF_TONES.get(verdict.assurance, "warn")
+    if verdict.failures or any(each.met is False for each in verdict.expectations):
+        return "bad"
+    if verdict.violations and verdict.assurance is not Assurance.INCONCLUSIVE:
+        return "expected" if any(p.status is Status.VIOLATED for p in verdict.violations) else "good"
+    has_claims = verdict.properties or verdict.checks_assertions
+    return "good" if has_claims and verdict.assurance in COMPLETE and not verdict.assumes_view else "warn"
 
 
 # --- one run ----------------------------------------------------------------------------------------

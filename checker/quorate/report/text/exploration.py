@@ -256,17 +256,20 @@ def render_results(
 
 
 def _render_run(run: SharedRun, verdict: Verdict, style: Style, view: View) -> str:
-    parts = ["\n".join(_headlines(run, verdict, style))]
+    return "\n\n".join(["\n".join(_headlines(run, verdict, style)), *evidence(run, style, view)])
+
+
+def evidence(run: SharedRun, style: Style, view: View) -> Iterator[str]:
+    """The paragraphs below the headlines of a run: its trace, the states that explain it, and the clauses."""
     if run.trace is not None:
         mentioned = " ".join(text for result in run.results for text in texts(result.clauses))
-        parts.append(render_trace(run.trace, style, view, mentioned))
+        yield render_trace(run.trace, style, view, mentioned)
         ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
-        parts += [_state(run.trace, n, style, view) for n in sorted(ends)]
+        yield from (_state(run.trace, n, style, view) for n in sorted(ends))
     for result in run.results:
         if why := list(_why(result, style)):
             label = ["  " + style.paint(printable(run.label(result)), "strong")] if len(run.results) > 1 else []
-            parts.append("\n".join(label + why))
-    return "\n\n".join(parts)
+            yield "\n".join(label + why)
 
 
 def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:

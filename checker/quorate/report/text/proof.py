@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from quorate.report.stored_names import denial_of, is_about_statement, variable_of
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table, wrap
@@ -65,10 +66,9 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, *, names_o
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
     match verdict.assurance:
-        case Assurance.PROVED if verdict.size_limit:
-            return qualified(printable(f"holds: proved, but {verdict.size_limit}"), verdict)[0], "warn"
         case Assurance.PROVED:
-            return qualified("holds: proved for every size", verdict)
+            text, tone = how_proved(verdict)
+            return f"holds: {text}", tone
         case Assurance.INDUCTIVE:
             return "holds: inductive for this instance", "good"
         case Assurance.SELECTED:
@@ -78,6 +78,13 @@ def answer(verdict: Verdict) -> Cell:
             return printable(f"violated: {names}, in a run from an initial state"), "bad"
         case _:
             return printable(f"not proved: {verdict.reason}"), "warn"
+
+
+def how_proved(verdict: Verdict) -> Cell:
+    """The scope of a complete proof, such as `proved for every size`, and its tone."""
+    if verdict.size_limit:
+        return qualified(printable(f"proved, but {verdict.size_limit}"), verdict)[0], "warn"
+    return qualified("proved for every size", verdict)
 
 
 # --- obligations that fail or are undecided ---------------------------------------------------------
@@ -109,8 +116,7 @@ def distinct(failures: Iterable[ObligationResult]) -> list[ObligationResult]:
 
 def _error_in_step(o: ObligationResult) -> Clause | None:
     """The first undefined operation that the interpreter has met, if the obligation is that a statement is defined."""
-    is_statement = o.kind == "defined" and o.action and o.name.endswith(" is defined")
-    return o.failure.clause if is_statement and o.failure else None
+    return o.failure.clause if is_about_statement(o) and o.failure else None
 
 
 def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
@@ -182,7 +188,7 @@ def headline(o: ObligationResult) -> str:
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
         case "range":
-            variable, where = o.property.removeprefix("range of "), f" in line {o.place.line}" if o.place else ""
+            variable, where = variable_of(o), f" in line {o.place.line}" if o.place else ""
             if o.action:
                 return f"{o.action} can put {variable} out of its range{where}"
             return f"the initial value of {variable} can be out of its range"
@@ -190,20 +196,10 @@ def headline(o: ObligationResult) -> str:
             # An operation in another line may belong to another action.
             is_here = error.place and (error.place.file, error.place.line) == (o.place.file, o.place.line)
             return f"{o.action}: line {o.place.line} can be undefined" + (f": {error.text}" if is_here else "")
-        case "defined" if (denial := _undefined(o.name)) != o.name:
+        case "defined" if denial := denial_of(o):
             return denial
         case _:
             return f"the obligation `{o.name}` has a counterexample"
-
-
-def _undefined(name: str) -> str:
-    """The opposite of what the name of an obligation about definedness says."""
-    return (
-        name.replace(" is defined", " can be undefined")
-        .replace(" always holds", " can be false")
-        .replace(" initially defined", " can be undefined initially")
-        .replace(" has an initial value", " can lack an initial value")
-    )
 
 
 def in_brief(o: ObligationResult) -> str:

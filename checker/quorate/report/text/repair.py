@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.report.shared_runs import SharedRun
 from quorate.report.text import proof
-from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.exploration import evidence, headline
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.support.plurals import count
@@ -56,14 +57,13 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
         done = f"{written} now has" if written else "even with"
         return printable(f"partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
     if found.repaired is not None:
-        text, tone = proof.answer(found.repaired)
-        proved = text.partition(": ")[2]
+        proved, tone = proof.how_proved(found.repaired)
         if written:
             return printable(f"repaired: {written} now has {changes(found)}; it is {proved}"), tone
         return printable(f"repair found: with {changes(found)}, the spec is {proved}"), "warn"
     if found.proved and (verdict.size_limit or verdict.qualified):
-        text, tone = proof.answer(verdict)
-        return f"nothing to add: the spec is {text.partition(': ')[2]}", tone
+        proved, tone = proof.how_proved(verdict)
+        return f"nothing to add: the spec is {proved}", tone
     if found.proved:
         return "nothing to add: the spec is proved for every size as it is", "good"
     if wrong := [p.name for p in verdict.violations if p.kind != "lemma"]:
@@ -117,7 +117,7 @@ def _false_lemmas(found: ProofRepair, style: Style, view: View) -> Iterator[str]
     for lemma in found.false_lemmas:
         opening = printable(f"The lemma {headline(lemma, found.verdict)}")
         yield "\n".join(style.paint(line, "bad") for line in wrap(opening, style.width, indent=2))
-        yield render_result(lemma, found.verdict, style, view).partition("\n\n")[2]
+        yield from evidence(SharedRun(lemma.trace, (lemma,)), style, view)
 
 
 def _declarations(found: ProofRepair, style: Style) -> Iterator[str]:

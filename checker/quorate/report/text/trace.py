@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from quorate.report.arrivals import marks
+from quorate.report.stored_names import interrupted_by, released_by, subject_of
 from quorate.report.text.state_changes import brief, changes
 from quorate.report.text.style import Style, flow, printable, wrap
 from quorate.report.text.watches import WatchLine, watch_lines
@@ -108,13 +109,13 @@ def _rows(trace: Trace, shown: tuple[int, ...], style: Style, view: View) -> Ite
 def event(step: Step) -> str:
     """The event of a step: `a0 on Prepare(ballot: 0)`, `propose(b: 0, v: v1)`, `n2 crashes and restarts`."""
     who = f"{step.node} " if step.node is not None else ""
-    name = step.action.rsplit(".", 1)[-1]
+    name = subject_of(step)
     match step.kind:
         case "on":
-            what = message(step.received, receiver=step.node) if step.received else name.removeprefix("on ")
+            what = message(step.received, receiver=step.node) if step.received else name
             return printable(f"{who}on {what}{_choices(step)}")
         case "lose":
-            what = message(step.received) if step.received else name.removeprefix("lose ")
+            what = message(step.received) if step.received else name
             return printable(f"{what}{'' if step.node is None else f' to {step.node}'} is lost")
         case "crash":
             return printable(f"{who}crashes{_within(step)} and restarts{_choices(step, with_false=False)}")
@@ -126,7 +127,7 @@ def event(step: Step) -> str:
             return printable(_partition(step))
         case "timeout":
             return printable(f"{who}timeout {name}{_arguments(step.arguments)}")
-        case "action" if name.startswith("send ") and isinstance(queued := dict(step.arguments).get("m"), RecordValue):
+        case "action" if (queued := released_by(step)) is not None:
             return printable(f"{who}send {message(queued, sender=step.node)}")
         case "action":
             return printable(f"{who}{name}{_arguments(step.arguments)}")
@@ -134,9 +135,9 @@ def event(step: Step) -> str:
 
 def _within(step: Step) -> str:
     """The step that a crash interrupts, as ` in Prepare(ballot: 0) from p0`. Empty for a crash between steps."""
-    _, inside, place = step.action.partition(" in ")
-    name, at, number = place.partition(" at sync ")
-    return inside + (message(step.received, receiver=step.node) if step.received else name) + at + number
+    name, number = interrupted_by(step)
+    what = message(step.received, receiver=step.node) if step.received else name
+    return (" in " if name else "") + what + (f" at sync {number}" if number else "")
 
 
 def _partition(step: Step) -> str:

@@ -1,0 +1,76 @@
+"""Readers for the names of steps and obligations. Reports take these names apart only here.
+
+Saved verdicts and runs of all releases have the names, and no field with their parts. So their wording is a format.
+"""
+
+from __future__ import annotations
+
+from quorate.verdict import ObligationResult, RecordValue, Step
+
+_DENIALS = {
+    " is defined": " can be undefined",
+    " always holds": " can be false",
+    " initially defined": " can be undefined initially",
+    " has an initial value": " can lack an initial value",
+}
+
+# --- steps ------------------------------------------------------------------------------------------
+
+
+def role_of(step: Step) -> str:
+    """The role of a step that a node takes: `Acceptor` in `Acceptor.on Prepare`."""
+    return step.action.partition(".")[0]
+
+
+def handled_by(action: str) -> str:
+    """The type of message that an action handles: `Prepare` in `Acceptor.on Prepare`. Empty for other actions."""
+    return action.partition(".on ")[2]
+
+
+def subject_of(step: Step) -> str:
+    """The name of a step without its role. For a handler or a loss, it is the type of the message."""
+    name = step.action.rsplit(".", 1)[-1]
+    return name.removeprefix(f"{step.kind} ") if step.kind in ("on", "lose") else name
+
+
+def released_by(step: Step) -> RecordValue | None:
+    """The message that has waited for the disk, if this is the step that sends it: `Acceptor.send Promise`."""
+    queued = dict(step.arguments).get("m")
+    return queued if subject_of(step).startswith("send ") and isinstance(queued, RecordValue) else None
+
+
+def interrupted_by(crash: Step) -> tuple[str, str]:
+    """The step and the number of the `sync` in `Acceptor.crash in Prepare at sync 2`. Each can be empty."""
+    name, _, number = crash.action.partition(" in ")[2].partition(" at sync ")
+    return name, number
+
+
+def lost_in(event: str) -> str:
+    """The type of message in an event of a saved run such as `Prepare(ballot: 0) to a0 is lost`, or an empty text."""
+    return event.split()[0].split("(")[0] if event.endswith(" is lost") else ""
+
+
+# --- obligations ------------------------------------------------------------------------------------
+
+
+def is_about_statement(o: ObligationResult) -> bool:
+    """Whether the obligation is that a statement of a step is defined."""
+    return o.kind == "defined" and bool(o.action) and o.name.endswith(" is defined")
+
+
+def denial_of(o: ObligationResult) -> str:
+    """The opposite of the name of an obligation about definedness. Empty if its wording is unknown."""
+    denial = o.name
+    for claim, opposite in _DENIALS.items():
+        denial = denial.replace(claim, opposite)
+    return "" if denial == o.name else denial
+
+
+def variable_of(o: ObligationResult) -> str:
+    """The variable of an obligation about a range, whose property is `range of x`."""
+    return o.property.removeprefix("range of ")
+
+
+def without_branch(obligation: str) -> str:
+    """The name of an obligation without the branch of its action, which is in brackets."""
+    return obligation.partition(" [")[0]
