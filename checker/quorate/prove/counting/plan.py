@@ -25,7 +25,6 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.planning.refusals import Part, translating
 from quorate.prove.planning.transitions import placed
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.process.requests import Prove
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Style, Writer
@@ -123,15 +122,4 @@ def _formulas(plan: ProofPlan) -> Iterator[tuple[Part | None, Term]]:
 
 def _is_valid(child: SolverProcess, vocabulary: Vocabulary, formula: Term) -> bool:
     script, limit = Writer(vocabulary, Style(marks=False)).script((), formula), steps(_SECONDS)
-    request = Prove(
-        op="prove",
-        declarations=script.declarations,
-        assertions=script.assertions,
-        options=ENCODINGS["marks"].options(0),
-        simple=True,
-        shallow=True,
-        thorough=False,
-        fresh=False,
-        steps=limit,
-    )
-    return child.ask(request, patience(limit))["answer"] == "unsat"
+    return child.ask(ENCODINGS["marks"].request(script, limit), patience(limit))["answer"] == "unsat"

@@ -16,7 +16,7 @@ from quorate.prove.logic.choices import with_axioms
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import AssumedEnd, ProofPlan
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.process.requests import Prove, SolverAnswer
+from quorate.prove.solver.process.requests import SolverAnswer
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS
@@ -65,15 +65,4 @@ def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
 def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess, seconds: float) -> SolverAnswer:
     style, limit = Style("naturals", marks=False, witnesses=False), steps(seconds)
     script = Writer(plan.vocabulary, style).script([(f.name, f.formula) for f in facts], t.FALSE)
-    request = Prove(
-        op="prove",
-        declarations=script.declarations,
-        assertions=script.assertions,
-        options=ENCODINGS["default solver"].options(0),
-        simple=False,
-        shallow=False,
-        thorough=False,
-        fresh=True,
-        steps=limit,
-    )
-    return child.ask(request, patience(limit))
+    return child.ask(ENCODINGS["default solver"].request(script, limit, fresh=True), patience(limit))

@@ -16,7 +16,6 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.process.requests import Prove
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
@@ -44,15 +43,5 @@ def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
 
 def _follows(child: SolverProcess, plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
     script = Writer(plan.vocabulary, _ENCODING.style).script([(f.name, f.formula) for f in facts], goal)
-    request = Prove(
-        op="prove",
-        declarations=script.declarations,
-        assertions=script.assertions,
-        options=_ENCODING.options(0),
-        simple=_ENCODING.simple,
-        shallow=_ENCODING.shallow,
-        thorough=False,
-        fresh=False,
-        steps=steps(_SECONDS),
-    )
-    return child.ask(request, patience(request["steps"]))["answer"] == "unsat"
+    limit = steps(_SECONDS)
+    return child.ask(_ENCODING.request(script, limit), patience(limit))["answer"] == "unsat"

@@ -205,15 +205,4 @@ class QuerySession:
                 steps=limit,
             )
         fresh, self.fresh = self.fresh, False
-        return Prove(
-            op="prove",
-            declarations=script.declarations,
-            assertions=script.assertions,
-            options=encoding.options(query.seed),
-            simple=encoding.simple,
-            shallow=encoding.shallow,
-            thorough=encoding.style.thorough,
-            fresh=fresh,
-            statistics=statistics,
-            steps=limit,
-        )
+        return {**encoding.request(script, limit, query.seed, fresh=fresh), "statistics": statistics}

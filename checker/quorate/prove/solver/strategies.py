@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from typing import Literal
 
-from quorate.prove.solver.smtlib import Style
+from quorate.prove.solver.process.requests import Prove
+from quorate.prove.solver.smtlib import Script, Style
 from quorate.support.frozen import frozen
 
 Premises = Literal[
@@ -59,6 +60,20 @@ class QueryEncoding:
             "relevancy": self.relevancy,
             "random_seed": seed,
         }
+
+    def request(self, script: Script, limit: int, seed: int = 0, *, fresh: bool = False) -> Prove:
+        """The request to refute a script with these settings, in at most `limit` steps."""
+        return Prove(
+            op="prove",
+            declarations=script.declarations,
+            assertions=script.assertions,
+            options=self.options(seed),
+            simple=self.simple,
+            shallow=self.shallow,
+            thorough=self.style.thorough,
+            fresh=fresh,
+            steps=limit,
+        )
 
 
 _PLAIN = Style("free", marks=False, witnesses=False)
