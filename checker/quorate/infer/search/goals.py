@@ -9,6 +9,8 @@ from typing import TypeAlias
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language import ir
+from quorate.language.traverse import everything
+from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment
 from quorate.prove.logic.terms import Term
@@ -47,6 +49,7 @@ class Goals:
         explicit = {p.name for p in plan.spec.properties if p.explicit}
         self.offered = tuple(fact for fact in plan.invariants if fact.source not in explicit)
         """The hypotheses of an obligation without a `proof`."""
+        self.has_choose = any(isinstance(part, ir.First) for part in everything(plan.spec))
         self.of_clause = cache(lambda clause: tuple(self._of_clause(clause)))
         self.of_obligation = cache(self._of_obligation)
         self.formula = cache(self._formula)
@@ -93,12 +96,5 @@ class Goals:
 
         `added` has the premises that derived properties have got so far.
         """
-        declared = {proof.name: proof.premises for proof in self.plan.spec.proofs}
-
-        @cache
-        def rests_on_it(name: str) -> bool:
-            return name == o.about or any(map(rests_on_it, (*declared.get(name, ()), *added.get(name, ()))))
-
-        named = {fact.source for fact in o.hypotheses}
-        others = dict.fromkeys(fact.source for fact in self.plan.invariants if fact.source not in named)
-        return [name for name in others if o.kind != "derived" or not rests_on_it(name)] if o.named else []
+        barred = {fact.source for fact in o.hypotheses} | circular_premises(self.plan, o, added)
+        return list(dict.fromkeys(f.source for f in self.plan.invariants if f.source not in barred)) if o.named else []

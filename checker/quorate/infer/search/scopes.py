@@ -9,9 +9,7 @@ from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicSt
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
-from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, Uninterpreted
 from quorate.prove.logic.terms import subterms
@@ -94,7 +92,7 @@ class ScopeSolver:
 
     def _symmetry_breaking(self, goal: InductionGoal) -> Iterator[int]:
         """Elements of a sort are interchangeable, so its n-th constant in the goal can be one of the first n."""
-        if any(isinstance(part, ir.First) for part in everything(self.goals.plan.spec)):
+        if self.goals.has_choose:
             return  # `choose` can distinguish elements and quorums
         earlier: Counter[Sort] = Counter()
         for term in dict.fromkeys(subterms(goal.formula)):

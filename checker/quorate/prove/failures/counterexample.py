@@ -23,6 +23,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ghost_start import ghost_start
 from quorate.language.ir import build
+from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
@@ -228,14 +229,9 @@ def _another(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> Counterexamp
 
 def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[str]:
     """The properties that are not among the named premises, but are false in `before` and would exclude it."""
-    named = {fact.source for fact in o.hypotheses}
-    below = {proof.name: proof.premises for proof in plan.spec.proofs}
-
-    def rests_on_it(name: str) -> bool:
-        return name == o.about or any(map(rests_on_it, below.get(name, ())))
-
+    named, circular = {fact.source for fact in o.hypotheses}, circular_premises(plan, o)
     for p in stated(plan.spec):
-        if p.name not in named and p.name not in plan.refused and not (o.kind == "derived" and rests_on_it(p.name)):
+        if p.name not in named and p.name not in plan.refused and p.name not in circular:
             with suppress(EvaluationError):
                 if not found.interpreter.holds(p.clauses, found.before):
                     yield p.name

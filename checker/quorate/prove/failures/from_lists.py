@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -22,13 +22,19 @@ def reconsidered(
     return tuple(better.get(r.obligation, r) for r in results)
 
 
+def circular_premises(plan: ProofPlan, o: Obligation, added: Mapping[str, Iterable[str]] | None = None) -> set[str]:
+    """The properties that the `from` of an obligation cannot name without a cycle. `added` has further premises."""
+    below = [*((proof.name, proof.premises) for proof in plan.spec.proofs), *(added or {}).items()]
+    circular = {o.about} if o.kind == "derived" else set()
+    while more := {name for name, premises in below if circular.intersection(premises)} - circular:
+        circular |= more
+    return circular
+
+
 def _with_all_properties(plan: ProofPlan, o: Obligation) -> Obligation:
     """The obligation without hints, and with all hypotheses that its `from` could name without a cycle."""
     o = o.unguided or o
-    below = {proof.name: proof.premises for proof in plan.spec.proofs}
-    circular = {o.about} if o.kind == "derived" else set()
-    while more := {name for name, premises in below.items() if circular.intersection(premises)} - circular:
-        circular |= more
+    circular = circular_premises(plan, o)
     named = {f.name for f in o.hypotheses}
     others = (f for f in plan.invariants if f.name not in named and f.source not in circular)
     return replace(o, name=f"{o.name}, with all properties", hypotheses=(*o.hypotheses, *others), named=False)
