@@ -114,17 +114,14 @@ def stale(
     These are known violations that no longer occur and, if the `whole` project was checked, patterns without a
     match.
     """
-    jobs, results = list(jobs), list(results)
+    jobs = list(jobs)
     excluded = {(job.file, job.name) for job in jobs if job.skipped}
-    unfinished = [r for r in results if r.outcome not in _FINISHED and (r.file, r.name) not in excluded]
+    results = [r for r in results if (r.file, r.name) not in excluded]
     checked = [(from_root(settings, r.file), r) for r in results if r.verdict is not None]
     for entry in settings.baseline:
         mine = [r for path, r in checked if matches(entry, path, r.name)]
-        used = any(matches(entry, path, r.name, name) for path, r in checked for name in r.known)
-        may_occur = any(_concerns(entry, from_root(settings, r.file), r.name) for r in unfinished)
-        may_occur |= any(matches(entry, path, r.name, name) for path, r in checked for name in _undecided(r))
         is_covered = whole or (mine and not glob.has_magic(entry.partition(":")[0]))
-        if is_covered and not used and not may_occur:
+        if is_covered and all(_rules_out(r, from_root(settings, r.file), entry) for r in results):
             yield _stale(settings, f"`{entry}` in `baseline` was not violated", "delete it")
     if whole:
         places = [(from_root(settings, job.file), job.name) for job in jobs]
@@ -134,8 +131,15 @@ def stale(
                 yield _stale(settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE")
 
 
+def _rules_out(result: Result, path: str, entry: str) -> bool:
+    """Whether the violations that an entry of the baseline matches are absent from a job, or not about it."""
+    if result.outcome not in _FINISHED:
+        return not _concerns(entry, path, result.name)
+    return not any(matches(entry, path, result.name, name) for name in _undecided(result))
+
+
 def _undecided(result: Result) -> Iterator[str]:
-    """The names of the violations that the result does not exclude."""
+    """The names of the violations that the result does not exclude. The known ones are among them."""
     for entry in result.entries:
         if entry.assurance not in COMPLETE:
             yield from ERROR_NAMES.values() if entry.item == NO_ERRORS else [entry.item.name]
