@@ -56,8 +56,7 @@ def check_instance(
     """
     chosen = engines.engine(engine)
     may_hunt = may_hunt and not options.inspects_states
-    if options.coverage:
-        require_plain_search("--coverage", engine, route, storage)
+    require_compatible(engine, route, storage, coverage=options.coverage)
     advised = replace(chosen, explore=SearchAdviser(chosen, spec, invocation or Invocation(decl.name)).explore)
     if storage is not None:
         if decl.view is not None:
@@ -67,8 +66,6 @@ def check_instance(
     elif route is not None:
         from quorate.steering.route import follow
 
-        if engine == "bmc":
-            raise unsteerable("--engine bmc")
         verdict = follow(spec, decl, route, [advised.answer], options, progress)
         uncounted = replace(decl, expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)))
         return replace(verdict, agenda=instance_agenda(spec, uncounted, deadlock=options.deadlock))
@@ -86,17 +83,34 @@ def check_instance(
     return follow_up(spec, decl, options, progress, verdict, engine)
 
 
+def require_compatible(
+    engine: ir.EngineChoice, route: Route | None, storage: Storage | None, *, coverage: bool
+) -> None:
+    """Raises SpecError (Q0713) if these arguments of `check_instance` exclude each other for any instance."""
+    if route is not None and (storage is not None or engine == "bmc"):
+        raise unsteerable("--engine bmc" if storage is None else "--disk")
+    if coverage:
+        require_plain_search("--coverage", engine, route, storage)
+    if storage is not None:
+        engines.with_storage(engines.engine(engine), storage)
+
+
 def require_plain_search(
     option: str, engine: ir.EngineChoice, route: Route | None, storage: Storage | None, *, hashed: bool = False
 ) -> None:
     """Raises SpecError (Q0713) unless this is a plain search with its states in memory, which the option needs."""
     if route is not None:
         raise unsteerable(option)
-    is_plain = engine in ("auto", "interpreter", "native")
-    obstacles = {"--disk": storage is not None, f"--engine {engine}": not is_plain, "--hash-compact": hashed}
-    for other in filter(obstacles.get, obstacles):
+    if other := obstacle_to_plain_search(engine, on_disk=storage is not None, hashed=hashed):
         hint = f"remove `{other}`: `{option}` needs a plain search with its states in memory"
         raise SpecError([Diagnostic("Q0713", f"`{option}` does not work with `{other}`", hint=hint)])
+
+
+def obstacle_to_plain_search(engine: ir.EngineChoice, *, on_disk: bool, hashed: bool) -> str:
+    """The first option that prevents a plain search with its states in memory, or an empty text."""
+    is_plain = engine in ("auto", "interpreter", "native")
+    obstacles = {"--disk": on_disk, f"--engine {engine}": not is_plain, "--hash-compact": hashed}
+    return next(filter(obstacles.get, obstacles), "")
 
 
 def unsteerable(option: str) -> SpecError:

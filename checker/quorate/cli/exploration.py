@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.cli.errors import exceeded, usage
-from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import LoadedSpecs, read
-from quorate.cli.next_command import expression_options, recommend
+from quorate.cli.next_command import conclude, expression_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
-from quorate.cli.output.report_files import Formats, report_of
+from quorate.cli.output.report_files import Formats
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
-from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.source import SpecError, did_you_mean
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
@@ -71,13 +71,10 @@ class Exploration:
         results = found.results
         if not results:
             results += self._results(found, explore, single, timeout, memory)
-        code = worst(of_outcome(result.outcome) for result in results)
         verdicts = [result.verdict for result in results if result.verdict is not None]
         if len(verdicts) > 1:
             self._print_recap(verdicts)
-        self.formats.write(self.console, report_of(results, found.warnings, code))
-        recommend(self.console, self.formats, results)
-        return code
+        return conclude(self.console, self.formats, results, found.warnings)
 
     def _results(
         self, found: LoadedSpecs, explore: Explore, single: str, timeout: float | None, memory: int | None
@@ -144,8 +141,7 @@ class Exploration:
             if name not in names:
                 known = f"use one of {', '.join(f'`{each}`' for each in names)}" if names else "these specs have none"
                 hint = did_you_mean(name, names) or known
-                message = f"`--witness`: there is no `reachable` property `{name}`"
-                raise SpecError([Diagnostic("Q0716", message, hint=hint)])
+                raise usage("Q0716", f"`--witness`: there is no `reachable` property `{name}`", hint)
 
     def _print(self, verdict: Verdict, *, first: bool) -> None:
         from quorate.report.text.style import named_sentence

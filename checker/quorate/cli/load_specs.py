@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING
 
 from quorate.report.results import Result, invalid
 from quorate.source import Diagnostic, SpecError
@@ -44,10 +44,8 @@ class LoadedSpecs:
         return {path: Watcher(loaded.spec, texts) for path, loaded in self.loaded}
 
 
-def read(
-    paths: Iterable[str], network: Literal["declared", "set"] = "declared", invariants: Sequence[str] = ()
-) -> LoadedSpecs:
-    """Loads each file, ignoring repeated names. For `network` and `invariants`, see `load`."""
+def read(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSpecs:
+    """Loads each file, ignoring repeated names. For `invariants`, see `load`."""
     from quorate.language.load import load
 
     loaded: list[tuple[str, Loaded]] = []
@@ -57,7 +55,7 @@ def read(
         unique.setdefault(str(Path(path).absolute()), path)  # `./a.spec` is `a.spec`
     for path in unique.values():
         try:
-            loaded.append((path, load(path, network, invariants)))
+            loaded.append((path, load(path, invariants=invariants)))
         except SpecError as error:
             refused.append((path, error.diagnostics))
     return LoadedSpecs(tuple(loaded), tuple(refused))

@@ -13,7 +13,7 @@ from quorate.cli import command_line
 from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import Formats
+from quorate.cli.output.report_files import Formats, report_of
 from quorate.report.results import Result
 from quorate.source import Diagnostic
 from quorate.verdict import Outcome, Status, Verdict
@@ -29,6 +29,14 @@ class Next(NamedTuple):
 
     def __str__(self) -> str:
         return f"\nTo {self.purpose}: quorate {shlex.join(self.words)}"
+
+
+def conclude(console: Console, formats: Formats, results: Sequence[Result], warnings: Sequence[Diagnostic]) -> Exit:
+    """Writes the reports, recommends a command, and returns the exit code of the results."""
+    code = worst(of_outcome(result.outcome) for result in results)
+    formats.write(console, report_of(results, warnings, code))
+    recommend(console, formats, results)
+    return code
 
 
 def recommend(
@@ -58,9 +66,12 @@ def recommend(
 def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
     """Whether a check was cut short, and the same command with `--coverage` would measure its states."""
     given = context.params
-    is_plain = given.get("engine") not in ("reduced", "bmc") and not (given.get("disk") or given.get("hash_compact"))
-    is_large = bool(verdict.cut and verdict.census.states and not verdict.failures)
-    return given.get("coverage") is False and is_plain and is_large and not verdict.steered
+    is_large = verdict.cut and verdict.census.states and not verdict.failures
+    if given.get("coverage") is not False or verdict.steered or not is_large:
+        return False
+    from quorate.checking import obstacle_to_plain_search
+
+    return not obstacle_to_plain_search(given["engine"], on_disk=bool(given["disk"]), hashed=given["hash_compact"])
 
 
 def recommend_manual(console: Console, code: Exit) -> None:
@@ -159,12 +170,17 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
     has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:
-        if has_searched or context.params.get("suggest"):
-            return Next("write a ranking", ["explain", "language/liveness"])
-        return Next("look for a ranking", infer)
+        return for_ranking(infer, has_looked=bool(has_searched or context.params.get("suggest")))
     if not has_searched and any(o.failure or o.diagnosis for o in verdict.obligations):
         return Next("find the missing lemmas", infer)
     return None
+
+
+def for_ranking(infer: Sequence[str], *, has_looked: bool) -> Next:
+    """The advice if only liveness is not proved: the command `infer`, unless this one `has_looked` for a ranking."""
+    if has_looked:
+        return Next("write a ranking", ["explain", "language/liveness"])
+    return Next("look for a ranking", infer)
 
 
 def _as_page(verdict: Verdict, context: click.Context) -> Next | None:

@@ -12,7 +12,7 @@ from quorate.cli import command_line
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs
-from quorate.cli.next_command import Next, recommend
+from quorate.cli.next_command import Next, for_ranking, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
@@ -192,9 +192,7 @@ class _FileSearch:
                 "go on from these candidates", command_line.adding(*[] if self.request.resume else ["--resume"])
             )
         if lacks_only_rankings(found) and not found.verdict.cut:
-            if not self.request.solver.get("suggest", True):
-                return Next("look for a ranking", ["infer", self.path])
-            return Next("write a ranking", ["explain", "language/liveness"])
+            return for_ranking(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
         return None
 
 

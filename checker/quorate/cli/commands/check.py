@@ -73,21 +73,15 @@ def command(
     the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
     search that is steered by --from, --via or --waypoints covers only some states.
     """
-    from quorate.checking import check_instance, require_plain_search, unsteerable
-    from quorate.engines import engine as by_name
-    from quorate.engines import with_storage
+    from quorate.checking import check_instance, require_compatible, require_plain_search, unsteerable
     from quorate.explore.problem import Options
 
     if by is not None and not (dot or graph):
         raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
     wanted = Graphs(dot, graph, by)
-    unsteered = wanted.option or ("--disk" if storage else "--engine bmc" if engine == "bmc" else "")
-    if run.route is not None and unsteered:
-        raise unsteerable(unsteered)
-    if options["coverage"]:
-        require_plain_search("--coverage", engine, run.route, storage)
-    if storage is not None:
-        with_storage(by_name(engine), storage)  # one error, and not one for each file
+    if run.route is not None and wanted.option:
+        raise unsteerable(wanted.option)
+    require_compatible(engine, run.route, storage, coverage=options["coverage"])  # one error, not one for each instance
     if dump is not None:
         from quorate.cli.output import state_dump
 

@@ -11,7 +11,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
-from quorate.cli.next_command import recommend
+from quorate.cli.next_command import conclude
 from quorate.cli.options import (
     console_options,
     duration,
@@ -22,7 +22,7 @@ from quorate.cli.options import (
     time_limit_option,
 )
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options
 from quorate.support.resource_limits import ResourceGuard
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -100,7 +100,5 @@ def command(
         found = read(files, invariants=invariants)
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
-        formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
-        recommend(console, formats, found.results)
-        return Exit.USAGE
+        return conclude(console, formats, found.results, found.warnings)
     return repair_files(found, RepairRequest(solver, total, memory, write, resume, full), formats, console)

@@ -8,10 +8,10 @@ import click
 
 from quorate.cli.commands.infer import solver_options
 from quorate.cli.errors import usage
-from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
-from quorate.cli.next_command import recommend
+from quorate.cli.next_command import conclude
 from quorate.cli.options import (
     console_options,
     duration,
@@ -22,7 +22,7 @@ from quorate.cli.options import (
     watch_option,
 )
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file
 from quorate.support.resource_limits import ResourceGuard
 
 
@@ -107,9 +107,7 @@ def command(
         found = read(files, invariants=invariants)
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
-        formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
-        recommend(console, formats, found.results)
-        return Exit.USAGE
+        return conclude(console, formats, found.results, found.warnings)
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
 
@@ -131,12 +129,9 @@ def command(
         raise usage("Q0713", "`--recheck` cannot be used with `--finite`", "cvc5 checks only proofs for every size")
     request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit, memory, overrides)
     results = list(proof_results(found, request, console, found.watchers(watches)))
-    code = worst(of_outcome(result.outcome) for result in results)
     if dot is not None:
         draw_graphs(results, dot)
-    formats.write(console, report_of(results, found.warnings, code))
-    recommend(console, formats, results)
-    return code
+    return conclude(console, formats, results, found.warnings)
 
 
 _OF_REPAIR = ("write", "total", "resume")
