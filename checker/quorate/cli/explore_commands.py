@@ -5,11 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from quorate.cli.errors import usage as _usage
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
-from quorate.debugger.session import NamedStep, Session
+from quorate.debugger.session import NamedStep, Session, refusal
 from quorate.explore.answer import ERROR, Answer, End
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
@@ -21,14 +20,14 @@ from quorate.report.formats.json import trace_to_json
 from quorate.report.text.conform import obstacle_lines
 from quorate.report.text.exploration import labelled, why_deadlock, witnesses
 from quorate.report.text.state_changes import brief
-from quorate.report.text.style import Cell, printable, table, wrap
+from quorate.report.text.style import Cell, printable, table
 from quorate.report.text.trace import View, effects, event, render_trace, state_lines
 from quorate.source import SpecError, did_you_mean
 from quorate.steering.saved_runs import SavedRun, run_of
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import PropertyResult, Status, Trace
-from quorate.verdict.values import readable_sizes
+from quorate.verdict.values import sizes_text
 
 
 @frozen
@@ -77,8 +76,7 @@ class Commands:
     def greeting(self) -> str:
         """The instance, and how to begin."""
         session = self.session
-        sizes = ", ".join(f"{name} {size}" for name, size in readable_sizes(session.sizes))
-        title = f"{session.spec.name}, instance {session.decl.name}: {sizes}"
+        title = f"{session.spec.name}, instance {session.decl.name}: {sizes_text(session.sizes)}"
         others = "There are several initial states; `start 2` selects the second.\n" * session.has_other_starts
         return f"{printable(title)}\n{others}Press Enter for the enabled steps, or type `help`."
 
@@ -94,9 +92,9 @@ class Commands:
                 command = COMMANDS[word]
                 rest = rest.strip()
                 if rest and not command.argument:
-                    raise _wrong(f"`{word}` takes no argument", f"for an expression, write `eval {line}`")
+                    raise refusal(f"`{word}` takes no argument", f"for an expression, write `eval {line}`")
                 if not rest and command.argument and not command.argument.startswith("["):
-                    raise _wrong(f"`{word}` needs an argument", f"write `{word} {command.argument}`")
+                    raise refusal(f"`{word}` needs an argument", f"write `{word} {command.argument}`")
                 command.run(self, rest)
             elif line.isdecimal():
                 steps = self.session.steps()
@@ -140,11 +138,11 @@ class Commands:
             case [step]:
                 self._take(step)
             case []:
-                raise _wrong(f"`{line}` is not enabled", f"`why {line}` shows the reason")
+                raise refusal(f"`{line}` is not enabled", f"`why {line}` shows the reason")
             case several:
                 names = ", ".join(f"`{step.name}`" for step in several[:3])
                 more = ", …" if len(several) > 3 else ""
-                raise _wrong(f"`{line}` fits {len(several)} steps: {names}{more}", "add arguments, or use its number")
+                raise refusal(f"`{line}` fits {len(several)} steps: {names}{more}", "add arguments, or use its number")
 
     def _value_or_typo(self, line: str) -> None:
         try:
@@ -154,7 +152,7 @@ class Commands:
             near = did_you_mean(word, [*COMMANDS, *names])
             if near is None or word in names:
                 raise
-            raise _wrong(f"`{word}` is not a command, a step or a value", near) from None
+            raise refusal(f"`{word}` is not a command, a step or a value", near) from None
 
     def _take(self, step: NamedStep) -> None:
         self.session.take(step)
@@ -307,7 +305,7 @@ class Commands:
         """Do nothing: `run` ends the session."""
 
     def _say(self, text: str) -> None:
-        self._print("\n".join(f"  {line}" for line in wrap(printable(text), self.console.style.width - 2, indent=2)))
+        self._print("\n".join(self.console.style.indented(printable(text), 2)))
 
     def _print(self, text: str) -> None:
         if text:
@@ -346,16 +344,12 @@ COMMANDS = {
 }
 
 
-def _wrong(message: str, hint: str) -> SpecError:
-    return _usage("Q0741", message, hint)
-
-
 def _number(text: str, low: int, high: int | None, what: str) -> int:
     """A number from `low` to `high` that a user typed."""
     number = int(text) if text.isascii() and text.isdecimal() and len(text) < 10 else None
     if number is None or number < low or (high is not None and number > high):
         known = f"from {low} to {high}" if high is None or high >= low else ""
-        raise _wrong(f"there is no {what} `{text}`", f"give a number {known}" if known else f"there is no {what} here")
+        raise refusal(f"there is no {what} `{text}`", f"give a number {known}" if known else f"there is no {what} here")
     return number
 
 

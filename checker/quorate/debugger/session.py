@@ -113,7 +113,7 @@ class Session:
 
     def _require_steps(self) -> None:
         if self._is_cut_off:
-            raise _wrong("the run is outside of a constraint, so no step follows", "go to the state before")
+            raise refusal("the run is outside of a constraint, so no step follows", "go to the state before")
 
     # --- steps --------------------------------------------------------------------------------------
 
@@ -153,14 +153,14 @@ class Session:
     def go_to(self, position: int) -> None:
         """Go to a state of the run; 0 is its initial state."""
         if not 0 <= position <= self.length:
-            raise _wrong(f"there is no state {position}", f"the run has the states 0 to {self.length}")
+            raise refusal(f"there is no state {position}", f"the run has the states 0 to {self.length}")
         self.position = position
 
     def restart(self, number: int) -> None:
         """Begin a new run in the initial state with this number, from 1."""
         found = next(islice(self._interpreter.initial(), number - 1, None), None) if number > 0 else None
         if found is None:
-            raise _wrong(f"there is no initial state {number}", "`start` goes to the start of the run")
+            raise refusal(f"there is no initial state {number}", "`start` goes to the start of the run")
         self._begin(found)
 
     @property
@@ -197,7 +197,7 @@ class Session:
             actions = actions_named(driver.spec, text)
             if not actions:
                 names = ", ".join(f"`{action.label}`" for action in driver.spec.actions[:8])
-                raise _wrong(f"`{text}` does not name a step", f"the steps are {names}")
+                raise refusal(f"`{text}` does not name a step", f"the steps are {names}")
             return _valid_results(lambda action: why(driver, state, action, text), actions)
         enabled = {step.taken.action for step in self.steps()}
         return tuple(why(driver, state, i) for i in range(len(driver.spec.actions)) if i not in enabled)
@@ -252,7 +252,7 @@ class Session:
     def unwatch(self, number: int) -> None:
         """Remove the watched expression with this number, from 1."""
         if not 0 < number <= len(self.watched):
-            raise _wrong(f"there is no watched expression {number}", "`watch` lists them")
+            raise refusal(f"there is no watched expression {number}", "`watch` lists them")
         self.watched = (*self.watched[: number - 1], *self.watched[number:])
 
     @cached_property
@@ -289,5 +289,6 @@ def _valid_results(function: Callable[[int], Reasons], arguments: Iterable[int])
     return tuple(found)
 
 
-def _wrong(message: str, hint: str) -> SpecError:
+def refusal(message: str, hint: str) -> SpecError:
+    """The error (Q0741) for a command or an argument that cannot be used."""
     return SpecError([Diagnostic("Q0741", message, hint=hint)])

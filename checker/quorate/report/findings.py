@@ -59,7 +59,6 @@ RULES = {
         Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
         Rule("not-checked", "A check has passed, but has left a part of the instance open."),
         Rule("unused-lemma", "No proof depends on a lemma."),
-        Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
     )
 }
 """All rules except those of diagnostics, which are named by their codes (Q0801)."""

@@ -83,6 +83,11 @@ def readable_sizes(sizes: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
     return [(name, text if name == "constraint" else text.replace(": ", " -> ")) for name, text in sizes]
 
 
+def sizes_text(sizes: Iterable[tuple[str, str]]) -> str:
+    """The `readable_sizes` on one line: `Acceptor 3, Ballot 2`."""
+    return ", ".join(f"{name} {size}" for name, size in readable_sizes(sizes))
+
+
 def value_to_json(value: ShownValue) -> Any:
     """A value as JSON. Scalars are unchanged; other values become objects with a member that names their type."""
     match value:

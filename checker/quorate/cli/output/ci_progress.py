@@ -40,8 +40,7 @@ class Board(ProgressLine):
         self.running.pop(job, None)
         self.finished += 1
         if not self.live:
-            line = result_line(result, self.console.style)
-            self.console.note(f"{self.finished}/{self.number} {line}", "soft")
+            self.console.note(f"{self.finished}/{self.number} {result_line(result)}", "soft")
         self._redraw()
 
     def _redraw(self) -> None:

@@ -11,7 +11,8 @@ from collections.abc import Iterable
 from quorate.report.findings import Finding, findings
 from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
 from quorate.report.results import Report, Result
-from quorate.report.text.style import printable, seconds
+from quorate.report.text.style import printable
+from quorate.report.text.summary import duration
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome
 
@@ -105,12 +106,10 @@ def _verdict(report: Report) -> str:
 def _table(results: Iterable[Result]) -> str:
     rows = ["| | spec | what | answer | time |", "|---|---|---|---|---|"]
     for r in results:
-        said = answer(r.verdict)[0] if r.verdict is not None else f"{r.outcome.value}: {r.message}"
-        if r.outcome is Outcome.WEAK:
-            said = f"{r.outcome.value}: {r.message}"
-        time = "cached" if r.cached else seconds(r.seconds) if r.verdict is not None else ""
+        verdict = None if r.outcome is Outcome.WEAK else r.verdict
+        said = f"{r.outcome.value}: {r.message}" if verdict is None else answer(verdict)[0]
         mark = _MARKS.get(r.outcome, ":x:")
-        rows.append(f"| {mark} | {_cell(r.file)} | {_cell(r.name)} | {_cell(said)} | {time} |")
+        rows.append(f"| {mark} | {_cell(r.file)} | {_cell(r.name)} | {_cell(said)} | {duration(r)} |")
     return "\n".join(rows)
 
 

@@ -13,7 +13,7 @@ from quorate.report.html.graph_layout import Point, layout
 from quorate.report.html.page import render
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import printable
-from quorate.report.text.trace import View, event
+from quorate.report.text.trace import event
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import StateGraph
@@ -112,7 +112,7 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
 
 def _chosen(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
     if by is None:
-        return [i for i, v in enumerate(graph.variables) if View(full=True).shows(v)]
+        return list(range(len(graph.variables)))
     known = {name: i for i, v in enumerate(graph.variables) for name in (v.short_name, v.full_name)}
     return sorted({known[name] for name in by})
 

@@ -49,7 +49,7 @@ from quorate.verdict import (
     show,
 )
 from quorate.verdict.check import COMPLETE
-from quorate.verdict.values import readable_sizes
+from quorate.verdict.values import sizes_text
 
 if TYPE_CHECKING:
     from jinja2 import Environment
@@ -292,7 +292,7 @@ def _handled(verdict: Verdict) -> frozenset[str] | None:
 
 
 def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_Run]:
-    sizes = ", ".join(f"{name} {size}" for name, size in readable_sizes(failure.sizes))
+    sizes = sizes_text(failure.sizes)
     about = printable(f"{verdict.spec}, {verdict.instance}" + (f": {sizes}" if sizes else ""))
     why = (failure.clause,) if failure.clause else ()
     remarks = [f"Means: {proof.meaning(o, failure)}."]

@@ -64,7 +64,7 @@ def _title(found: Conformance, style: Style) -> str:
     sizes = ", ".join(TIED.join(map(printable, pair)) for pair in found.sizes)
     files = printable(", ".join(found.files))
     text = f"{printable(found.spec)}, trace {files}" + (f": {sizes}" if sizes else "")
-    return "\n".join(style.paint(line, "strong") for line in wrap(text, style.width, indent=2))
+    return style.paragraph(text, "strong")
 
 
 def sentence(found: Conformance) -> str:
@@ -114,10 +114,10 @@ def headline(deviation: Deviation) -> str:
 def _deviations(found: Conformance, style: Style) -> Iterator[str]:
     """A block for each kind of rejected events, with the reason for the first one."""
     title = f"  {_rejected(found):,} rejected events, by kind; a later one can be a result of an earlier one:"
-    yield "\n".join(style.paint(line, "soft") for line in wrap(title, style.width, indent=2))
+    yield style.paragraph(title, "soft")
     for each in found.deviations:
         head = printable(f"  {each.count:,} x {each.action}: {each.cause}")
-        lines = [style.paint(line, "warn" if each.doubt else "bad") for line in wrap(head, style.width, indent=4)]
+        lines = style.indented(head, 0, "warn" if each.doubt else "bad", hanging=4)
         places = [f"{file}:{line}" for file, line in each.lines] + [style.dots] * (each.count > len(each.lines))
         details = {"in": ", ".join(places), "logged at": ", ".join(each.code), "undecided:": each.doubt}
         for label, text in details.items():
@@ -133,8 +133,7 @@ def _fault(fault: EventAtFault, style: Style) -> Iterator[str]:
     code = f", logged at {fault.code}" if fault.code else ""
     yield style.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")
     text = fault.text if len(fault.text) <= _LONGEST else fault.text[: _LONGEST - 1] + style.dots
-    for line in wrap(printable(text), style.width - 4):
-        yield "    " + style.paint(line, "soft")
+    yield from style.indented(printable(text), 4, "soft", hanging=0)
     for obstacle in fault.obstacles:
         yield ""
         yield from obstacle_lines(obstacle, style)
@@ -154,7 +153,7 @@ def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
     for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), style.width - 4, indent=2)):
         yield "  " + (style.paint(line, "strong") if i == 0 else line)
     for difference in obstacle.differences:
-        yield from (f"    {line}" for line in wrap(printable(difference), style.width - 4, indent=2))
+        yield from style.indented(printable(difference), 4)
     if obstacle.clause is not None:
         yield from (f"  {line}" for line in labelled("fails:", obstacle.clause.text, obstacle.clause.place, style))
         yield from witnesses(obstacle.clause, style, 13)

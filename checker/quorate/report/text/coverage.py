@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.report.text.style import Cell, Style, Tone, printable, table, wrap
+from quorate.report.text.style import Cell, Style, printable, table
 from quorate.support.plurals import count
 from quorate.verdict import Census, Verdict
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread
@@ -26,21 +26,17 @@ def coverage_blocks(verdict: Verdict, style: Style, *, full: bool = False) -> It
         yield "\n".join(_spread(verdict.coverage.spread, verdict.census, style, full))
 
 
-def _lines(text: str, style: Style, tone: Tone = "plain") -> Iterator[str]:
-    return ("  " + style.paint(line, tone) for line in wrap(text, style.width - 2, indent=2))
-
-
 def _branches(coverage: Coverage, style: Style) -> Iterator[str]:
     taken, missed, unknown = ([b for b in coverage.branches if b.taken is each] for each in (True, False, None))
     share = f"{len(taken):,} of {len(coverage.branches):,} taken" if coverage.branches else "the steps have no `if`"
-    yield from _lines(f"branches: {share}", style)
+    yield from style.indented(f"branches: {share}", 2)
     if missed:
         never = "never taken in a step that completes within the bounds:"
         so_far = "not taken so far in a step that completes within the bounds:"
-        yield from _lines(never if coverage.complete else so_far, style, "warn")
+        yield from style.indented(never if coverage.complete else so_far, 2, "warn")
         yield from _listed(missed, style)
     if unknown:
-        yield from _lines("not measured (as in unused ghost state, a sparse map, a fold or a `reach`):", style)
+        yield from style.indented("not measured (as in unused ghost state, a sparse map, a fold or a `reach`):", 2)
         yield from _listed(unknown, style)
 
 
@@ -52,15 +48,15 @@ def _listed(branches: Sequence[BranchCoverage], style: Style) -> Iterator[str]:
             yield f"    {style.paint(where, 'soft')}  {what}"
         else:
             yield f"    {style.paint(where, 'soft')}"
-            yield from (f"      {line}" for line in wrap(what, style.width - 6, indent=2))
+            yield from style.indented(what, 6)
 
 
 def _spread(spread: Spread | None, census: Census, style: Style, full: bool) -> Iterator[str]:
     if spread is None:
-        yield from _lines("variables: not measured; this needs whole states in memory (no `--hash-compact`)", style)
+        yield from style.indented("variables: not measured; this needs whole states in memory (no `--hash-compact`)", 2)
         return
     states = ("the first " if spread.states < census.states else "") + count(spread.states, "state")
-    yield from _lines(f"variables in {states}{' (large counts are estimates)' * spread.estimated}:", style)
+    yield from style.indented(f"variables in {states}{' (large counts are estimates)' * spread.estimated}:", 2)
     shown = spread.variables if full else spread.variables[:_MOST_VARIABLES]
     rows: list[list[Cell]] = [[(title, "soft") for title in ("variable", "values", "states without it", "")]]
     for each in shown:
@@ -71,6 +67,6 @@ def _spread(spread: Spread | None, census: Census, style: Style, full: bool) -> 
     if more := len(spread.variables) - len(shown):
         yield "    " + style.paint(f"and {more:,} more, which `--full` shows", "soft")
     legend = "states without it: those that still differ if the variable is ignored; shrink the one with the fewest"
-    yield from _lines(legend, style, "soft")
+    yield from style.indented(legend, 2, "soft")
     if census.symmetry:
-        yield from _lines("symmetry reduction distorts these counts; `--no-symmetry` turns it off", style, "soft")
+        yield from style.indented("symmetry reduction distorts these counts; `--no-symmetry` turns it off", 2, "soft")

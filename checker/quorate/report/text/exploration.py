@@ -46,7 +46,7 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
     """
     against = (*verdict.violations, *verdict.doubts)
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
-    blocks = render_results(traced, verdict, style, view) or [_title(verdict, style)]
+    blocks = render_results(traced, verdict, style, view) or [style.paragraph(instance(verdict), "strong")]
     blocks.append(sentence(answer(verdict), style))
     if verdict.contributions or any(p not in traced for p in verdict.properties):
         blocks.append(_properties(verdict, style))
@@ -57,10 +57,6 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
     blocks.append("\n".join(_remarks(verdict, style)))
     blocks.append("\n".join(style.paint(style.fitted(line), "soft") for line in _numbers(verdict)))
     return "\n\n".join(block for block in blocks if block)
-
-
-def _title(verdict: Verdict, style: Style) -> str:
-    return "\n".join(style.paint(line, "strong") for line in wrap(instance(verdict), style.width, indent=2))
 
 
 def instance(verdict: Verdict) -> str:
@@ -194,7 +190,7 @@ def _error(result: PropertyResult) -> str:
 
 
 def _outcome(result: PropertyResult) -> str:
-    if result.kind in _ERRORS:
+    if result.is_error:
         return f"{_error(result)} {_when(result)}"
     if result.status is Status.UNREACHED:
         return f"{result.name} is unreachable"
@@ -278,7 +274,7 @@ def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:
         about = f" ({instance(verdict)})" if result is run.results[-1] else ""
         opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
         good = expected or result.status is Status.REACHED
-        yield from (style.paint(line, "good" if good else "bad") for line in wrap(opening, style.width, indent=2))
+        yield style.paragraph(opening, "good" if good else "bad")
 
 
 def _state(trace: Trace, n: int, style: Style, view: View) -> str:
@@ -289,7 +285,7 @@ def _state(trace: Trace, n: int, style: Style, view: View) -> str:
 
 def _needs_last_state(result: PropertyResult) -> bool:
     """Whether the complete last state is needed to explain the result, because no witness explains it."""
-    if result.kind == "deadlock" or result.kind in _ERRORS:
+    if result.kind == "deadlock" or result.is_error:
         return True
     explained = any(clause.witnesses or clause.because for clause in result.clauses)
     return result.status is Status.VIOLATED and bool(result.clauses) and not explained
@@ -333,7 +329,7 @@ def texts(clauses: tuple[Clause, ...]) -> Iterator[str]:
 
 def _why(result: PropertyResult, style: Style) -> Iterator[str]:
     """The clauses that fail, with their witnesses; for an error in the spec, its message and place."""
-    if result.kind in _ERRORS:
+    if result.is_error:
         code = f" [{result.code}]" if result.code else ""
         yield from labelled("error:", result.message + code, result.place, style)
         if result.place and result.place.text:
@@ -387,7 +383,7 @@ def witnesses(clause: Clause, style: Style, indent: int) -> Iterator[str]:
 def _properties(verdict: Verdict, style: Style) -> str:
     rows: list[list[Cell]] = []
     for p in verdict.properties:
-        if p.kind in _ERRORS:
+        if p.is_error:
             continue
         text, tone = status_cell(p, verdict)
         kind = "" if p.kind == "deadlock" else p.kind
@@ -487,9 +483,8 @@ def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
         yield from _remark(f"warning: {not_checked(entries, verdict)}", style, "warn")
 
 
-def _remark(text: str, style: Style, tone: Tone) -> Iterator[str]:
-    for line in wrap(printable(text), style.width - 2, indent=2):
-        yield "  " + style.paint(line, tone)
+def _remark(text: str, style: Style, tone: Tone) -> list[str]:
+    return style.indented(printable(text), 2, tone)
 
 
 def _bound(bound: Bound, states: int, verdict: Verdict) -> str:

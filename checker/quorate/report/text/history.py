@@ -41,7 +41,7 @@ def report(found: Consistency, style: Style) -> str:
     if found.part:
         blocks.append("\n".join(timeline(found.part, style)))
     blocks += ["\n".join(_anomaly(anomaly, style)) for anomaly in found.anomalies]
-    notes = [line for note in found.notes for line in _indented(f"note: {note}", 2, style)]
+    notes = [line for note in found.notes for line in style.indented(printable(f"note: {note}"), 2, hanging=4)]
     size = "" if found.cut and not found.operations else f"{_size(found)}, "
     blocks.append("\n".join([*notes, style.paint(f"  {size}{seconds(found.seconds)}", "soft")]))
     return "\n\n".join(blocks)
@@ -56,13 +56,9 @@ def _anomaly(anomaly: Anomaly, style: Style) -> Iterator[str]:
     more = f" (one of {anomaly.count:,} found)" if anomaly.count > 1 else ""
     yield f"  {style.paint(anomaly.name, 'bad')}: {anomaly.meaning}{more}"
     for number, text in enumerate(anomaly.transactions, start=1):
-        yield from _indented(f"T{number}: {text}", 4, style)
+        yield from style.indented(printable(f"T{number}: {text}"), 4, hanging=4)
     for reason in anomaly.reasons:
-        yield from _indented(reason, 4, style)
-
-
-def _indented(text: str, by: int, style: Style) -> list[str]:
-    return [" " * by + line for line in wrap(printable(text), style.width - by, indent=4)]
+        yield from style.indented(printable(reason), 4, hanging=4)
 
 
 def sentence(found: Consistency) -> tuple[str, str]:

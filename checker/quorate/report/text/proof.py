@@ -10,7 +10,7 @@ from dataclasses import replace
 from quorate.report.stored_names import denial_of, is_about_statement, variable_of
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.state_changes import brief
-from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table, wrap
+from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -27,7 +27,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import FAILED_ASSERTION
-from quorate.verdict.values import readable_sizes
+from quorate.verdict.values import sizes_text
 
 _SLOW = 0.5  # seconds; a slower obligation is named
 _MOST_NAMED = 4  # further obligations that a short report names
@@ -134,24 +134,21 @@ def _others(label: str, texts: list[str], style: Style, option: str = "--full") 
         yield style.fitted(" " * 11 + style.paint(f"{more}{option} shows each of them", "soft"))
 
 
-def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:
-    return ", ".join(f"{name} {size}" for name, size in readable_sizes(sizes))
-
-
 def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW) -> str:
     """A counterexample to induction: the state, the step, the clause that fails, and whether the state is reachable."""
     failure = o.failure
     assert failure is not None
     run = failure.run if failure.run is not None and failure.run.steps else None
     only_run = run is not None and not view.full
-    sizes = _sizes(failure.larger if only_run and failure.larger else failure.sizes)
+    sizes = sizes_text(failure.larger if only_run and failure.larger else failure.sizes)
     opening = headline(o) + (f" ({sizes})" if sizes else "")
-    parts = ["\n".join(style.paint(line, "bad") for line in wrap(printable(opening), style.width, indent=2))]
+    parts = [style.paragraph(printable(opening), "bad")]
     if run is not None and only_run:  # the witnesses of the clause belong to the state that is left out
         failure = replace(failure, clause=failure.clause and replace(failure.clause, witnesses=()))
         return "\n\n".join([*parts, _run(run, style, view), "\n".join(_why(o, failure, style))])
     if failure.relevant:
-        parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, style)]))
+        facts = (line for fact in failure.relevant for line in style.indented(printable(fact), 7, "strong"))
+        parts.append("\n".join(["  In a state that satisfies all assumptions, and", *facts]))
     if failure.trace.steps or failure.trace.watched:
         parts.append(render_trace(failure.trace, style, view))
     parts.append("\n".join(_why(o, failure, style)))
@@ -208,19 +205,13 @@ def in_brief(o: ObligationResult) -> str:
     return text if o.diagnosis is None else f"{text}; try: {o.diagnosis.advice}"
 
 
-def _facts(failure: InductionFailure, style: Style) -> Iterator[str]:
-    for fact in failure.relevant:
-        for line in wrap(printable(fact), style.width - 7, indent=2):
-            yield "       " + style.paint(line, "strong")
-
-
 def _why(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterator[str]:
     clause = failure.clause
     if clause is not None:
         yield from _labelled("fails:", clause.text, clause.place, style)
         if clause.witnesses:
             names = ", ".join(f"{name} = {brief(value)}" for name, value in clause.witnesses)
-            yield from (" " * 11 + line for line in wrap(printable(f"with {names}"), style.width - 11, indent=5))
+            yield from style.indented(printable(f"with {names}"), 11, hanging=5)
     if o.action_place is not None:
         yield from _labelled("step:", o.action, o.action_place, style)
     yield from _labelled("means:", meaning(o, failure), None, style)
@@ -230,7 +221,7 @@ def _why(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterat
 
 def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable:
-        larger = f" with {_sizes(failure.larger)}" if failure.larger else ""
+        larger = f" with {sizes_text(failure.larger)}" if failure.larger else ""
         return f"a run{larger} violates the property: the protocol or the property is wrong"
     if failure.missing:
         names = (f"`{name}`{' itself' if name == o.property else ''}" for name in failure.missing)
@@ -245,7 +236,7 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if o.kind in _OF_RANKINGS:
         return "a lemma must exclude this state, the ranking is wrong, or a step must be `fair`"
     if failure.reachable is False:
-        larger = f", nor one with {_sizes(failure.larger)}" if failure.larger else ""
+        larger = f", nor one with {sizes_text(failure.larger)}" if failure.larger else ""
         return (
             f"no run of this size violates the property{larger}: "
             "a lemma must exclude the state above, or the property is false in another instance"
@@ -264,7 +255,7 @@ def _undecided(verdict: Verdict, style: Style, view: View) -> Iterator[str]:
             yield from _labelled(label, text, None, style)
         if o.tried and view.full:
             tried = f"tried: {'; '.join(o.tried)}"
-            yield from (" " * 11 + style.paint(line, "soft") for line in wrap(tried, style.width - 11, indent=2))
+            yield from style.indented(tried, 11, "soft")
     yield from _others("unknown:", [o.name for o in undecided[len(shown) :]], style)
 
 
@@ -395,7 +386,7 @@ def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
     for name in verdict.graph.unused if verdict.graph else ():
         yield style.fitted("  " + style.paint(printable(f"this proof did not need the lemma {name}"), "soft"))
     for note in (*verdict.notes, *_recalled(verdict)):
-        yield from ("  " + style.paint(line, "warn") for line in wrap(printable(note), style.width - 2, indent=2))
+        yield from style.indented(printable(note), 2, "warn")
 
 
 def _validation(found: Validation, style: Style) -> Iterator[str]:
@@ -404,9 +395,9 @@ def _validation(found: Validation, style: Style) -> Iterator[str]:
     text += f", with cases against {found.refuted} of {count(found.goals, 'goal')}"
     if found.abandoned:
         text += f"; {count(found.abandoned, 'test')} reached the limit of work"
-    yield from ("  " + line for line in wrap(text, style.width - 2, indent=2))
+    yield from style.indented(text, 2)
     for path in found.untested:
-        yield from ("    " + line for line in wrap(printable(f"not tested: {path}"), style.width - 4, indent=2))
+        yield from style.indented(printable(f"not tested: {path}"), 4)
 
 
 def _recalled(verdict: Verdict) -> Iterator[str]:

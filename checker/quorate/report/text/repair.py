@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.report.shared_runs import SharedRun
 from quorate.report.text import proof
 from quorate.report.text.exploration import evidence, headline
-from quorate.report.text.style import Cell, Style, printable, seconds, sentence, wrap
+from quorate.report.text.style import Cell, Style, printable, seconds, sentence
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.support.plurals import count
 from quorate.verdict import Status, Verdict
@@ -25,9 +25,7 @@ def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written:
         blocks += _declarations(found, style)
         blocks.append(_proof(found.repaired, style, view) if view.full or not found.proved else "")
     blocks.append(sentence(answer(found, written), style))
-    blocks.append(
-        "\n".join(f"  {line}" for text in advice(found) for line in wrap(printable(text), style.width - 2, indent=2))
-    )
+    blocks.append("\n".join(line for text in advice(found) for line in style.indented(printable(text), 2)))
     if found.repaired is not None:
         blocks.append("\n".join(_remarks(found, style, view)))
     return "\n\n".join(block for block in blocks if block)
@@ -116,7 +114,7 @@ def _false_lemmas(found: ProofRepair, style: Style, view: View) -> Iterator[str]
     """Each false lemma with its run. The usual headline would name the instance of the proof, not that of the run."""
     for lemma in found.false_lemmas:
         opening = printable(f"The lemma {headline(lemma, found.verdict)}")
-        yield "\n".join(style.paint(line, "bad") for line in wrap(opening, style.width, indent=2))
+        yield style.paragraph(opening, "bad")
         yield from evidence(SharedRun(lemma.trace, (lemma,)), style, view)
 
 
@@ -131,7 +129,7 @@ def _declarations(found: ProofRepair, style: Style) -> Iterator[str]:
 def _remarks(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
     assert found.repaired is not None
     for note in () if view.full or not found.proved else found.repaired.notes:
-        yield from ("  " + style.paint(line, "warn") for line in wrap(printable(note), style.width - 2, indent=2))
+        yield from style.indented(printable(note), 2, "warn")
     yield "  " + style.paint(_numbers(found), "soft")
 
 
@@ -150,7 +148,7 @@ def _failed_search(found: ProofRepair, style: Style, view: View) -> Iterator[str
     shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
-        lines += [f"    {line}" for text in shown for line in wrap(printable(text), style.width - 4, indent=4)]
+        lines += [line for text in shown for line in style.indented(printable(text), 4, hanging=4)]
         if more := len(found.candidates) - len(shown):
             lines.append("    " + style.paint(f"and {more} more; --full shows all", "soft"))
         yield "\n".join(lines)

@@ -65,7 +65,6 @@ class Table:
 def tables(trace: Trace) -> tuple[Table, ...]:
     """The tables of a trace: each role's fields, maps by their keys, other variables, networks."""
     groups: dict[tuple[str, ...], list[int]] = {}
-    titles: dict[tuple[str, ...], str] = {}
     plain, networks = [], []
     for i, variable in enumerate(trace.variables):
         value = trace.states[0][i]
@@ -74,10 +73,9 @@ def tables(trace: Trace) -> tuple[Table, ...]:
         elif isinstance(value, MapValue) and value.entries and not value.sparse:
             keys = tuple(show(key) for key, _ in value.entries)
             groups.setdefault((variable.role or "", *keys), []).append(i)
-            titles[(variable.role or "", *keys)] = variable.role or ""
         else:
             plain.append(i)
-    found = [_grid(trace, printable(titles[name]), name[1:], members) for name, members in groups.items()]
+    found = [_grid(trace, printable(name[0]), name[1:], members) for name, members in groups.items()]
     found += [_list(trace, title, members) for title, members in (("", plain), ("Network", networks)) if members]
     return tuple(found)
 

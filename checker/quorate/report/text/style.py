@@ -45,6 +45,14 @@ class Style:
         width = self.width if self.terminal else sys.maxsize
         return "\n".join(piece for line in text.split("\n") for piece in wrap_advice(line, width))
 
+    def indented(self, text: str, by: int, tone: Tone = "plain", hanging: int = 2) -> list[str]:
+        """The text in painted lines that fit after `by` spaces. Lines after the first have `hanging` more."""
+        return [" " * by + self.paint(line, tone) for line in wrap(text, self.width - by, hanging)]
+
+    def paragraph(self, text: str, tone: Tone) -> str:
+        """The text in painted lines from the left margin."""
+        return "\n".join(self.indented(text, 0, tone))
+
     def paint(self, text: str, tone: Tone) -> str:
         """The text with the escape sequences of a tone, or unchanged if colours are off."""
         escape = _ESCAPES.get(tone)
@@ -149,7 +157,7 @@ def table(rows: Iterable[Sequence[Cell]], style: Style, *, indent: int = 2, righ
             text = text.rjust(max(len(r[-1][0]) for r in cells if len(r) == len(row)))
         if style.terminal and style.width - plain < min(_NARROWEST, len(text)):
             lines.append(style.fitted(" " * indent + "  ".join(cell for cell, _ in row[:-1] if cell)))
-            lines += [" " * (indent + 4) + style.paint(piece, tone) for piece in wrap(text, style.width - indent - 4)]
+            lines += style.indented(text, indent + 4, tone, hanging=0)
             continue
         pieces = wrap(text, max(_NARROWEST, style.width - plain))
         lines.append("".join(lead) + style.paint(pieces[0], tone))

@@ -50,10 +50,10 @@ def overview(report: Report, style: Style) -> str:
                 (what, tone),
             ]
         )
-    return table(rows, style, indent=0) if rows else ""
+    return table(rows, style, indent=0)
 
 
-def result_line(result: Result, style: Style) -> str:
+def result_line(result: Result) -> str:
     """A result on one line, for progress reports."""
     what, _ = result_answer(result)
     return f"{printable(result.title)}: {what} ({seconds(result.seconds)})"

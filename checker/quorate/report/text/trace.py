@@ -88,7 +88,7 @@ def forever(trace: Trace) -> str:
 
 def _rows(trace: Trace, shown: tuple[int, ...], style: Style, view: View) -> Iterator[_Row]:
     full, marked = view.full, marks(trace)
-    opening = [(name, value) for name, value in trace.constants]
+    opening = list(trace.constants)
     opening += [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
     start = tuple(printable(f"{name} = {brief(value)}") for name, value in opening)
     yield _Row("0", "start", start, (), _whole_state(trace, 0, shown) if full else (), watched=watch_lines(trace, 0))
@@ -295,13 +295,10 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
             lines[-1] += " " * (changed - left - len(row.event)) + effects.pop(0)
         lines.extend(" " * left + style.paint(part, "strong") for part in event_lines[1:])
         below = [" " * changed + line for line in effects]
-        mark = _mark(row, style, left + 2)
+        mark = style.indented(f"! {row.mark}", left + 2, "warn") if row.mark else []
         lines.extend(below + mark if beside else mark + below)
         for watch in row.watched:
-            pieces = wrap(f"watch {watch.text}", style.width - left - 2, indent=6)
-            lines.extend(
-                " " * (left + 2) + style.paint(piece, "plain" if watch.changed else "soft") for piece in pieces
-            )
+            lines += style.indented(f"watch {watch.text}", left + 2, "plain" if watch.changed else "soft", hanging=6)
         lines.extend(_state(row.state, style, left + 2))
     return lines
 
@@ -309,11 +306,6 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
 def _is_cramped(row: _Row, events: int, effects: int) -> bool:
     """Whether a step with effects does not fit into columns of these widths."""
     return any(len(row.event) + 2 > events or len(item) > effects for item in (*row.changed, *row.sent))
-
-
-def _mark(row: _Row, style: Style, indent: int) -> list[str]:
-    pieces = wrap(f"! {row.mark}", style.width - indent, indent=2) if row.mark else []
-    return [" " * indent + style.paint(piece, "warn") for piece in pieces]
 
 
 def _widest(rows: Sequence[Sequence[str]]) -> int:
