@@ -10,6 +10,7 @@ import posixpath
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field, fields, replace
 from fnmatch import fnmatchcase
+from functools import partial
 from pathlib import Path
 from typing import Any, Literal, get_args
 
@@ -220,15 +221,9 @@ def _timeout(value: object) -> float:
     return seconds_of(str(value) if isinstance(value, int | float) and not isinstance(value, bool) else _text(value))
 
 
-def _depth(value: object) -> int:
+def _count(what: str, value: object) -> int:
     if not isinstance(value, int) or isinstance(value, bool) or value < 0:
-        raise ValueError(f"{value!r} is not a number of steps")
-    return value
-
-
-def _rounds(value: object) -> int:
-    if not isinstance(value, int) or isinstance(value, bool) or value < 0:
-        raise ValueError(f"{value!r} is not a number of rounds, such as 20")
+        raise ValueError(f"{value!r} is not a number of {what}")
     return value
 
 
@@ -241,8 +236,8 @@ def _assurance(value: object) -> str:
 _LIMITS: dict[str, Callable[[Any], Any]] = {
     "time-limit": _timeout,
     "memory": lambda value: bytes_of(_text(value)),
-    "depth": _depth,
+    "depth": partial(_count, "steps"),
     "assurance": _assurance,
-    "hunt": _rounds,
+    "hunt": partial(_count, "rounds, such as 20"),
 }
 assert set(map(_field, _LIMITS)) == {f.name for f in fields(JobLimits)}

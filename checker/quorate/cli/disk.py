@@ -71,7 +71,7 @@ def advise(console: Console, verdict: Verdict, storage: Storage) -> None:
     if not verdict.cut:
         return
     say, census = replace(console, quiet=False).note, verdict.census
-    if verdict.cut == "memory" and census is not None and census.states and not census.frontier:
+    if verdict.cut == "memory" and census.states and not census.frontier:
         say("Liveness properties are checked in memory, also with `--disk`. Use more memory or a smaller instance.")
         return
     limit, need = _SHORTAGES.get(verdict.cut, ("", ""))

@@ -55,7 +55,7 @@ def read(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSpecs:
         unique.setdefault(str(Path(path).absolute()), path)  # `./a.spec` is `a.spec`
     for path in unique.values():
         try:
-            loaded.append((path, load(path, invariants=invariants)))
+            loaded.append((path, load(path, "declared", invariants)))
         except SpecError as error:
             refused.append((path, error.diagnostics))
     return LoadedSpecs(tuple(loaded), tuple(refused))

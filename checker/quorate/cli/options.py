@@ -15,7 +15,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import JsonCommand, format_options
+from quorate.cli.output.report_files import JsonCommand, format_options, together
 from quorate.source import has_spec_suffix
 from quorate.support.units import bytes_of, seconds_of
 
@@ -123,10 +123,7 @@ def run_options(name: str) -> Callable[[Callable[..., Exit]], click.Command]:
             shared = {field.name: given.pop(field.name) for field in fields(Exploration) if field.name in given}
             return body(run=Exploration(**shared), **given)
 
-        optional = console_options(format_options(command))
-        for option in reversed(_RUN_OPTIONS):
-            optional = option(optional)
-        return click.command(name, cls=JsonCommand)(optional)
+        return click.command(name, cls=JsonCommand)(_RUN_OPTIONS(console_options(format_options(command))))
 
     return decorate
 
@@ -176,7 +173,7 @@ watch_option = click.option(
 
 SET_IN_ALL = "Set a size, constant or limit in all instances; repeatable."
 
-_RUN_OPTIONS = (
+_RUN_OPTIONS = together(
     specs_argument,
     instance_option,
     set_option(SET_IN_ALL),

@@ -9,7 +9,7 @@ import click
 from quorate.cli import command_line
 from quorate.cli.exit_codes import Exit
 from quorate.cli.next_command import Next
-from quorate.cli.options import console_options, instance_option
+from quorate.cli.options import SET_IN_ALL, console_options, instance_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.spec_task import SpecTask, spec_task
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 @click.command("generate")
 @instance_option
 @spec_task(
-    overrides="Set a size, constant or limit in all instances; repeatable.",
+    overrides=SET_IN_ALL,
     states=50_000,
     most="Explore at most N states of each instance.",
     timeout="Time limit: 90, 5m.",

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 
@@ -22,22 +21,10 @@ from quorate.cli.options import (
     time_limit_option,
 )
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import Formats, JsonCommand, format_options
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options, together
 from quorate.support.resource_limits import ResourceGuard
 
-_F = TypeVar("_F", bound=Callable[..., Any])
-
-
-def _together(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
-    def decorate(body: _F) -> _F:
-        for option in reversed(options):
-            body = option(body)
-        return body
-
-    return decorate
-
-
-solver_options = _together(
+solver_options = together(
     click.option(
         "--solver-limit",
         "timeout",

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
@@ -28,6 +28,8 @@ if TYPE_CHECKING:
     from quorate.report.formats.json import JsonObject
 
 STDOUT = "-"
+
+_F = TypeVar("_F", bound=Callable[..., Any])
 
 _TEXTS = {
     "junit": "quorate.report.formats.junit",
@@ -129,6 +131,17 @@ def now() -> str:
 # --- options ----------------------------------------------------------------------------------------
 
 
+def together(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
+    """One decorator for several options. The help lists them in this order."""
+
+    def decorate(body: _F) -> _F:
+        for option in reversed(options):
+            body = option(body)
+        return body
+
+    return decorate
+
+
 def target(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
     """Checks a target: `-` for stdout, or an output file."""
     return value if value == STDOUT else output_file(context, parameter, value)
@@ -182,7 +195,7 @@ json_option = click.option(
     "--json", "json_target", callback=target, metavar="[=FILE]", help="Print JSON, or write it to a file."
 )
 
-_OPTIONS = (
+_OPTIONS = together(
     json_option,
     click.option(
         "--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each property."
@@ -210,6 +223,4 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
             raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
         return body(formats=Formats(requested, frozenset(given.get("witness", ()))), **given)
 
-    for option in reversed(_OPTIONS):
-        command = option(command)
-    return command
+    return _OPTIONS(command)
