@@ -12,7 +12,7 @@ from quorate.cli import command_line
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs
-from quorate.cli.next_command import Next, recommend
+from quorate.cli.next_command import Next, for_ranking, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
@@ -23,6 +23,7 @@ from quorate.language.load import Loaded, load
 from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
+from quorate.report.stored_names import without_branch
 from quorate.report.text.repair import answer, lacks_only_rankings, report
 from quorate.report.text.style import named_sentence, seconds
 from quorate.report.text.trace import View
@@ -191,9 +192,7 @@ class _FileSearch:
                 "go on from these candidates", command_line.adding(*[] if self.request.resume else ["--resume"])
             )
         if lacks_only_rankings(found) and not found.verdict.cut:
-            if not self.request.solver.get("suggest", True):
-                return Next("look for a ranking", ["infer", self.path])
-            return Next("write a ranking", ["explain", "language/liveness"])
+            return for_ranking(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
         return None
 
 
@@ -212,7 +211,7 @@ class _SearchLine(ProgressLine):
         self.advice = now.advice
         counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
         self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
-        self.text += f", to prove {now.subject.partition(' [')[0]}" if now.subject else ""  # without its branch
+        self.text += f", to prove {without_branch(now.subject)}" if now.subject else ""
 
     def refresh(self) -> None:
         self.limits.tick()
