@@ -9,6 +9,7 @@ import re
 
 HELPERS = {
     "Some": ("Some(x) == CASE x # None -> x", "The value in an option."),
+    "OnlyElement": ("OnlyElement(S) == CHOOSE x \\in S : S = {x}", "The element of a set that has just one."),
     "SomeElement": ("SomeElement(x) == CASE x # -1 -> x", "The value in an optional element of an order."),
     "Less": (
         "Less(x, y) == IF y = None THEN FALSE ELSE IF x = None THEN TRUE ELSE x < y",
