@@ -15,11 +15,12 @@ from time import sleep
 from typing import Any
 
 import pytest
-from catalogue import spec_of
 from quorate.conform.conformance import conform
 from quorate.record import Recorder, recorded
 from quorate.source import Source
 from quorate.verdict import Conforms
+
+from tests.catalogue import spec_of
 
 SPEC = """spec Counter
 sort Node

@@ -17,9 +17,10 @@ import itf_py
 import jsonschema
 import pytest
 from junitparser import JUnitXml
-from processes import interruptible
-from projects import BROKEN, PROVED, Project, Ran, good, ten_specs
 from quorate.ci import job_process
+
+from tests.ci.projects import BROKEN, PROVED, Project, Ran, good, ten_specs
+from tests.processes import interruptible
 
 ROOT = Path(__file__).parents[2]
 SARIF = jsonschema.Draft4Validator(json.loads((ROOT / "tests/report/sarif-schema-2.1.0.json").read_text()))

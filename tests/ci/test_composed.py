@@ -7,7 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from projects import BROKEN, Project
 from quorate.ci.git_changes import changed_since
 from quorate.ci.job_results import result_of
 from quorate.ci.plan import plan
@@ -17,6 +16,8 @@ from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result
 from quorate.source import SUFFIXES
 from quorate.verdict import Outcome, PropertyResult
+
+from tests.ci.projects import BROKEN, Project
 
 BASE = """\
 spec Base

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any, Literal
 
 import pytest
-from projects import BROKEN, Project, Ran, good
 from quorate.ci.digests import digest_of
 from quorate.ci.git_changes import changed_since
 from quorate.ci.plan import find_specs
@@ -30,6 +29,8 @@ from quorate.support import cache_directory
 from quorate.support.digests import digest
 from quorate.support.store import Store
 from quorate.verdict import Outcome
+
+from tests.ci.projects import BROKEN, Project, Ran, good
 
 COMMAND = re.compile(r"^\s*::.*::|##\w*\[", re.MULTILINE)
 """Workflow commands that the runner of GitHub Actions executes."""

@@ -7,8 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from mutants import is_proved
-from projects import BROKEN, good
 from quorate.ci.job_events import Crash, Finished, Interrupted, Overrun
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
@@ -21,6 +19,9 @@ from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.support.digests import digest
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
+
+from tests.ci.projects import BROKEN, good
+from tests.mutants import is_proved
 
 ROOT = Path(__file__).parents[2]
 

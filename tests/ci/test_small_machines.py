@@ -1,13 +1,14 @@
 """`quorate ci` with little memory, and with a long name of the temporary directory."""
 
 import pytest
-from projects import Project, good
 from quorate.ci import pool
 from quorate.ci.job_events import Advanced, Finished, Postponed, Started
 from quorate.ci.plan import plan
 from quorate.ci.settings import ProjectSettings
 from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Outcome
+
+from tests.ci.projects import Project, good
 
 pytestmark = pytest.mark.slow
 

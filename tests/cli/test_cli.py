@@ -16,9 +16,10 @@ from pathlib import Path
 
 import jsonschema
 import pytest
-from processes import ends, interruptible
 from quorate.cli import run
 from quorate.native.build import Compiler, find_compiler
+
+from tests.processes import ends, interruptible
 
 ROOT = Path(__file__).parents[2]
 SCHEMA = json.loads((ROOT / "docs" / "verdict.schema.json").read_text())

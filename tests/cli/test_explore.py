@@ -15,9 +15,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from processes import interruptible
 from quorate.cli import run
 from quorate.cli.explore_commands import COMMANDS
+
+from tests.processes import interruptible
 
 ROOT = Path(__file__).parents[2]
 

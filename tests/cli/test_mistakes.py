@@ -8,11 +8,11 @@ import sys
 from pathlib import Path
 
 import pytest
-from pages import ROOT, blocks
 from quorate.ci.settings import find_settings
 from quorate.source import SpecError
 
 from tests.cli.test_first_steps import quorate as quorate
+from tests.pages import ROOT, blocks
 
 SPEC = """spec S
 sort Node

@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Protocol
 
 import pytest
-from mutants import load_mutant
 from quorate.cli import run
+
+from tests.mutants import load_mutant
 
 ROOT = Path(__file__).parents[2]
 Golden = Callable[[str, str], None]

@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from processes import interruptible
 from quorate.ci.job_events import Advanced
 from quorate.cli import run
 from quorate.native.build import find_compiler
 from quorate.native.walks.walker import Shrinking
+
+from tests.processes import interruptible
 
 pytestmark = pytest.mark.slow
 

@@ -3,9 +3,9 @@
 import re
 
 import pytest
-from catalogue import ROOT, SPECS, by_spec, spec_of
 from quorate.source import Source
 
+from tests.catalogue import ROOT, SPECS, by_spec, spec_of
 from tests.compat.gallery_names import public_names
 from tests.compat.record import RELEASES
 

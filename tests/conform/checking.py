@@ -10,7 +10,6 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from catalogue import loaded
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.resolve.map_file import Renaming
 from quorate.language.ir import Spec
@@ -19,6 +18,7 @@ from quorate.source import Source
 from quorate.verdict import Conformance
 
 from bench.raft_log import RaftLog
+from tests.catalogue import loaded
 
 Json = dict[str, Any]
 

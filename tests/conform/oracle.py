@@ -19,7 +19,8 @@ from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from walks import NAMELESS, EventWriter, ways
+
+from tests.conform.walks import NAMELESS, EventWriter, ways
 
 Json = dict[str, Any]
 

@@ -1,6 +1,6 @@
 """Random traces of small specs, with parts left out or changed, compared with a search through all behaviours.
 
-`python tests/conform/random_traces.py --seconds 600 --seed 1` runs for the given time. It saves the files of a trace
+`python -m tests.conform.random_traces --seconds 600 --seed 1` runs for the given time. It saves the files of a trace
 for which `quorate conform` and the reference implementation disagree.
 """
 
@@ -18,13 +18,14 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from oracle import Oracle
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.resolve.map_file import Renaming
 from quorate.language.load import load_source
 from quorate.source import Source
 from quorate.verdict import Conformance, Conforms
-from walks import EventWriter, walk
+
+from tests.conform.oracle import Oracle
+from tests.conform.walks import EventWriter, walk
 
 Json = dict[str, Any]
 

@@ -10,13 +10,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import loaded
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.read.events import TraceFiles
 from quorate.conform.resolve.map_file import read_map
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
-from walks import walk, writer_for
+
+from tests.catalogue import loaded
+from tests.conform.walks import walk, writer_for
 
 ROOT = Path(__file__).parent.parent.parent
 RAFT, PAXOS = (loaded(ROOT / "specs" / f"{name}.spec").spec for name in ("raft", "paxos"))

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import loaded
 from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
@@ -27,6 +26,7 @@ from quorate.verdict import Conformance, Conforms, SetValue
 from models.plan import Features, planned
 from models.protocols import PROTOCOLS
 from models.simulator import simulate
+from tests.catalogue import loaded
 
 ROOT = Path(__file__).parent.parent.parent
 TRACES = ROOT / "tests" / "models" / "traces"

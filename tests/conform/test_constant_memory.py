@@ -9,11 +9,12 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
-from catalogue import THOROUGH
-from checking import HEAD, journal, share, store, text, write
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.language.ir import Spec
 from quorate.verdict import Conforms
+
+from tests.catalogue import THOROUGH
+from tests.conform.checking import HEAD, journal, share, store, text, write
 
 pytestmark = pytest.mark.slow
 

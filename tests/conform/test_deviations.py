@@ -7,13 +7,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from checking import HEAD, JOURNAL, check, journal, raft, raft_log, share, store, text, write
 from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.conform.stepping.single_step import Driver
 from quorate.verdict import Conforms
 
 from bench.long_log import LEVELS, thinned
+from tests.conform.checking import HEAD, JOURNAL, check, journal, raft, raft_log, share, store, text, write
 
 WRONG = [
     HEAD,

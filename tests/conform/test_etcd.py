@@ -13,10 +13,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import ROOT, loaded
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
+
+from tests.catalogue import ROOT, loaded
 
 SPEC = ROOT / "specs" / "real" / "raft_etcd.spec"
 RECORDED = Path(__file__).parent / "etcd" / "faults.ndjson.xz"

@@ -5,9 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from checking import HEAD, Json, apart, check, journal, raft, raft_log, share, write
 from quorate.conform.resolve.map_file import Renaming
 from quorate.verdict import Conforms
+
+from tests.conform.checking import HEAD, Json, apart, check, journal, raft, raft_log, share, write
 
 
 def restart(node: str, *values: str) -> Json:

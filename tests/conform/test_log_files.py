@@ -12,10 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from checking import HEAD, JOURNAL, apart, check, journal, share, store, text, write
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms, Deviation
+
+from tests.conform.checking import HEAD, JOURNAL, apart, check, journal, share, store, text, write
 
 LINES = [HEAD, write(1), share(1), store(1)]
 

@@ -9,18 +9,18 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from checking import HEAD, Json, apart, check, journal, raft, raft_log, share, store, write
 from quorate.conform.read.events import TraceFiles
 from quorate.report.text.conform import report, sentence
 from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Conforms
-from random_traces import observed
 
 from bench import runs
 from models.plan import Features, planned
 from models.protocols import PROTOCOLS
 from models.simulator import simulate
+from tests.conform.checking import HEAD, Json, apart, check, journal, raft, raft_log, share, store, write
+from tests.conform.random_traces import observed
 
 YES, NO, UNKNOWN = Conforms.YES, Conforms.NO, Conforms.UNKNOWN
 FAR = 10**12

@@ -7,12 +7,12 @@ from random import Random
 
 import pytest
 import quorate
-from checking import check
 from quorate.language.load import reload
 from quorate.language.passes.peeks import peeked
 from quorate.verdict import Conforms, Status
-from walks import EventWriter, walk
 
+from tests.conform.checking import check
+from tests.conform.walks import EventWriter, walk
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.network_specs import networks_text
 

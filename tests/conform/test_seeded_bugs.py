@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,11 +14,10 @@ from bench import runs
 from models.plan import Partition, Plan
 from models.protocols import PROTOCOLS
 from models.simulator import Run, simulate
+from tests.models.bugs import BUGS
 
 ROOT = Path(__file__).parent.parent.parent
-sys.path.insert(0, str(ROOT / "tests" / "models"))
 
-from bugs import BUGS  # noqa: E402
 
 NAMED = {
     "forgets its vote": ("restart", "voted_for was"),

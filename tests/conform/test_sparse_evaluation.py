@@ -6,13 +6,14 @@ from itertools import islice
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec, loaded
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Expr
 from quorate.language.passes.pipelines import for_instance
+
+from tests.catalogue import by_spec, loaded
 
 ROOT = Path(__file__).parent.parent.parent
 SPECS = sorted([*(ROOT / "specs").glob("*.spec"), *(ROOT / "tests" / "native" / "little").glob("*.spec")])

@@ -6,16 +6,17 @@ import random
 from functools import cache
 from pathlib import Path
 
-import checking
 import pytest
-from checking import JOURNAL, ROOT, Json, apart, check
 from quorate.conform.read.events import TraceFiles
 from quorate.conform.resolve.map_file import Renaming
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source
 from quorate.verdict import Conforms
-from walks import EventWriter, walk
+
+from tests.conform import checking
+from tests.conform.checking import JOURNAL, ROOT, Json, apart, check
+from tests.conform.walks import EventWriter, walk
 
 SET = "lossy, duplicating, reordering"
 NETWORKS = [SET, "reordering", "fifo", "fifo, breaking"]

@@ -12,14 +12,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import by_spec, seeds
-from oracle import Oracle
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.resolve.map_file import Renaming
 from quorate.verdict import Conformance, Conforms
-from random_traces import differs
-from random_traces import observed as random_trace
-from walks import NAMELESS, EventWriter, walk, writer_for
+
+from tests.catalogue import by_spec, seeds
+from tests.conform.oracle import Oracle
+from tests.conform.random_traces import differs
+from tests.conform.random_traces import observed as random_trace
+from tests.conform.walks import NAMELESS, EventWriter, walk, writer_for
 
 Json = dict[str, Any]
 

@@ -7,12 +7,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import loaded
 from quorate.conform.conformance import conform
 from quorate.conform.resolve.map_file import read_map
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms
+
+from tests.catalogue import loaded
 
 Json = dict[str, Any]
 YES, NO = Conforms.YES, Conforms.NO

@@ -9,7 +9,6 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from catalogue import loaded
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import instantiate
@@ -19,6 +18,8 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.passes.pipelines import for_instance
 from quorate.scenarios.documents import trace_value
+
+from tests.catalogue import loaded
 
 Json = dict[str, Any]
 

@@ -7,8 +7,6 @@ from itertools import pairwise
 from random import Random
 
 import pytest
-from fuzz.network_specs import networks_text
-from fuzz.protocol_specs import protocol_text
 from quorate.cli import run as quorate
 from quorate.explore.answer import Found
 from quorate.explore.check import check
@@ -21,6 +19,9 @@ from quorate.report.html.page import page
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.source import Source
+
+from tests.fuzz.network_specs import networks_text
+from tests.fuzz.protocol_specs import protocol_text
 
 SPEC = """spec Work
 sort Node

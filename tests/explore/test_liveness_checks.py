@@ -6,8 +6,6 @@ from random import Random
 from typing import Literal
 
 import pytest
-from catalogue import one_in
-from pages import read
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import reference_runs
@@ -21,9 +19,11 @@ from quorate.report.text.exploration import render_result
 from quorate.source import Source
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
-from random_liveness import random_spec, symmetric_spec
 
+from tests.catalogue import one_in
 from tests.explore.exploring import first, result, spec_of, verdict_of
+from tests.explore.random_liveness import random_spec, symmetric_spec
+from tests.pages import read
 
 LOCK = """
 sort Process

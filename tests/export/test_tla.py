@@ -6,7 +6,6 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from catalogue import SPECS, by_spec, instance, loaded, one_in
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
@@ -15,6 +14,7 @@ from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
+from tests.catalogue import SPECS, by_spec, instance, loaded, one_in
 from tests.export.tla_evaluator import Module, configuration
 from tests.export.tla_syntax import first_error, parse, redefined
 from tests.export.tla_values import Undefined

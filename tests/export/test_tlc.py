@@ -9,7 +9,6 @@ from itertools import count, islice
 from pathlib import Path
 
 import pytest
-from catalogue import SPECS, instance, loaded
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
@@ -23,6 +22,7 @@ from quorate.language.types import Message
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult
 
+from tests.catalogue import SPECS, instance, loaded
 from tests.export import hard_specs
 from tests.export.tlc import (
     checking,

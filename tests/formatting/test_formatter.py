@@ -7,12 +7,13 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from catalogue import SPECS, by_spec
 from quorate.formatting import formatter
 from quorate.formatting.formatter import formatted
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_lines
 from quorate.language.syntax.parser import read_source
 from quorate.source import Source, SpecError
+
+from tests.catalogue import SPECS, by_spec
 
 EVERYTHING = Path(__file__).parents[1] / "language" / "everything.spec"
 

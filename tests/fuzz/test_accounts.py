@@ -8,9 +8,9 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from catalogue import seeds
 from quorate.source import SpecError
 
+from tests.catalogue import seeds
 from tests.fuzz.accounts import Engine, Excused, Pair, Skipped, named
 from tests.fuzz.aiming import CHECKS, aimed, check_of, required_gaps
 from tests.fuzz.campaign import Campaign

@@ -10,13 +10,13 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from catalogue import seeds
 from quorate.explore.problem import Options, problem
 from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.compiler.state_packing import Layout
 
+from tests.catalogue import seeds
 from tests.explore.exploring import interpreter_of
 from tests.fuzz.expressions import Statements, spec_text
 

@@ -8,9 +8,6 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from effort import counted
-from mutate import ALL, SMALL, Damage, mutated
-from pages import read
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import up_to
 from quorate.explore.problem import Options
@@ -21,6 +18,10 @@ from quorate.report.results import Report, of_verdict
 from quorate.report.text.style import Style
 from quorate.report.text.verdicts import report
 from quorate.source import Source, SpecError
+
+from tests.effort import counted
+from tests.mutate import ALL, SMALL, Damage, mutated
+from tests.pages import read
 
 SPECS = sorted((Path(__file__).parents[2] / "specs").rglob("*.spec"))
 BATCHES = 8

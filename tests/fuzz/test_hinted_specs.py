@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from catalogue import seeds
 from quorate.prove.planning import guidance
 
+from tests.catalogue import seeds
 from tests.fuzz.case import Case
 from tests.fuzz.checks.guidance import hints_prove_nothing_false
 from tests.fuzz.hint_specs import hints_text

@@ -1,9 +1,9 @@
 """The hunt for liveness agrees with the exhaustive check on random specs, and finds most of its violations."""
 
 import pytest
-from catalogue import seeds
 from quorate.hunt import fair_walker
 
+from tests.catalogue import seeds
 from tests.fuzz.accounts import Engine
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.checks.hunted_liveness import MISSED, hunted_text

@@ -5,7 +5,6 @@ from random import Random
 
 import pytest
 import z3
-from catalogue import seeds
 from quorate.language import types as ty
 from quorate.language.load import load_source
 from quorate.prove.logic import terms as t
@@ -19,6 +18,7 @@ from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.source import Source
 
+from tests.catalogue import seeds
 from tests.fuzz.planted import Edit
 from tests.fuzz.solvers import solving_here
 

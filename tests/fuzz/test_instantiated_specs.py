@@ -4,9 +4,9 @@ from collections import Counter
 from contextlib import suppress
 
 import pytest
-from catalogue import seeds
 from quorate.source import SpecError
 
+from tests.catalogue import seeds
 from tests.fuzz.campaign import KINDS
 from tests.fuzz.case import Case
 from tests.fuzz.checks.instantiation import answers

@@ -1,8 +1,8 @@
 """Engines that take turns agree with the interpreter on random specs."""
 
 import pytest
-from catalogue import seeds
 
+from tests.catalogue import seeds
 from tests.fuzz.campaign import Campaign
 
 

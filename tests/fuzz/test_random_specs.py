@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from catalogue import seeds
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
+from tests.catalogue import seeds
 from tests.fuzz.campaign import KINDS, LIVENESS, OUTCOMES, SAFETY, Campaign
 from tests.fuzz.case import Case
 from tests.fuzz.generate import spec_text

@@ -1,8 +1,9 @@
 """A spec of the gallery that gains a proof gives its extensions the same names as before."""
 
 import pytest
-from catalogue import ROOT, spec_of
 from quorate.source import Source
+
+from tests.catalogue import ROOT, spec_of
 
 
 @pytest.mark.slow

@@ -5,11 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from catalogue import loaded
 from quorate.formatting.formatter import arranged
 from quorate.language.syntax.parser import read_source
 
 from specs.__main__ import gallery
+from tests.catalogue import loaded
 
 SPECS = Path(__file__).parents[2] / "specs"
 

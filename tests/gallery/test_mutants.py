@@ -15,8 +15,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import PROTOCOLS, THOROUGH, by_spec, loaded
-from mutants import MUTANTS, load_mutant
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.liveness.check import check_liveness
@@ -27,6 +25,9 @@ from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.native.fair_runs import native_runs
 from quorate.verdict import Status
+
+from tests.catalogue import PROTOCOLS, THOROUGH, by_spec, loaded
+from tests.mutants import MUTANTS, load_mutant
 
 
 @pytest.mark.optimised  # some of these searches are long

@@ -5,13 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from catalogue import ROOT, loaded
 from quorate.verdict import Conforms
 
 from case_studies.pysyncobj.__main__ import SPEC, check, main
 from case_studies.pysyncobj.library import CORRECTIONS
 from case_studies.pysyncobj.processes import stalls_and_kills
 from case_studies.pysyncobj.schedules import repeated_entries
+from tests.catalogue import ROOT, loaded
 
 
 def test_the_truncation_is_the_only_deviation_in_the_run_that_loses_a_write(tmp_path: Path) -> None:

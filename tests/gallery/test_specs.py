@@ -7,8 +7,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
-from catalogue import SPECS as FILES
 from quorate.ci.plan import find_specs, plan
 from quorate.ci.run_job import perform
 from quorate.ci.settings import find_settings
@@ -22,6 +20,8 @@ from quorate.report.formats.cache import VerdictCache
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Verdict
 
+from tests.catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
+from tests.catalogue import SPECS as FILES
 from tests.gallery.independent_models import (
     Model,
     count,

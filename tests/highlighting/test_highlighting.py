@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import SPECS, by_spec
 from pygments import highlight
 from pygments.formatters import NullFormatter
 from quorate.highlighting.rules import tokens
@@ -17,6 +16,8 @@ from quorate.highlighting.textmate import textmate_grammar
 from quorate.language.syntax import parser
 from quorate.language.syntax.parser import parse, read_source
 from quorate.source import Source
+
+from tests.catalogue import SPECS, by_spec
 
 ROOT = Path(__file__).parents[2]
 EXTENSION = ROOT / "editors" / "vscode"

@@ -13,7 +13,8 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event
 from quorate.verdict import Assurance, Status, Verdict
-from typed import action, diagnostics, loaded, problems, spec
+
+from tests.language.typed import action, diagnostics, loaded, problems, spec
 
 SET = "lossy, duplicating, reordering"
 MIRROR = (Path(__file__).parent / "mirror.spec").read_text()

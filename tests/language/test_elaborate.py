@@ -6,7 +6,8 @@ import pytest
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.types import show
-from typed import action, body, clauses, diagnostics, shown, spec, variable
+
+from tests.language.typed import action, body, clauses, diagnostics, shown, spec, variable
 
 # --- declarations in any order ----------------------------------------------------------------------
 

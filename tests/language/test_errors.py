@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 from quorate.source import Diagnostic
-from typed import diagnostics
+
+from tests.language.typed import diagnostics
 
 FILES = sorted((Path(__file__).parent / "errors").glob("*.spec"))
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from typed import diagnostics, spec
+
+from tests.language.typed import diagnostics, spec
 
 HEAD = """spec Large
 sort Node

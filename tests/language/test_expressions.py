@@ -7,13 +7,14 @@ from pathlib import Path
 
 import pytest
 import quorate
-from catalogue import loaded, one_in
-from pages import BLOCKS
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.traverse import children
 from quorate.language.types import erased
-from typed import all_uids, clauses, parts, shown, spec
+
+from tests.catalogue import loaded, one_in
+from tests.language.typed import all_uids, clauses, parts, shown, spec
+from tests.pages import BLOCKS
 
 ROOT = Path(__file__).parent.parent.parent
 SPECS = {str(path.relative_to(ROOT)): path.read_text("utf-8") for path in sorted((ROOT / "specs").rglob("*.spec"))}

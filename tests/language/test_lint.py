@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 from quorate.source import Severity
-from typed import loaded, problem
+
+from tests.language.typed import loaded, problem
 
 FINE = """
 spec Fine

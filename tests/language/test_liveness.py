@@ -9,7 +9,8 @@ from quorate.language.traverse import free as free_names
 from quorate.prove.instance.induction import prove_instance
 from quorate.source import Source
 from quorate.verdict import Outcome, Status
-from typed import action, all_uids, loaded, problems, shown, spec
+
+from tests.language.typed import action, all_uids, loaded, problems, shown, spec
 
 LOCK = """
 spec Lock

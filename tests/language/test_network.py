@@ -9,7 +9,8 @@ from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.types import show
-from typed import action, body, shown, spec, variable
+
+from tests.language.typed import action, body, shown, spec, variable
 
 TEXT = """
 spec Network

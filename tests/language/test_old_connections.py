@@ -12,7 +12,8 @@ from quorate.language.passes.pipelines import for_instance
 from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event
 from quorate.verdict import Status
-from typed import spec
+
+from tests.language.typed import spec
 
 EARLY = """
 spec Early

@@ -6,7 +6,8 @@ from itertools import combinations, permutations
 
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
-from typed import spec
+
+from tests.language.typed import spec
 
 TEXT = """spec Order
 order N from zero

@@ -8,7 +8,8 @@ import pytest
 import quorate
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
-from typed import diagnostics, spec
+
+from tests.language.typed import diagnostics, spec
 
 TEXT = """
 spec Operands

@@ -11,12 +11,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import QUICK, by_spec
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.logical_lines import MAX_NESTING
 from quorate.language.syntax.parser import MAX_BYTES, MAX_DEPTH, parse, read_source
 from quorate.source import Source, SpecError
 from quorate.support.store import Store
+
+from tests.catalogue import QUICK, by_spec
 
 HERE = Path(__file__).parent
 ROOT = HERE.parent.parent

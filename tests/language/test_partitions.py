@@ -11,7 +11,8 @@ from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
-from typed import action, body, spec, variable
+
+from tests.language.typed import action, body, spec, variable
 
 TEXT = """
 spec Apart

@@ -2,8 +2,9 @@
 
 import pytest
 import quorate
-from catalogue import ROOT, loaded
 from quorate.source import SpecError
+
+from tests.catalogue import ROOT, loaded
 
 
 @pytest.mark.parametrize(

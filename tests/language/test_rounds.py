@@ -11,7 +11,8 @@ from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
-from typed import body, spec, variable
+
+from tests.language.typed import body, spec, variable
 
 TEXT = """
 spec Liars

@@ -11,7 +11,8 @@ from quorate.language.passes.history import without_history
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_instance
 from quorate.language.types import show
-from typed import action, body, shown, spec, variable
+
+from tests.language.typed import action, body, shown, spec, variable
 
 
 def instance_with(**limits):

@@ -11,7 +11,8 @@ from quorate.language.analyses.meaning import differences
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
-from typed import diagnostics, spec
+
+from tests.language.typed import diagnostics, spec
 
 COUNTER = """spec Counter
 state x: 0..3 = 0

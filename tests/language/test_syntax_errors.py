@@ -7,13 +7,14 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from effort import counted
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from quorate.explain import page
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import MAX_ERRORS, parse
 from quorate.source import Diagnostic, Source
+
+from tests.effort import counted
 
 HERE = Path(__file__).parent
 

@@ -10,13 +10,14 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Literal
 
-from pages import read
 from quorate.language import ir
 from quorate.language.analyses.liveness import bound_names, formulas
 from quorate.language.load import Loaded, load_source
 from quorate.language.traverse import binders, children
 from quorate.language.types import show
 from quorate.source import Diagnostic, Source, SpecError
+
+from tests.pages import read
 
 
 def loaded(text: str, network: Literal["declared", "set"] = "declared") -> Loaded:

@@ -5,12 +5,13 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from catalogue import ROOT
 from quorate.language.syntax.parser import parse, read_source
 from quorate.lsp.completion import Completion, completions
 from quorate.lsp.edited_syntax import errors_near_edit, excerpt
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source, edited
+
+from tests.catalogue import ROOT
 
 SPEC = """spec Votes
 sort Node

@@ -8,7 +8,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import ROOT, SPECS
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import TYPES, VALUES, words
@@ -17,6 +16,8 @@ from quorate.lsp.references import references, start
 from quorate.lsp.rename import Refused, applied, renamable, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Span
+
+from tests.catalogue import ROOT, SPECS
 
 ALL = [
     pytest.param(path, id=path.stem, marks=() if path.stem == "paxos_liveness" else pytest.mark.slow) for path in SPECS

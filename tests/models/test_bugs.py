@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from bugs import BUGS, Bug
 
 from models.protocols import PROTOCOLS
 from models.shrink import shrunk
 from models.simulator import simulate
+from tests.models.bugs import BUGS, Bug
 
 
 def named(bug: Bug) -> str:

@@ -13,7 +13,6 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
-from processes import ends, interruptible, runs
 from quorate.conform.conformance import conform
 from quorate.language.load import load
 from quorate.verdict import Conforms
@@ -27,6 +26,7 @@ from models.protocols import PROTOCOLS
 from models.raft import Vote
 from models.tcp import HOST, RETRY, Link, TcpHost, make_secret
 from models.trace import line
+from tests.processes import ends, interruptible, runs
 
 ROOT = Path(__file__).parent.parent.parent
 

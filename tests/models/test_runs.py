@@ -4,12 +4,12 @@ runs."""
 from __future__ import annotations
 
 import pytest
-from bugs import SkipsSynchronisation
 from click.testing import CliRunner
 
 from bench import runs
 from models.protocols import PROTOCOLS
 from models.protocols import zab as zab_protocol
+from tests.models.bugs import SkipsSynchronisation
 
 
 @pytest.mark.slow

@@ -13,7 +13,6 @@ from pathlib import Path
 from threading import Timer
 
 import pytest
-from processes import ends, interruptible, runs
 from quorate.cli.output import progress
 from quorate.cli.output.console import Console
 from quorate.explore.answer import End
@@ -25,6 +24,7 @@ from quorate.support.budget import Budget, Stopped
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of, summarise
+from tests.processes import ends, interruptible, runs
 
 WORK = Work("int x;\n", (), "-O1")
 

@@ -7,13 +7,14 @@ import random
 from collections.abc import Iterator
 
 import pytest
-from catalogue import one_in
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.optimise.folding import fold, simplified
 from quorate.native.compiler.optimise.hoisting import hoist
 from quorate.native.compiler.optimise.masks import mask_of, use_masks
 from quorate.native.compiler.optimise.sharing import share
 from quorate.native.compiler.print_c import program_text
+
+from tests.catalogue import one_in
 
 X, Y, Z = (c.Name(name_hint, c.WORD) for name_hint in "xyz")
 STATE = c.Name("s", c.STATE)

@@ -18,8 +18,6 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from catalogue import SPECS, is_quick, loaded
-from on_disk import COMMIT, OPTIONS, checkpoint, commit, in_memory, on_disk, plain, shrink, within_level, without_ray
 from quorate.cli import run
 from quorate.cli.output.progress import sentence
 from quorate.explore.answer import End
@@ -35,8 +33,21 @@ from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED, Budget
 
 from tests import loopback
+from tests.catalogue import SPECS, is_quick, loaded
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
+from tests.native.on_disk import (
+    COMMIT,
+    OPTIONS,
+    checkpoint,
+    commit,
+    in_memory,
+    on_disk,
+    plain,
+    shrink,
+    within_level,
+    without_ray,
+)
 
 HERE = Path(__file__).parent
 

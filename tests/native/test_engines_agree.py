@@ -12,8 +12,6 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from catalogue import BUGS, SPECS, instance, names, sample, spec_of
-from pages import BLOCKS, read
 from quorate.explore.answer import End
 from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options
@@ -23,7 +21,9 @@ from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
 from quorate.source import Source
 
+from tests.catalogue import BUGS, SPECS, instance, names, sample, spec_of
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
+from tests.pages import BLOCKS, read
 
 LITTLE = sorted((Path(__file__).parent / "little").glob("*.spec"))
 COMPARED = [path for path in SPECS if path not in BUGS]

@@ -5,11 +5,11 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from catalogue import one_in
 from quorate.explore.problem import Options
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
 
+from tests.catalogue import one_in
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both, question_of
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from catalogue import THOROUGH
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
 from quorate.engines import engine
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -12,6 +11,7 @@ from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.verdict import Outcome
 
+from tests.catalogue import THOROUGH
 from tests.explore.exploring import interpreter_of, verdict_of
 
 SPEC = """

@@ -8,12 +8,12 @@ from __future__ import annotations
 from textwrap import indent
 
 import pytest
-from catalogue import one_in, sample
 from quorate.engines import engine
 from quorate.explore.interpreted.reference import explore as interpreted
 from quorate.explore.problem import Options
 from quorate.native.engine import explore
 
+from tests.catalogue import one_in, sample
 from tests.explore.exploring import first, spec_of, verdict_of
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
 

@@ -9,11 +9,11 @@ import sys
 from pathlib import Path
 
 import pytest
-from catalogue import THOROUGH
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
 from quorate.native.engine import explore
 
+from tests.catalogue import THOROUGH
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
 

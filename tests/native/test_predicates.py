@@ -8,12 +8,13 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec, loaded
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Property
 from quorate.language.passes.pipelines import for_instance
+
+from tests.catalogue import by_spec, loaded
 
 SPECS = sorted((Path(__file__).parents[2] / "specs").glob("*.spec"))
 

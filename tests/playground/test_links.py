@@ -10,10 +10,11 @@ from types import SimpleNamespace
 
 import markdown
 import pytest
-from catalogue import SPECS
-from pages import ROOT, blocks
 from quorate.playground.answers import Request, answer
 from quorate.playground.links import with_links
+
+from tests.catalogue import SPECS
+from tests.pages import ROOT, blocks
 
 
 def links(page: str, kind: str) -> list[str]:

@@ -14,12 +14,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from chromium import DESK, PHONE, Window, needs_chromium, start
 from quorate.highlighting.rules import tokens
 from quorate.playground.links import fragment
 from selenium.webdriver.common.keys import Keys
 
 from playground.build import ROOT, build
+from tests.chromium import DESK, PHONE, Window, needs_chromium, start
 
 pytestmark = [pytest.mark.slow, needs_chromium, pytest.mark.skipif(not shutil.which("npm"), reason="no npm")]
 

@@ -8,7 +8,6 @@ from pathlib import Path
 import jsonschema
 import pytest
 import quorate
-from catalogue import SPECS, loaded
 from quorate import checking
 from quorate.cli import run
 from quorate.explore.check import check
@@ -27,6 +26,7 @@ from quorate.report.text.style import Style
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
+from tests.catalogue import SPECS, loaded
 from tests.portfolio.portfolios import EAGER, AtOnce, in_turns, late
 
 pytestmark = pytest.mark.compiler

@@ -5,15 +5,16 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec, sample
-from mutants import MUTANTS, is_proved, load_mutant
-from proving import changed, refutations
 from quorate.language.load import load, load_source
 from quorate.prove.planning.obligations import plan
 from quorate.prove.planning.selection import selected
 from quorate.prove.prove import planned
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
+
+from tests.catalogue import by_spec, sample
+from tests.mutants import MUTANTS, is_proved, load_mutant
+from tests.prove.proving import changed, refutations
 
 OPTIONS = ProofOptions(timeout=10.0, jobs=1, budget=Budget(shrink=0.0, explore=0.0))
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from proving import failed, verdict
 from quorate.verdict import InductionFailure, show
+
+from tests.prove.proving import failed, verdict
 
 TELLING = """spec Telling
 sort Node

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from proving import failed, verdict
 from quorate.prove.counting import differences
 from quorate.prove.logic import terms as t
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here
+from tests.prove.proving import failed, verdict
 
 POOL = """\
 spec Pool

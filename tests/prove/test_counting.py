@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 import z3
-from proving import spec, verdict
 from quorate.prove.prove import planned
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here
+from tests.prove.proving import spec, verdict
 
 SETS = """\
 spec Sets

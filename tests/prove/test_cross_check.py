@@ -5,12 +5,13 @@ from __future__ import annotations
 import time
 
 import pytest
-from proving import spec, verdict
 from quorate.prove import prove as prover
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Script
 from quorate.prove.validation.cross_check import FalseProof, _time_limit, cross_check
 from quorate.verdict import Assurance
+
+from tests.prove.proving import spec, verdict
 
 
 @pytest.fixture

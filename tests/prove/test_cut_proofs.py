@@ -5,13 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from proving import spec
 from quorate.prove import prove as prover
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteUnknown
 from quorate.report.formats.cache import is_answer
 from quorate.verdict import Assurance, Status
+
+from tests.prove.proving import spec
 
 OPTIONS = ProofOptions(explore=0.0, jobs=1, budget=Budget(shrink=0.0))
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from proving import spec, verdict
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.prove import planned
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
+
+from tests.prove.proving import spec, verdict
 
 CHAIN = """spec Chain
 state a: Bool = false

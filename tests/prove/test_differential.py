@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
-from catalogue import one_in
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language.ir import Expr
@@ -20,6 +19,8 @@ from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan, plan, stated
 from quorate.prove.prove import for_proof
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+
+from tests.catalogue import one_in
 
 SPECS = Path(__file__).parent.parent.parent / "specs"
 ROUNDS = str(Path(__file__).with_name("rounds.spec"))

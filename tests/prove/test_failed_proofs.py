@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from proving import spec, verdict
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.prove.instance import bounded_check
@@ -11,6 +10,8 @@ from quorate.report.text import proof
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.verdict import Assurance
+
+from tests.prove.proving import spec, verdict
 
 POKED = """spec Poked
 sort Node

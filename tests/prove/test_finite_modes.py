@@ -6,9 +6,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import one_in
-from mutants import MUTANTS, load_mutant
-from proving import SPECS, spec
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.explore.problem import Options
@@ -17,6 +14,10 @@ from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import for_proof
 from quorate.verdict import Assurance, Status, Verdict
+
+from tests.catalogue import one_in
+from tests.mutants import MUTANTS, load_mutant
+from tests.prove.proving import SPECS, spec
 
 BOUNDED = [p for p in MUTANTS if p.stem.startswith(("two_phase_commit", "lock_epochs"))]
 PROVED = ["paxos.spec", "two_phase_commit.spec", "lock_epochs.spec", "peterson.spec"]

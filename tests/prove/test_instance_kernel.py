@@ -3,7 +3,6 @@
 from dataclasses import replace
 
 import pytest
-from proving import spec
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.language.control_paths import paths
@@ -19,6 +18,7 @@ from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here
+from tests.prove.proving import spec
 
 COUNTER = """
 spec Counter

@@ -8,7 +8,6 @@ from __future__ import annotations
 import threading
 
 import pytest
-from proving import failed, spec, verdict
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.language.ir import Spec
@@ -23,6 +22,8 @@ from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict
+
+from tests.prove.proving import failed, spec, verdict
 
 Found = dict[str, int]
 """The number of steps to each violated or reached property."""

@@ -5,15 +5,16 @@ from __future__ import annotations
 import re
 
 import pytest
-from fair_runs import Runs
-from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.planning.obligations import plan
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
-from random_rankings import Generator
+
+from tests.prove.fair_runs import Runs
+from tests.prove.proving import SPECS, failed, spec, verdict, without_lemma
+from tests.prove.random_rankings import Generator
 
 LAMP = """
 spec Lamp

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from proving import verdict
 from quorate.verdict import Assurance, Status
+
+from tests.prove.proving import verdict
 
 LATE = """
 spec Late

@@ -7,10 +7,11 @@ from collections.abc import Mapping
 from typing import Any
 
 import pytest
-from catalogue import one_in, sample, seeds
-from proving import SPECS, until_refuted, verdict, without_lemma
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.verdict import Assurance
+
+from tests.catalogue import one_in, sample, seeds
+from tests.prove.proving import SPECS, until_refuted, verdict, without_lemma
 
 LONG = {
     "raft",

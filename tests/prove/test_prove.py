@@ -13,8 +13,6 @@ from typing import Any
 
 import pytest
 import z3
-from processes import ends, runs
-from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.explain import page
 from quorate.infer.suggest import suggesting, with_suggestions
 from quorate.language.load import load
@@ -27,6 +25,9 @@ from quorate.prove.solver.queries import QuerySession
 from quorate.prove.solver.results import Discharged
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
+
+from tests.processes import ends, runs
+from tests.prove.proving import SPECS, failed, spec, verdict, without_lemma
 
 COUNTER = """
 spec Counter

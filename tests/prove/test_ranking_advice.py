@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 
 import pytest
-from proving import SPECS, spec, verdict, without_lemma
 from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
 from quorate.prove.solver.budget import Budget
 from quorate.verdict import Assurance
+
+from tests.prove.proving import SPECS, spec, verdict, without_lemma
 
 PATIENT = 600.0
 TICKET_LOCK = (SPECS / "ticket_lock_liveness.spec").read_text(encoding="ascii")

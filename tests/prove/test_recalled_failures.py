@@ -5,7 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from proving import spec, verdict
 from quorate.cli import run
 from quorate.cli.output import progress
 from quorate.prove.prove import prove
@@ -13,6 +12,8 @@ from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Assurance, Status
+
+from tests.prove.proving import spec, verdict
 
 WEAK = """spec Weak
 state poked: Bool = false

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from proving import verdict
 from quorate.cli import run
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
+
+from tests.prove.proving import verdict
 
 VOTES = """\
 spec Votes

@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 
 import pytest
-from proving import spec, verdict
 from quorate.cli import run
 from quorate.prove.prove import planned
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
+
+from tests.prove.proving import spec, verdict
 
 # `Clean` follows from `Calm`, which is false.
 POKED = """spec Poked

@@ -6,9 +6,6 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
-from catalogue import PROTOCOLS, THOROUGH, loaded, seeds
-from planted_formulas import fault
-from proving import spec, verdict
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.outboxes import Outbox
@@ -20,7 +17,10 @@ from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.simulation import validate_network
 from quorate.verdict import Assurance
 
+from tests.catalogue import PROTOCOLS, THOROUGH, loaded, seeds
 from tests.fuzz.solvers import solving_here
+from tests.prove.planted_formulas import fault
+from tests.prove.proving import spec, verdict
 
 # The cross-check does not get as far as the step that goes wrong.
 LATE = """

@@ -5,13 +5,14 @@ from __future__ import annotations
 from contextlib import closing
 
 import pytest
-from proving import spec, verdict
 from quorate.prove.failures.counterexample import confirmed
 from quorate.prove.planning.obligations import plan
 from quorate.prove.prove import for_proof
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
 from quorate.prove.solver.slots import with_slots
 from quorate.verdict import Assurance, Status
+
+from tests.prove.proving import spec, verdict
 
 NOTES = """
 spec Notes

@@ -5,7 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from proving import failed, spec, verdict
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.prove.prove import for_proof
@@ -13,6 +12,8 @@ from quorate.prove.solver.budget import Budget
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import Assurance
+
+from tests.prove.proving import failed, spec, verdict
 
 RANGES = {
     # The domain of a `pick` contains an integer outside the range of its element type.

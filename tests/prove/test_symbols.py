@@ -7,13 +7,14 @@ from typing import get_args
 
 import pytest
 import z3
-from proving import verdict
 from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
 from quorate.prove.logic import terms as t
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.verdict import Assurance
+
+from tests.prove.proving import verdict
 
 WORDS = ["x", "x0", "0", "1", "", "goal", "abs", "Int", "flag", "x 1", "x+1", "x%201", "x.f", "x .f", "|", "\\", "é\n"]
 NOTHING = s.Vocabulary({}, {}, frozenset())

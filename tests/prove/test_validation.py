@@ -10,10 +10,6 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
-from catalogue import PROTOCOLS, THOROUGH, loaded, seeds
-from effort import counted
-from planted_formulas import FORMULAS, REVERTED, TEXT
-from proving import SPECS, spec, verdict
 from quorate.language.load import load
 from quorate.prove import prove as prover
 from quorate.prove.prove import planned, prove
@@ -26,8 +22,12 @@ from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.verdict import Assurance
 
+from tests.catalogue import PROTOCOLS, THOROUGH, loaded, seeds
+from tests.effort import counted
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.solvers import solving_here, without_cross_check
+from tests.prove.planted_formulas import FORMULAS, REVERTED, TEXT
+from tests.prove.proving import SPECS, spec, verdict
 
 OPTIONS = ProofOptions(explore=0.0, jobs=1, cache=False)
 WITH_TEXT = 600_000

@@ -2,7 +2,6 @@
 
 import pytest
 import quorate
-from catalogue import THOROUGH
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import up_to
@@ -14,6 +13,7 @@ from quorate.reduction import deadlock
 from quorate.reduction.enabling import enabling_conditions
 from quorate.verdict import Outcome, Status
 
+from tests.catalogue import THOROUGH
 from tests.fuzz.campaign import KINDS, Campaign
 from tests.portfolio.portfolios import in_turns, late
 

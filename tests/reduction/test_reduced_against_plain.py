@@ -9,8 +9,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import PROTOCOLS, THOROUGH, loaded
-from mutants import MUTANTS, load_mutant
 from quorate.engines import engine
 from quorate.explore.answer import End
 from quorate.explore.check import check
@@ -25,12 +23,14 @@ from quorate.reduction.widening import widened
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
+from tests.catalogue import PROTOCOLS, THOROUGH, loaded
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
 from tests.fuzz.checks.reduction import EACH, OPTIONS, disagreement, question, searches
 from tests.fuzz.guard_specs import guards_text
 from tests.fuzz.planted_reductions import REDUCTION_FAULTS, planted_reduction
 from tests.fuzz.protocol_specs import protocol_text
+from tests.mutants import MUTANTS, load_mutant
 
 pytestmark = [
     pytest.mark.slow,

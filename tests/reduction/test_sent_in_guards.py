@@ -7,7 +7,6 @@ from textwrap import indent
 
 import pytest
 import quorate
-from catalogue import PROTOCOLS
 from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.explore.problem import Options, problem
 from quorate.language.ir import build
@@ -15,6 +14,7 @@ from quorate.reduction.native.engine import search
 from quorate.reduction.split import obstacles, split
 from quorate.verdict import Status
 
+from tests.catalogue import PROTOCOLS
 from tests.explore.exploring import interpreter_of, result
 
 BASE = """

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 import quorate
-from catalogue import THOROUGH
 from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.explore.problem import Problem
 from quorate.reduction.counters import without_idle_counters
@@ -14,6 +13,7 @@ from quorate.reduction.locality import locality
 from quorate.reduction.widening import widened
 from quorate.verdict import Status, Verdict
 
+from tests.catalogue import THOROUGH
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
 from tests.fuzz.checks.reduction import question

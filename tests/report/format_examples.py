@@ -12,7 +12,8 @@ from quorate.report.cases import whole
 from quorate.report.results import Report, Result, of_verdict
 from quorate.source import Diagnostic
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
-from report_examples import holding, violated
+
+from tests.report.report_examples import holding, violated
 
 HERE = Path(__file__).parent
 SARIF = jsonschema.Draft4Validator(json.loads((HERE / "sarif-schema-2.1.0.json").read_text()))

@@ -9,7 +9,6 @@ from urllib.parse import unquote
 
 import pytest
 import quorate
-from format_examples import SARIF, report
 from quorate.cli import run
 from quorate.report.formats.github import workflow_commands
 from quorate.report.formats.gitlab import gitlab
@@ -17,6 +16,8 @@ from quorate.report.formats.junit import junit
 from quorate.report.formats.line_hashes import line_hashes
 from quorate.report.results import Report, of_verdict
 from quorate.verdict import Outcome
+
+from tests.report.format_examples import SARIF, report
 
 BASE = """spec Base
 state seen: Set[0..1] = {}

@@ -6,7 +6,8 @@ from itertools import pairwise
 
 from quorate.report.html.diagram import COLORS, CROWD, NOWHERE, actors, diagram, journeys
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
-from report_examples import disagreement
+
+from tests.report.report_examples import disagreement
 
 
 def message(number: int, sender: str, to: str | None = None, name: str = "Ping") -> RecordValue:

@@ -10,7 +10,6 @@ from typing import Any
 
 import itf_py
 import pytest
-from format_examples import GITLAB, HARMLESS, SARIF, VERDICTS, report, result
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from junitparser import Error, Failure, JUnitXml, Skipped
@@ -28,7 +27,9 @@ from quorate.report.text.style import Style
 from quorate.report.text.summary import failures, overview, tally
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.verdict import Clause, Outcome, Place, RecordValue, Step, Trace, Verdict
-from report_examples import disagreement, holding, violated, violated_as_expected
+
+from tests.report.format_examples import GITLAB, HARMLESS, SARIF, VERDICTS, report, result
+from tests.report.report_examples import disagreement, holding, violated, violated_as_expected
 
 ALL = tuple(Outcome)
 BAD = tuple(outcome for outcome in Outcome if outcome not in HARMLESS)

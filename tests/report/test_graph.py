@@ -8,10 +8,11 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
-from page_reading import Reading
 from quorate.report.html.graph import dot, draw, graph_page, heading
 from quorate.report.html.graph_layout import layout
 from quorate.verdict import Edge, MapValue, StateGraph, Step, Variable
+
+from tests.report.page_reading import Reading
 
 EVIL = '"]; evil -> <script>alert(1)</script>\\\n'
 

@@ -11,7 +11,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from page_reading import Reading
 from quorate.cli import run
 from quorate.report.html.page import page
 from quorate.verdict import (
@@ -31,7 +30,9 @@ from quorate.verdict import (
     Variable,
     Verdict,
 )
-from report_examples import disagreement, failed_agreement, holding, violated, violated_as_expected
+
+from tests.report.page_reading import Reading
+from tests.report.report_examples import disagreement, failed_agreement, holding, violated, violated_as_expected
 
 ROOT = Path(__file__).parent.parent.parent
 

@@ -12,8 +12,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from chromium import DESK, PHONE, Window, needs_chromium, start
 from quorate.cli import run
+
+from tests.chromium import DESK, PHONE, Window, needs_chromium, start
 
 ROOT = Path(__file__).parent.parent.parent
 

@@ -10,9 +10,7 @@ from typing import Any
 
 import itf_py
 import pytest
-from format_examples import GITLAB, SARIF, VERDICTS
 from junitparser import Failure, JUnitXml
-from page_reading import Reading
 from quorate.cli import run
 from quorate.explore.check import check
 from quorate.language.load import load_source
@@ -25,6 +23,9 @@ from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import report
 from quorate.source import Source
 from quorate.verdict import Step, Trace, Verdict
+
+from tests.report.format_examples import GITLAB, SARIF, VERDICTS
+from tests.report.page_reading import Reading
 
 RING = """spec Ring
 

@@ -43,7 +43,8 @@ from quorate.verdict import (
 )
 from quorate.verdict.agenda import NO_ERRORS
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
-from report_examples import disagreement, holding, violated, violated_as_expected
+
+from tests.report.report_examples import disagreement, holding, violated, violated_as_expected
 
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)

@@ -6,12 +6,13 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from page_reading import Reading
 from quorate.cli import run
 from quorate.report.html.page import html
 from quorate.report.results import Report, of_verdict
 from quorate.verdict.repair import ProofRepair
-from report_examples import holding
+
+from tests.report.page_reading import Reading
+from tests.report.report_examples import holding
 
 LAMP = "spec Lamp\nstate lit: Bool = false\naction flip\n    lit := not lit\ninvariant Dark\n    {}\ninstance one\n"
 

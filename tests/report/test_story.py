@@ -9,7 +9,8 @@ from quorate.report.text.style import Style
 from quorate.report.text.trace import DEFAULT_VIEW, View, event, render_trace
 from quorate.report.text.verdicts import report
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
-from report_examples import disagreement, holding, violated, violated_as_expected
+
+from tests.report.report_examples import disagreement, holding, violated, violated_as_expected
 
 Golden = Callable[[str, str], None]
 

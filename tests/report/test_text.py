@@ -17,7 +17,8 @@ from quorate.verdict import (
     Variable,
     Verdict,
 )
-from report_examples import disagreement, failed_agreement, holding, place, violated, violated_as_expected
+
+from tests.report.report_examples import disagreement, failed_agreement, holding, place, violated, violated_as_expected
 
 LOOK = Style(100)
 

@@ -9,12 +9,13 @@ import sys
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec
-from pages import BLOCKS, PAGES, ROOT, Block, commands, read
 from quorate.explore.check import check
 from quorate.formatting.formatter import formatted
 from quorate.language.load import load_source
 from quorate.source import SpecError
+
+from tests.catalogue import by_spec
+from tests.pages import BLOCKS, PAGES, ROOT, Block, commands, read
 
 GOOD, BAD, FAULTY = ([block for block in BLOCKS if block.kind == kind] for kind in ("good", "error", "fault"))
 RUN = [page for page in PAGES if any(output for _, output in commands(page))]

@@ -11,10 +11,11 @@ from pathlib import Path
 
 import pytest
 import quorate
-from mutants import MUTANTS
 from packaging.version import Version
 from quorate.bundle import manual
 from quorate.support.version import WITHOUT_GIT
+
+from tests.mutants import MUTANTS
 
 ROOT = Path(__file__).parents[2]
 PAGES = [

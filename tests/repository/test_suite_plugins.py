@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -98,3 +99,11 @@ def test_a_quick_tier_over_its_limit_fails(project: Path) -> None:
     (project / "conftest.py").write_text("def pytest_runtest_logreport(report): report.cpu_seconds = 1000")
     ran = run(project)
     assert ran.returncode == 1 and "the quick tier took" in ran.stdout
+
+
+def test_helpers_are_imported_by_their_full_names() -> None:
+    """Under a second name, a module is loaded again, with caches and classes of its own."""
+    for path in (ROOT / "tests").rglob("*.py"):
+        near = {each.stem for directory in (path.parent, ROOT / "tests") for each in directory.glob("*.py")}
+        imported = re.findall(r"^ *(?:from (\w+) import |import (\w+)$)", path.read_text(encoding="utf-8"), re.M)
+        assert not near & {"".join(names) for names in imported}, path

@@ -8,8 +8,9 @@ from functools import partial
 from typing import Any
 
 import pytest
-from pages import ROOT
 from quorate.api import Spec, load, loads
+
+from tests.pages import ROOT
 
 TOY: dict[str, Any] = runpy.run_path(str(ROOT / "docs" / "toy_checker.py"))
 SPEC = ROOT / "specs" / "two_phase_commit.spec"

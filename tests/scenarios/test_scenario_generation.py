@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import by_spec
 from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.conform.conformance import ConformanceOptions, conform
@@ -18,6 +17,7 @@ from quorate.scenarios.generation import Scenarios, generate
 from quorate.source import Source, SpecError
 from quorate.verdict import Conforms
 
+from tests.catalogue import by_spec
 from tests.conform.walks import writer_for
 
 ROOT = Path(__file__).parent.parent.parent
