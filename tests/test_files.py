@@ -13,6 +13,8 @@ from quorate import files
 from quorate.cli import run
 from quorate.source import SpecError
 
+from tests.edits import replaced
+
 SPEC = """spec Lamp
 state lit: Bool = false  # é
 action flip
@@ -22,7 +24,7 @@ reachable Lit
 instance one
     expect states 2
 """
-WRONG = SPEC.replace("instance one\n    expect states 2\n", "invariant Dark\n    not lit\ninstance one\n")
+WRONG = replaced(SPEC, ("instance one\n    expect states 2\n", "invariant Dark\n    not lit\ninstance one\n"))
 SAVED = {
     "plain": str.encode,
     "bom": lambda text: text.encode("utf-8-sig"),
@@ -88,7 +90,7 @@ def test_a_text_can_arrive_in_parts_of_any_size(form, size):
 
 
 def test_a_stray_byte_that_matters_is_an_error(quorate):
-    write("lamp.spec", SPEC.replace("flip", "flipé"), "latin-1")
+    write("lamp.spec", replaced(SPEC, ("flip", "flipé")), "latin-1")
     code, text = quorate("lint", "lamp.spec")
     assert (code, "not UTF-8" in text, "lamp.spec:3:12" in text) == (2, True, True)
     write("map.toml", 'name = "é"\n', "latin-1")
@@ -105,7 +107,11 @@ def test_a_spec_can_come_from_standard_input():
 
 @pytest.mark.parametrize(
     ("name", "text", "code"),
-    [("BAD.SPEC", WRONG, 1), ("bad.spec", "// a lamp\n" + WRONG, 2), ("bad.spec", WRONG.replace("spec", "Spec"), 2)],
+    [
+        ("BAD.SPEC", WRONG, 1),
+        ("bad.spec", "// a lamp\n" + WRONG, 2),
+        ("bad.spec", replaced(WRONG, ("spec", "Spec")), 2),
+    ],
 )
 def test_no_spec_of_a_directory_is_skipped(name, text, code, quorate):
     write("specs/good.spec", SPEC)
@@ -128,13 +134,13 @@ def test_two_names_of_a_file_are_one_file(quorate):
 @pytest.mark.parametrize("form", ["plain", "crlf", "latin-1", "utf-16", "utf-16-be"])
 @pytest.mark.parametrize("indentation", ["\t", "  "])
 def test_fmt_repairs_the_indentation_and_keeps_the_encoding(form, indentation, quorate):
-    write("lamp.spec", SPEC.replace("    ", indentation), form)
+    write("lamp.spec", replaced(SPEC, ("    ", indentation)), form)
     assert quorate("fmt", "lamp.spec")[0] == 0
     assert Path("lamp.spec").read_bytes() == SAVED[form](SPEC)
 
 
 def test_no_break_spaces_are_one_error_that_fmt_repairs(quorate):
-    write("lamp.spec", SPEC.replace("    ", "\u00a0" * 4).replace("not lit", "not\u00a0lit"))
+    write("lamp.spec", replaced(SPEC, ("    ", "\u00a0" * 4), ("not lit", "not\u00a0lit")))
     code, text = quorate("lint", "lamp.spec")
     assert (code, text.count("error["), "no-break space" in text) == (2, 1, True)
     assert quorate("fmt", "lamp.spec")[0] == 0
@@ -142,7 +148,7 @@ def test_no_break_spaces_are_one_error_that_fmt_repairs(quorate):
 
 
 def test_fmt_does_not_guess_the_width_of_a_tab(quorate):
-    text = SPEC.replace("    lit := not lit\n", "    if lit\n        skip\n\tlit := not lit\n")
+    text = replaced(SPEC, ("    lit := not lit\n", "    if lit\n        skip\n\tlit := not lit\n"))
     write("lamp.spec", text)
     assert quorate("fmt", "lamp.spec")[0] == 2
     assert Path("lamp.spec").read_text() == text
@@ -159,7 +165,7 @@ def test_fmt_does_not_guess_the_width_of_a_tab(quorate):
     ],
 )
 def test_a_foreign_symbol_is_one_error_with_its_replacement(old, new, hint, quorate):
-    write("lamp.spec", SPEC.replace(old, new))
+    write("lamp.spec", replaced(SPEC, (old, new)))
     code, text = quorate("lint", "lamp.spec")
     assert (code, text.count("error["), hint in text) == (2, 1, True), text
 

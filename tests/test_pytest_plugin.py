@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 from junitparser import JUnitXml
 
+from tests.edits import replaced
+
 ROOT = Path(__file__).parent.parent
 
 LIGHT = """\
@@ -128,7 +130,7 @@ def test_each_property_of_each_instance_is_a_test(project: Path) -> None:
 
 @pytest.mark.slow
 def test_an_instance_for_the_reduced_search_has_the_same_tests(project: Path) -> None:
-    (project / "light.spec").write_text(LIGHT.replace("instance broken", "instance broken\n    engine reduced"))
+    (project / "light.spec").write_text(replaced(LIGHT, ("instance broken", "instance broken\n    engine reduced")))
     ran = run(project, "--collect-only", "-q")
     assert [line for line in ran.stdout.splitlines() if "::" in line] == ITEMS
 
@@ -191,7 +193,7 @@ def test_a_proof_has_a_test_for_each_property(project: Path) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("arguments", [(), ("-k", "verdict"), ("-k", "NotBothGreen")])
 def test_an_inconclusive_result_is_an_error(project: Path, arguments: tuple[str, ...]) -> None:
-    text = LIGHT.partition("instance")[0].replace("left == red or right == red", "true or left == red")
+    text = replaced(LIGHT.partition("instance")[0], ("left == red or right == red", "true or left == red"))
     (project / "light.spec").write_text(text + "instance slow\n")
     (project / "conftest.py").write_text(
         "import quorate.ci.run_job as work\n"
@@ -211,7 +213,7 @@ def test_an_inconclusive_result_is_an_error(project: Path, arguments: tuple[str,
 
 @pytest.mark.slow
 def test_errors_of_a_spec_are_reported_with_their_places(project: Path) -> None:
-    (project / "light.spec").write_text(LIGHT.replace("left == green", "left == gren"))
+    (project / "light.spec").write_text(replaced(LIGHT, ("left == green", "left == gren")))
     ran = run(project, "-q")
     assert ran.returncode == 2 and re.search(r"--> light.spec:\d+:\d+", ran.stdout) and "error[Q" in ran.stdout
     assert "Traceback" not in ran.stdout
@@ -271,7 +273,7 @@ instance i
 )
 def test_a_violation_is_found_after_another_one(project: Path, settings: str, summary: str) -> None:
     """`-k B` used to pass: the search ended with A, which was violated earlier or known, and B counted as skipped."""
-    (project / "two.spec").write_text(TWO.replace("x != 4", "x != 4 # ##[group]x"))
+    (project / "two.spec").write_text(replaced(TWO, ("x != 4", "x != 4 # ##[group]x")))
     (project / "quorate.toml").write_text(settings)
     ran = run(project, "-q", "two.spec::i::B", "two.spec::i::C")
     assert ran.returncode == 1 and summary in ran.stdout.splitlines()[-1]

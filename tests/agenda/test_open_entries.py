@@ -23,6 +23,7 @@ from quorate.support.budget import Stopped
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import checklist, unchecked
 
+from tests.edits import replaced
 from tests.mutants import SPECS
 
 pytestmark = pytest.mark.compiler
@@ -195,9 +196,7 @@ def test_a_follow_up_that_refutes_a_number_of_steps_keeps_the_assumption_of_a_vi
 
 
 def test_a_proof_of_an_instance_names_what_it_leaves_to_a_search():
-    text = (
-        COUNTER.format(limit=10).replace("x != 1", "x < 10").replace("allow deadlock", "check Known, Moved, Deadlock")
-    )
+    text = replaced(COUNTER.format(limit=10), ("x != 1", "x < 10"), ("allow deadlock", "check Known, Moved, Deadlock"))
     spec = quorate.loads(text + "    expect violated Known\n").typed
     verdict = prove_instance(spec, spec.instances[0], 1, 60.0)
     assert "not decided by a proof: Moved, Deadlock, `expect violated Known`; use `quorate check`" in verdict.notes
@@ -306,7 +305,7 @@ def test_a_hidden_counter_is_not_followed_to_the_end_of_its_range_after_a_hunt()
 @pytest.mark.slow
 @pytest.mark.parametrize("other", ["", "invariant Other\n    x != 1\n"])
 def test_a_selected_property_needs_the_required_assurance(other, command):
-    Path("counter.spec").write_text(COUNTER.format(limit=10).replace("x != 1", "x != 7") + other)
+    Path("counter.spec").write_text(replaced(COUNTER.format(limit=10), ("x != 1", "x != 7")) + other)
     Path("quorate.toml").write_text("depth = 3\n")
     code, text = command("pytest", "counter.spec::i::Known")
     assert code == 1 and "bounded to depth 3" in text
@@ -337,7 +336,7 @@ def test_a_member_neither_finds_nor_excludes_the_errors_of_an_unread_ghost():
 
 
 def test_a_steered_search_names_what_it_leaves_open():
-    spec = quorate.loads(COUNTER.format(limit=6).replace("x != 1", "x != 2") + "    expect violated Known\n")
+    spec = quorate.loads(replaced(COUNTER.format(limit=6), ("x != 1", "x != 2")) + "    expect violated Known\n")
     assert spec.check(via=["x == 1"]).unchecked == ("no errors",)
 
 

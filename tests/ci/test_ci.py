@@ -20,6 +20,7 @@ from junitparser import JUnitXml
 from quorate.ci import job_process
 
 from tests.ci.projects import BROKEN, PROVED, Project, Ran, good, ten_specs
+from tests.edits import replaced
 from tests.processes import interruptible
 
 ROOT = Path(__file__).parents[2]
@@ -104,7 +105,7 @@ def test_the_second_run_uses_the_cache_and_takes_less_than_a_second(ten: tuple[P
 def test_only_a_changed_spec_is_checked_again(ten: tuple[Project, Ran]) -> None:
     project, _ = ten
     text = (project.root / "specs/good3.spec").read_text()
-    project.write("specs/good3.spec", text.replace("invariant Small", "# a comment\ninvariant Small"))
+    project.write("specs/good3.spec", replaced(text, ("invariant Small", "# a comment\ninvariant Small")))
     ran = project.quorate("ci")
     assert [line.partition(": ")[0] for line in ran.err.splitlines()[:2]] == ["1/1 specs/good3.spec only", ""]
     assert "10 from the cache" in ran.out
@@ -158,7 +159,7 @@ def test_a_known_violation_is_reported_and_does_not_fail(project: Project) -> No
     assert ran.code == 0
     assert "a.spec  two  " in ran.out and "known violation: violated: Alone after 2 steps" in ran.out
     assert "1 spec, 1 instance, no proofs: 1 known violation" in ran.out
-    project.write("a.spec", BROKEN.replace("p.inside and q.inside => p == q", "p.inside => p.inside"))
+    project.write("a.spec", replaced(BROKEN, ("p.inside and q.inside => p == q", "p.inside => p.inside")))
     ran = project.quorate("ci")
     assert ran.code == 0
     assert "warning[Q0733]: `" in ran.err and "`a.spec:two:Alone` in `baseline` was not violated" in ran.err
@@ -167,7 +168,7 @@ def test_a_known_violation_is_reported_and_does_not_fail(project: Project) -> No
 @pytest.mark.slow
 def test_a_known_violation_that_was_not_looked_for_is_not_stale(project: Project) -> None:
     project.write("a.spec", BROKEN)
-    project.write("b.spec", BROKEN.replace("p.inside and q.inside => p == q", "p.inside => p.inside"))
+    project.write("b.spec", replaced(BROKEN, ("p.inside and q.inside => p == q", "p.inside => p.inside")))
     project.write("quorate.toml", 'baseline = ["*.spec:two"]\n')
     ran = project.quorate("ci", "b.spec")
     assert ran.code == 0 and "Q0733" not in ran.err
@@ -176,7 +177,7 @@ def test_a_known_violation_that_was_not_looked_for_is_not_stale(project: Project
     project.write("quorate.toml", 'baseline = ["a.spec:two:Low"]\n')
     ran = project.quorate("ci")
     assert ran.code == 0 and "Q0733" not in ran.err
-    project.write("a.spec", deep.replace("Zero\n    x < 1", "Low\n    x < 40") + "instance two\n")
+    project.write("a.spec", replaced(deep, ("Zero\n    x < 1", "Low\n    x < 40")) + "instance two\n")
     project.write("quorate.toml", 'baseline = ["a.spec:two:Low"]\ndepth = 20\nassurance = "bounded"\n')
     ran = project.quorate("ci")
     assert ran.code == 0 and "Q0733" not in ran.err
@@ -184,13 +185,13 @@ def test_a_known_violation_that_was_not_looked_for_is_not_stale(project: Project
 
 @pytest.mark.slow
 def test_the_required_assurance_must_be_reached(project: Project) -> None:
-    project.write("a.spec", good(5).replace("expect states 6", ""))
+    project.write("a.spec", replaced(good(5), ("expect states 6", "")))
     project.write("quorate.toml", "depth = 6\n")
     ran = project.quorate("ci", "--no-cache")
     assert ran.code == 0, "nothing was left, so the bound did not matter"
     project.write("quorate.toml", "depth = 2\n")
     assert project.quorate("ci").code == 4
-    text = good(5).replace("expect states 6", "").replace("x == 5", "x == 1")
+    text = replaced(good(5), ("expect states 6", ""), ("x == 5", "x == 1"))
     project.write("a.spec", text)
     ran = project.quorate("ci", "--sarif", "o.sarif")
     assert ran.code == 4
@@ -202,7 +203,7 @@ def test_the_required_assurance_must_be_reached(project: Project) -> None:
 
 @pytest.mark.slow
 def test_proofs_can_be_required_for_specs_without_lemmas(project: Project) -> None:
-    project.write("a.spec", PROVED.replace("lemma SameHolder", "invariant SameHolder"))
+    project.write("a.spec", replaced(PROVED, ("lemma SameHolder", "invariant SameHolder")))
     assert "no proofs" in project.quorate("ci").out
     assert "1 proof" in project.quorate("ci", "--assurance", "proved").out
     project.write("quorate.toml", 'assurance = "proved"\n')
@@ -231,11 +232,11 @@ def test_a_failed_proof_is_not_a_success(project: Project) -> None:
     outcomes = {r["name"]: r["outcome"] for r in json.loads((project.root / "o.json").read_text())["results"]}
     assert ran.code == 4 and outcomes["proof"] == "unknown" and "not proved:" in ran.out
     assert "Unseen is not preserved by see" in ran.out
-    counting = PROVED.replace("token == n\n\nlemma", "(sum m in {n}: 1) < 2\n\nlemma")
+    counting = replaced(PROVED, ("token == n\n\nlemma", "(sum m in {n}: 1) < 2\n\nlemma"))
     project.write("a.spec", counting)
     ran = project.quorate("ci")
     assert ran.code == 4 and "prevents the proof of OneHolder" in " ".join(ran.out.split())
-    project.write("a.spec", counting.replace("=> n == m", "=> (sum k in {n, m}: 1) == 1"))
+    project.write("a.spec", replaced(counting, ("=> n == m", "=> (sum k in {n, m}: 1) == 1")))
     ran = project.quorate("ci", "--json", "o.json")
     outcomes = {r["name"]: r["outcome"] for r in json.loads((project.root / "o.json").read_text())["results"]}
     assert ran.code == 2 and outcomes == {"small": "passed", "proof": "invalid"} and "error[Q0902]" in ran.err
@@ -351,7 +352,7 @@ def started(project: Project) -> subprocess.Popen[str]:
 def test_interrupted_runs_keep_their_results(project: Project, number: signal.Signals) -> None:
     project.write("a.spec", good(2))
     project.write("b.spec", ENDLESS)
-    project.write("c.spec", ENDLESS.replace("Endless", "Other"))
+    project.write("c.spec", replaced(ENDLESS, ("Endless", "Other")))
     with started(project) as child:
         assert child.stderr is not None
         assert child.stderr.readline().startswith("1/3 a.spec only: holds")

@@ -18,6 +18,7 @@ from quorate.source import SUFFIXES
 from quorate.verdict import Outcome, PropertyResult
 
 from tests.ci.projects import BROKEN, Project
+from tests.edits import replaced
 
 BASE = """\
 spec Base
@@ -30,7 +31,7 @@ action reset
 invariant Small
     x <= 3
 """
-WRONG = BASE.replace("x < 3", "x < 4")
+WRONG = replaced(BASE, ("x < 3", "x < 4"))
 TOP = "spec Top extends middle\ninstance i\n"
 
 
@@ -94,7 +95,7 @@ def test_changed_covers_extended_renamed_and_ignored_files(project: Project, suf
         return [*(job.file for job in found.jobs), *(f"{r.file}: refused" for r in found.refused)]
 
     project.write(".gitignore", "ignored.*\n")
-    project.write(f"ignored{suffix}", BASE.replace("Base", "Ignored"))
+    project.write(f"ignored{suffix}", replaced(BASE, ("Base", "Ignored")))
     project.write(f"other{suffix}", "spec Other extends ignored\ninstance i\n")
     project.git("init", "-q", "-b", "main")
     project.git("add", ".")
@@ -107,7 +108,7 @@ def test_changed_covers_extended_renamed_and_ignored_files(project: Project, suf
     assert affected() == [f"other{suffix}", "top.spec: refused"]
 
 
-COUNTER = BASE.replace("x < 3", "x < 9").replace("x <= 3", "x != 2")
+COUNTER = replaced(BASE, ("x < 3", "x < 9"), ("x <= 3", "x != 2"))
 
 
 def test_a_known_violation_does_not_hide_others(project: Project) -> None:
@@ -130,7 +131,7 @@ def test_an_expected_violation_does_not_hide_others(project: Project) -> None:
 
 def test_a_known_undefined_operation_is_inconclusive(project: Project) -> None:
     """The states after an undefined operation are unknown, so a baseline cannot excuse it."""
-    project.write("a.spec", BASE.replace("x < 3", "x < 99") + "instance i\n")
+    project.write("a.spec", replaced(BASE, ("x < 3", "x < 99")) + "instance i\n")
     found = result("a.spec", VerdictCache(None), "a.spec:i")
     assert found.outcome is Outcome.UNKNOWN
     assert found.message == "some properties were not decided, apart from the known violation"

@@ -31,6 +31,7 @@ from quorate.support.store import Store
 from quorate.verdict import Outcome
 
 from tests.ci.projects import BROKEN, Project, Ran, good
+from tests.edits import replaced
 
 COMMAND = re.compile(r"^\s*::.*::|##\w*\[", re.MULTILINE)
 """Workflow commands that the runner of GitHub Actions executes."""
@@ -231,7 +232,7 @@ def test_names_and_comments_cannot_send_commands_to_a_runner(
 
 def test_the_comments_of_a_violated_spec_are_harmless(project: Project, quorate: Callable[..., Ran]) -> None:
     """A counterexample quotes the violated line, with its comment."""
-    project.write("a.spec", BROKEN.replace("p == q", "p == q # ##[error]x ::error::y"))
+    project.write("a.spec", replaced(BROKEN, ("p == q", "p == q # ##[error]x ::error::y")))
     for arguments in (("check", "a.spec"), ("check", "a.spec", "--json"), ("ci", "a.spec", "--junit", "-")):
         ran = quorate(*arguments)
         assert ran.code == 1 and is_clean(ran)

@@ -21,6 +21,7 @@ from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
 
 from tests.ci.projects import BROKEN, good
+from tests.edits import replaced
 from tests.mutants import is_proved
 
 ROOT = Path(__file__).parents[2]
@@ -181,8 +182,8 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
     import quorate.ci.pool as module
 
     monkeypatch.setattr(module, "_GRACE", -1.5)
-    text = good(9).replace("0..9", "0..99999").replace("expect states 10", "")
-    (job,) = jobs(here, text.replace("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000"))
+    text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
+    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000")))
     slow = replace(job, limits=replace(job.limits, timeout=2.0))
     events = [event for event in Pool([slow], 1).events() if isinstance(event, Finished)]
     assert isinstance(events[-1].answer, Overrun)
@@ -191,8 +192,8 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
 @pytest.mark.slow
 def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The job was not in the list of running jobs yet, so it used to continue until its time limit."""
-    text = good(9).replace("0..9", "0..99999").replace("expect states 10", "")
-    (job,) = jobs(here, text.replace("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000"))
+    text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
+    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000")))
     pool = Pool([job], 1)
     monkeypatch.setattr(pool, "context", _Interrupting(pool))
     events = [event for event in pool.events() if isinstance(event, Finished)]

@@ -19,6 +19,7 @@ import pytest
 from quorate.cli import run
 from quorate.native.build import Compiler, find_compiler
 
+from tests.edits import replaced
 from tests.processes import ends, interruptible
 
 ROOT = Path(__file__).parents[2]
@@ -183,7 +184,7 @@ def test_a_file_name_may_have_invalid_characters(quorate: Run, toggle: str, tmp_
 
 def test_names_of_properties_may_be_longer_than_names_of_files(quorate: Run, toggle: str, tmp_path: Path) -> None:
     name = "N" * 300
-    Path(toggle).write_text(TOGGLE.replace("NeverOn", name))
+    Path(toggle).write_text(replaced(TOGGLE, ("NeverOn", name)))
     assert quorate("check", toggle, "-i", "bad", "--itf", str(tmp_path / "traces"))[0] == 1
     assert len(list((tmp_path / "traces").iterdir())) == 1
     code, _, err = quorate("check", toggle, "-i", "bad", f"--json={tmp_path / name}.json")
@@ -430,11 +431,11 @@ def test_fmt_writes_files_that_are_not_formatted(quorate: Run, tmp_path: Path, m
 
 def test_fmt_keeps_line_ends_links_and_permissions(quorate: Run, tmp_path: Path) -> None:
     file, link = tmp_path / "a.spec", tmp_path / "link.spec"
-    file.write_bytes(UNTIDY.replace("\n", "\r\n").encode())
+    file.write_bytes(replaced(UNTIDY, ("\n", "\r\n")).encode())
     file.chmod(0o640)
     link.symlink_to(file)
     assert quorate("fmt", "--quiet", str(link)) == (0, "", "")
-    assert file.read_bytes() == TIDY.replace("\n", "\r\n").encode()
+    assert file.read_bytes() == replaced(TIDY, ("\n", "\r\n")).encode()
     assert link.is_symlink() and file.stat().st_mode & 0o777 == 0o640
 
 

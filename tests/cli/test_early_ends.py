@@ -10,6 +10,8 @@ import pytest
 from quorate.cli import run
 from quorate.support.budget import Stopped
 
+from tests.edits import replaced
+
 SPEC = """spec N
 sort Node
 state a: Set[Node] = {}
@@ -79,6 +81,6 @@ def test_a_limit_while_loading_ends_with_a_command(verb, monkeypatch, capsys):
 
 def test_an_assertion_of_a_step_is_not_an_invariant(tmp_path, capsys):
     path = tmp_path / "asserted.spec"
-    path.write_text(SPEC.replace("invariant Few", "    assert Added: n in a\ninvariant Few"))
+    path.write_text(replaced(SPEC, ("invariant Few", "    assert Added: n in a\ninvariant Few")))
     assert run(["check", str(path), "--invariant", "Added"]) == 2
     assert "is always checked" in capsys.readouterr().err

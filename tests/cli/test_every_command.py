@@ -12,6 +12,7 @@ import pytest
 from quorate.cli import run
 from quorate.cli.app import VERBS
 
+from tests.edits import replaced
 from tests.native.on_disk import commit, in_memory, on_disk, plain, shrink
 
 DOOR = """\
@@ -42,9 +43,9 @@ instance one
 FILES = {
     "door.spec": DOOR,
     "proved.spec": f"{DOOR}\nlemma OpenIsUnlocked\n    open => unlocked\n",
-    "broken.spec": DOOR.replace("    require unlocked\n", ""),
+    "broken.spec": replaced(DOOR, ("    require unlocked\n", "")),
     "idle.spec": f"{DOOR}\nfair unlock\n\nliveness Enters\n    eventually inside\n",
-    "untidy.spec": DOOR.replace(" := ", ":="),
+    "untidy.spec": replaced(DOOR, (" := ", ":=")),
     "trace.ndjson": '{"action": "unlock"}\n{"action": "enter"}\n',
     "history.txt": "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 2\n",
 }

@@ -18,6 +18,7 @@ import pytest
 from quorate.cli import run
 from quorate.cli.explore_commands import COMMANDS
 
+from tests.edits import replaced
 from tests.processes import interruptible
 
 ROOT = Path(__file__).parents[2]
@@ -159,7 +160,7 @@ def test_until_states_its_limit(explore: Explore) -> None:
 
 def test_reload_repeats_the_steps_that_a_change_allows(counter: Path, explore: Explore, tmp_path: Path) -> None:
     explore("add(n: 2)", "add(n: 1)", f"save {tmp_path}/run.json")
-    counter.write_text(COUNTER.replace("require going", "require going and x < 2"))
+    counter.write_text(replaced(COUNTER, ("require going", "require going and x < 2")))
     code, out, _ = explore("x", options=("--from", f"{tmp_path}/run.json"))
     assert code == 0
     assert out == " state 1: the next step, `add(n: 1)`, is not enabled; `why add(n: 1)` shows the reason\n 2\n"
@@ -170,7 +171,7 @@ def test_reload_reads_the_file_again(
 ) -> None:
     def lines() -> object:
         yield from ("watch x", "add(n: 2)")
-        counter.write_text(COUNTER.replace("x + n\n", "x + n + 1\n"))
+        counter.write_text(replaced(COUNTER, ("x + n\n", "x + n + 1\n")))
         yield "reload"
         yield "x"
         counter.write_text("spec")

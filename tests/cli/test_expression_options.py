@@ -18,6 +18,8 @@ from quorate.explore.problem import Options, problem
 from quorate.native.compiler.program import generate
 from quorate.native.disk.resuming import CHANGED, identify, refusal
 
+from tests.edits import replaced
+
 SCHEMA = Path(__file__).parents[2] / "docs" / "verdict.schema.json"
 SPEC = """spec Pings
 sort Client
@@ -101,7 +103,7 @@ def test_an_added_invariant_gives_the_verdict_of_a_declared_one(formula):
 @pytest.mark.slow
 @pytest.mark.parametrize("line", ["check --engine reduced", "prove --no-hunt --jobs 1"])
 def test_engines_that_load_the_spec_again_keep_the_invariant(line):
-    Path("pings.spec").write_text(SPEC.replace("0..2", "Bool").replace("= 0", "= false").replace("pings + 1", "true"))
+    Path("pings.spec").write_text(replaced(SPEC, ("0..2", "Bool"), ("= 0", "= false"), ("pings + 1", "true")))
     assert command(f"{line} --invariant 'not sent Ping()' --watch 'sent Ping()' --json=run.json") != 0
     (verdict,) = json.loads(Path("run.json").read_text())["verdicts"]
     (result,) = (p for p in verdict["properties"] if p["name"] == "Invariant1")

@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 
+from tests.edits import replaced
+
 CLOCK = """spec Clock
 order Time from zero
 state now: Time = zero
@@ -55,6 +57,6 @@ def test_a_refused_log_is_shown_with_its_last_accepted_steps(quorate):
 
 @pytest.mark.slow
 def test_a_proof_counts_what_the_abstract_spec_has_proved(quorate):
-    Path("copy.spec").write_text(CLOCK.replace("Clock", "Copy") + "refinement Same of clock\n    now = now\n")
+    Path("copy.spec").write_text(replaced(CLOCK, ("Clock", "Copy")) + "refinement Same of clock\n    now = now\n")
     code, printed = quorate("prove copy.spec")
     assert code == 0 and "1 proved in an abstract spec" in printed

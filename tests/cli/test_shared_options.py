@@ -12,6 +12,8 @@ from quorate.cli import proof_limits, run
 from quorate.support import machine, processes
 from quorate.support.budget import Budget, Stopped
 
+from tests.edits import replaced
+
 PAIR = """spec Pair
 sort Node
 state on_: Set[Node] = {}
@@ -117,7 +119,7 @@ def test_lint_prints_the_outline_of_parse(quorate):
     ],
 )
 def test_a_failure_ends_with_one_command_that_succeeds(quorate, command):
-    Path("still.spec").write_text(STILL.replace(" := ", ":="))
+    Path("still.spec").write_text(replaced(STILL, (" := ", ":=")))
     code, _, err = quorate(command)
     assert code != 0 and err.count("\nTo ") == 1
     assert quorate(err.rpartition(": quorate ")[2])[0] == 0

@@ -12,6 +12,8 @@ from quorate.language.syntax.parser import read_source
 from quorate.source import SpecError
 from quorate.verdict.repair import TextChange
 
+from tests.edits import replaced
+
 BEFORE = "spec Café  # für alle\nproof P from A  # ✓\n"
 AFTER = "spec Café  # für alle\n\nlemma B\nproof P from A, B  # ✓\n"
 
@@ -26,9 +28,9 @@ def write(path: Path) -> None:
 @pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
 def test_the_encoding_and_the_line_ends_stay(encoding: str, end: str, tmp_path: Path) -> None:
     path = tmp_path / "a.spec"
-    path.write_bytes(BEFORE.replace("\n", end).encode(encoding, "replace"))
+    path.write_bytes(replaced(BEFORE, ("\n", end)).encode(encoding, "replace"))
     write(path)
-    assert path.read_bytes() == AFTER.replace("\n", end).encode(encoding, "replace")
+    assert path.read_bytes() == replaced(AFTER, ("\n", end)).encode(encoding, "replace")
 
 
 def test_mixed_line_ends_a_broken_character_and_a_missing_last_newline_stay(tmp_path: Path) -> None:

@@ -16,6 +16,7 @@ from quorate.cli import run
 from quorate.native.build import find_compiler
 from quorate.native.walks.walker import Shrinking
 
+from tests.edits import replaced
 from tests.processes import interruptible
 
 pytestmark = pytest.mark.slow
@@ -63,7 +64,7 @@ instance one
 FILES = {
     "endless/endless.spec": ENDLESS,
     "lamp.spec": LAMP,
-    "safe.spec": LAMP.replace("liveness Shines\n    eventually on\n", ""),
+    "safe.spec": replaced(LAMP, ("liveness Shines\n    eventually on\n", "")),
     "lamp.ndjson": '{"action": "press"}\n' * 3,
     "history.ndjson": "".join(
         json.dumps({"process": 0, "type": type_, "f": "write", "value": 1}) + "\n" for type_ in ("invoke", "ok")

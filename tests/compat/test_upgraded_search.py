@@ -13,6 +13,7 @@ from quorate.native.disk import resuming
 from quorate.native.disk.checkpoint import decode, digest, encode
 
 from tests.compat.record import INPUTS, RELEASES, SEARCHES
+from tests.edits import replaced
 
 pytestmark = pytest.mark.compiler
 
@@ -71,8 +72,7 @@ def large(monkeypatch):
 
 def edit(old, new):
     spec = Path("bags.spec")
-    assert old in spec.read_text()
-    spec.write_text(spec.read_text().replace(old, new))
+    spec.write_text(replaced(spec.read_text(), (old, new)))
 
 
 def identify_as(**changes):

@@ -19,6 +19,7 @@ from quorate.verdict import Conformance
 
 from bench.raft_log import RaftLog
 from tests.catalogue import loaded
+from tests.edits import replaced
 
 Json = dict[str, Any]
 
@@ -61,7 +62,7 @@ HEAD = {"trace": 1, "nodes": {"Node": ["a", "b"]}, "ordered": True, "messages": 
 
 @cache
 def journal(more: str = "", network: str = "lossy, duplicating, reordering") -> Spec:
-    text = JOURNAL.replace("lossy, duplicating, reordering", network) + more
+    text = replaced(JOURNAL, ("lossy, duplicating, reordering", network)) + more
     return load_source(Source("journal.spec", text)).spec
 
 

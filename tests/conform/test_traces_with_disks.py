@@ -17,6 +17,7 @@ from quorate.verdict import Conforms
 from tests.conform import checking
 from tests.conform.checking import JOURNAL, ROOT, Json, apart, check
 from tests.conform.walks import EventWriter, walk
+from tests.edits import replaced
 
 SET = "lossy, duplicating, reordering"
 NETWORKS = [SET, "reordering", "fifo", "fifo, breaking"]
@@ -28,7 +29,7 @@ CRASH = {"node": "a", "action": "crash"}
 @cache
 def mirror(network: str = SET) -> Spec:
     text = (ROOT / "tests" / "language" / "mirror.spec").read_text()
-    return load_source(Source("mirror.spec", text.replace(SET, network))).spec
+    return load_source(Source("mirror.spec", replaced(text, (SET, network)))).spec
 
 
 def write(i: int) -> Json:
@@ -117,7 +118,7 @@ def test_a_long_trace_is_checked_in_pieces(
     last: int, expected: Conforms, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(TraceFiles, "is_longer", lambda *_: True)
-    text = JOURNAL.replace("role Node", "role Node\n    buffered log, last\n    send Copy after sync")
+    text = replaced(JOURNAL, ("role Node", "role Node\n    buffered log, last\n    send Copy after sync"))
     events = []
     for i in range(1, 31):
         shared = checking.share(i)

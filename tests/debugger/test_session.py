@@ -14,6 +14,8 @@ from quorate.source import Source, SpecError
 from quorate.steering.saved_runs import run_of
 from quorate.verdict import PropertyResult, Status
 
+from tests.edits import replaced
+
 LOCK = """
     spec Lock
 
@@ -417,7 +419,7 @@ def test_a_trace_is_repeated() -> None:
 
 def test_a_trace_is_repeated_up_to_the_first_step_that_a_change_disables() -> None:
     old = walked("grant(c: c1)", "c1 on Grant", "tick")
-    new = session(LOCK.replace("has_lock := true", "require false\n            has_lock := true"))
+    new = session(replaced(LOCK, ("has_lock := true", "require false\n            has_lock := true")))
     assert new.repeat(run_of(old.trace)) == 1
     assert new.named("tick")
 

@@ -11,6 +11,8 @@ from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Status, show
 
+from tests.edits import replaced
+
 CLIMB = """spec Climb
 constant Low: Set[0..1]
 record Mark(height: 0..1)
@@ -69,8 +71,8 @@ def test_a_record_that_no_variable_can_hold_is_not_skipped() -> None:
 
 def test_exported_fairness_has_these_values() -> None:
     def exported(domain):
-        text = CLIMB.format("eventually x == 1").replace(
-            "action climb", f"state s: Set[0..1] = {{}}\naction climb({domain})"
+        text = replaced(
+            CLIMB.format("eventually x == 1"), ("action climb", f"state s: Set[0..1] = {{}}\naction climb({domain})")
         )
         spec = load_source(Source("climb.spec", text)).spec
         return export(spec, spec.instances)[0].text.partition("Fairness ==")[2].partition("WF_")[0]
@@ -82,7 +84,7 @@ def test_exported_fairness_has_these_values() -> None:
 
 def test_a_record_must_fit_its_range_for_each_value_of_a_constant() -> None:
     text = CLIMB.format("forall r in {Rung(0)}: initially x == 0: eventually x >= r.height")
-    text = text.replace("action climb", "constant least: 0..1\nrecord Rung(height: least..2)\naction climb")
+    text = replaced(text, ("action climb", "constant least: 0..1\nrecord Rung(height: least..2)\naction climb"))
     spec = load_source(Source("climb.spec", text)).spec
     verdict = check(spec, spec.instances[0], Options(deadlock=False), engine=engine("interpreter"))
     assert verdict.properties[-1].status is Status.UNKNOWN

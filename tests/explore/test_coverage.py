@@ -6,6 +6,8 @@ from quorate.native import spread
 from quorate.report.html.page import page
 from quorate.source import SpecError
 
+from tests.edits import replaced
+
 SPEC = """spec Branches
 sort Key
 constant fast: Bool
@@ -73,8 +75,8 @@ def test_a_branch_counts_if_a_step_of_some_world_completes_it(engine):
     [
         (SPEC, 1),
         (SPEC + "    view x\n", None),
-        (SPEC.replace("x <= 9", "x < 1"), None),
-        (SPEC.replace("x := 2", "x := x + 9"), None),
+        (replaced(SPEC, ("x <= 9", "x < 1")), None),
+        (replaced(SPEC, ("x := 2", "x := x + 9")), None),
     ],
     ids=["depth", "view", "violation", "error"],
 )
@@ -101,7 +103,7 @@ def test_an_interrupted_search_has_coverage(engine):
         if now.states > 100:
             raise KeyboardInterrupt
 
-    verdict = loads(WIDE.replace("99", "9999")).check(engine=engine, coverage=True, progress=interrupt)
+    verdict = loads(replaced(WIDE, ("99", "9999"))).check(engine=engine, coverage=True, progress=interrupt)
     assert (verdict.cut, verdict.coverage.complete) == ("interrupted", False)
     assert [branch.taken for branch in verdict.coverage.branches] == [True, False]
     assert verdict.coverage.spread.variables[0].name == "x"
@@ -115,7 +117,7 @@ def test_other_searches_are_refused(other):
 
 
 def test_the_page_has_the_coverage_as_text():
-    shown = page([loads(SPEC.replace("n == 3", "n < 4")).check(coverage=True)])
+    shown = page([loads(replaced(SPEC, ("n == 3", "n < 4"))).check(coverage=True)])
     assert "text.spec:12  elif n &lt; 4" in shown
     assert "states without it: those that still differ" in shown
 
@@ -140,7 +142,7 @@ instance one
 
 
 def taken_in(*lines):
-    verdict = loads(DISK.replace("BODY", "\n        ".join(lines))).check(engine="interpreter", coverage=True)
+    verdict = loads(replaced(DISK, ("BODY", "\n        ".join(lines)))).check(engine="interpreter", coverage=True)
     return [branch.taken for branch in verdict.coverage.branches]
 
 

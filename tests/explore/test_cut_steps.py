@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 
 LIES = """
@@ -36,7 +37,7 @@ def test_lies_come_before_a_constraint_forbids_them(network: str) -> None:
 
 def test_lies_of_a_round_come_before_the_first_arrives() -> None:
     text = f"{LIES}    constraint old(D.got) == 1 => D.got == 2\nnetwork synchronous\ninvariant Few\n    D.got < 2\n"
-    text = text.replace("message M", "message M(v: Bool)")
+    text = replaced(text, ("message M", "message M(v: Bool)"))
     assert result(verdict_of(text), "Few").status is Status.VIOLATED
 
 

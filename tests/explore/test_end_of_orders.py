@@ -6,6 +6,7 @@ import pytest
 from quorate.explore.liveness.endless.counterparts import Counterparts
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 
 INSTANCE = "instance one\n    Term = 2\n    allow deadlock\n"
@@ -70,15 +71,13 @@ def test_a_run_that_stops_at_the_end_of_an_order_is_no_counterexample(seen: str)
 
 
 def test_no_counterexample_starts_outside_of_the_instance() -> None:
-    text = SERVED.replace("cur: Term = zero", "cur: Term = any").replace(
-        "waiting: Bool = false", "waiting: Bool = true"
-    )
-    text = text.replace("waiting leads to not waiting", "eventually not waiting")
+    text = replaced(SERVED, ("cur: Term = zero", "cur: Term = any"), ("waiting: Bool = false", "waiting: Bool = true"))
+    text = replaced(text, ("waiting leads to not waiting", "eventually not waiting"))
     assert result(verdict_of(f"{text}state seen: Bool = false\n"), "L").only_within_bounds
 
 
 def test_a_run_can_choose_a_map_over_the_order() -> None:
-    text = PHASES.replace("action go\n", "action go(m in Map[Term, Bool])\n") + "state seen: Bool = false\n"
+    text = replaced(PHASES, ("action go\n", "action go(m in Map[Term, Bool])\n")) + "state seen: Bool = false\n"
     assert result(verdict_of(text), "L").status is Status.VIOLATED
 
 

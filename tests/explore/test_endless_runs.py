@@ -10,6 +10,7 @@ from quorate.report.results import PLAIN
 from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Repetition, Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 from tests.prove import proving
 
@@ -37,23 +38,25 @@ instance two
 """
 
 NEXT = "highest := highest.next"
-BY_PICK = DUEL.replace(NEXT, "pick b in Ballot where b > highest\n    highest := b")
-BY_PARAMETER = DUEL.replace("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)").replace(
-    NEXT, "require b > highest\n    highest := b"
+BY_PICK = replaced(DUEL, (NEXT, "pick b in Ballot where b > highest\n    highest := b"))
+BY_PARAMETER = replaced(
+    DUEL,
+    ("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)"),
+    (NEXT, "require b > highest\n    highest := b"),
 )
-BY_TIMEOUTS = DUEL.replace("action prepare", "timeout prepare").replace(f"    {NEXT}\n", "") + "    timeouts <= 1\n"
-OWNED = BY_PARAMETER.replace("b > highest", "b > highest and of[b] == p") + "constant of: Map[Ballot, Proposer]\n"
+BY_TIMEOUTS = replaced(DUEL, ("action prepare", "timeout prepare"), (f"    {NEXT}\n", "")) + "    timeouts <= 1\n"
+OWNED = replaced(BY_PARAMETER, ("b > highest", "b > highest and of[b] == p")) + "constant of: Map[Ballot, Proposer]\n"
 
 DUELS = {
     "next": DUEL,
-    "two ballots": DUEL.replace("Ballot = 4", "Ballot = 2"),
-    "one ballot": DUEL.replace("Ballot = 4", "Ballot = 1"),
+    "two ballots": replaced(DUEL, ("Ballot = 4", "Ballot = 2")),
+    "one ballot": replaced(DUEL, ("Ballot = 4", "Ballot = 1")),
     "pick": BY_PICK,
     "parameter": BY_PARAMETER,
-    "sequence": DUEL.replace(NEXT, "log := append(log, p)") + "state log: Seq[Ballot, Proposer] = []\n",
-    "map": DUEL.replace(NEXT, f"{NEXT}\n    by_whom[highest] := p")
+    "sequence": replaced(DUEL, (NEXT, "log := append(log, p)")) + "state log: Seq[Ballot, Proposer] = []\n",
+    "map": replaced(DUEL, (NEXT, f"{NEXT}\n    by_whom[highest] := p"))
     + "state by_whom: Map[Ballot, Proposer?] = [b in Ballot -> none]\n",
-    "old ballot": DUEL.replace(NEXT, f"{NEXT}\n    if first == none\n        first := highest")
+    "old ballot": replaced(DUEL, (NEXT, f"{NEXT}\n    if first == none\n        first := highest"))
     + "state first: Ballot? = none\n",
 }
 
@@ -95,13 +98,13 @@ def test_crashes_without_end_must_be_excluded() -> None:
             allow deadlock
         """
     assert "`assuming no Node.crash`" in result(verdict_of(text), "L").message
-    excluded = text.replace("liveness L\n", "liveness L\n            assuming no Node.crash\n")
+    excluded = replaced(text, ("liveness L\n", "liveness L\n            assuming no Node.crash\n"))
     assert verdict_of(excluded).outcome is Outcome.PASSED
 
 
 @pytest.mark.parametrize(
     "text",
-    [OWNED, DUEL.replace(NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}")],
+    [OWNED, replaced(DUEL, (NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}"))],
     ids=["a constant for each ballot", "a count that ends the duel"],
 )
 def test_a_run_that_is_not_shown_to_be_endless_is_undecided(text: str) -> None:
@@ -133,7 +136,9 @@ ONE_MORE = {
 @pytest.mark.parametrize("formula", ONE_MORE.values(), ids=ONE_MORE)
 def test_a_goal_that_counts_rounds_by_membership_is_not_violated(formula: str) -> None:
     """The goal is reached in round 16."""
-    definitions = (f"define above{n + 1}(b in Ballot) = {formula.replace('ABOVE', f'above{n}')}\n" for n in range(16))
+    definitions = (
+        f"define above{n + 1}(b in Ballot) = {replaced(formula, ('ABOVE', f'above{n}'))}\n" for n in range(16)
+    )
     assert result(verdict_of(COUNTER + "".join(definitions)), "L").status is Status.UNKNOWN
 
 
@@ -224,12 +229,12 @@ instance one
     allow deadlock
 """
 
-LATE_START = DUEL.replace("owner != p", "owner != p and (owner == none or highest > zero.next.next.next)")
+LATE_START = replaced(DUEL, ("owner != p", "owner != p and (owner == none or highest > zero.next.next.next)"))
 COUNTED = "define full = size({b in Ballot | b <= highest}) == size(Ballot)\nreachable Full\n    full\n"
 
 HIDDEN = {
     "more proposers than ballots": IN_TURNS,
-    "many more proposers": IN_TURNS.replace("Proposer = 4", "Proposer = 5"),
+    "many more proposers": replaced(IN_TURNS, ("Proposer = 4", "Proposer = 5")),
     "an old message": STALE,
     "a late start": LATE_START + f"action tick\n    {NEXT}\n",
     "a count in another property": DUEL + COUNTED,
@@ -250,11 +255,11 @@ def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkey
 
 
 ENDING = {
-    "strong fairness": DUEL.replace("accept(p in Proposer)\n    fair", "accept(p in Proposer)\n    strongly fair"),
-    "a last ballot": BY_PICK.replace("liveness L\n", "liveness L\n    assuming highest <= last\n")
+    "strong fairness": replaced(DUEL, ("accept(p in Proposer)\n    fair", "accept(p in Proposer)\n    strongly fair")),
+    "a last ballot": replaced(BY_PICK, ("liveness L\n", "liveness L\n    assuming highest <= last\n"))
     + "constant last: Ballot\n",
-    "a clock beside the goal": DUEL.replace("owner != p", "owner == none") + f"action tick\n    {NEXT}\n",
-    "no ballot to pick": BY_PICK.replace("owner != p", "owner == none") + f"action tick\n    {NEXT}\n",
+    "a clock beside the goal": replaced(DUEL, ("owner != p", "owner == none")) + f"action tick\n    {NEXT}\n",
+    "no ballot to pick": replaced(BY_PICK, ("owner != p", "owner == none")) + f"action tick\n    {NEXT}\n",
 }
 
 

@@ -29,6 +29,7 @@ from quorate.steering.saved_runs import run_of
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Status, show
 
+from tests.edits import replaced
 from tests.explore.exploring import first, spec_of, verdict_of
 from tests.fuzz.case import Case
 from tests.fuzz.checks.export import export_agrees
@@ -59,8 +60,8 @@ instance one
     Node = 1
     allow deadlock
 """
-ASKS_ONCE = RETRY.replace("not answered", "not asked")
-ANSWERS_ONCE = RETRY.replace("        served := true", "        require not served\n        served := true")
+ASKS_ONCE = replaced(RETRY, ("not answered", "not asked"))
+ANSWERS_ONCE = replaced(RETRY, ("        served := true", "        require not served\n        served := true"))
 
 
 def spec(text):
@@ -88,26 +89,26 @@ def test_a_missing_retry_is_a_violation(name) -> None:
 
 @pytest.mark.parametrize("network", ["fair lossy, reordering", "fair lossy, fifo"])
 def test_networks_that_do_not_duplicate(network) -> None:
-    retry, once = (text.replace(FAIR, network) + "    messages <= 3\n" for text in (RETRY, ASKS_ONCE))
+    retry, once = (replaced(text, (FAIR, network)) + "    messages <= 3\n" for text in (RETRY, ASKS_ONCE))
     assert result(verdict(retry)).status is not Status.VIOLATED
     assert result(verdict(once)).status is Status.VIOLATED
-    weak = retry.replace("fair lossy", "lossy") + "fair Node.on Ask\nfair Node.on Answer\n"
+    weak = replaced(retry, ("fair lossy", "lossy")) + "fair Node.on Ask\nfair Node.on Answer\n"
     assert result(verdict(weak)).status is Status.VIOLATED
 
 
 def test_a_retry_with_a_new_number_is_not_the_same_message() -> None:
-    text = RETRY.replace("message Ask ", "order Try from zero\nmessage Ask(try: Try) ") + "    Try = 3\n"
-    text = text.replace("asked: Bool = false", "asked: Try = zero").replace("asked := true", "asked := asked.next")
-    found = result(verdict(text.replace("send Ask ", "send Ask(asked) ")))
+    text = replaced(RETRY, ("message Ask ", "order Try from zero\nmessage Ask(try: Try) ")) + "    Try = 3\n"
+    text = replaced(text, ("asked: Bool = false", "asked: Try = zero"), ("asked := true", "asked := asked.next"))
+    found = result(verdict(replaced(text, ("send Ask ", "send Ask(asked) "))))
     assert found.status is Status.VIOLATED
     assert found.trace.repeats.forever
 
 
 def test_a_retry_with_the_same_number_arrives_while_other_numbers_grow() -> None:
-    text = RETRY.replace("message Ask ", "order Try from zero\nmessage Ask(try: Try) ") + "    Try = 3\n"
-    text = text.replace("asked: Bool = false", "asked: Try = zero").replace("asked := true", "asked := asked.next")
-    text = text.replace("role Node\n", "role Node\n    durable first: Try = zero\n")
-    found = result(verdict(text.replace("send Ask ", "send Ask(first) ")))
+    text = replaced(RETRY, ("message Ask ", "order Try from zero\nmessage Ask(try: Try) ")) + "    Try = 3\n"
+    text = replaced(text, ("asked: Bool = false", "asked: Try = zero"), ("asked := true", "asked := asked.next"))
+    text = replaced(text, ("role Node\n", "role Node\n    durable first: Try = zero\n"))
+    found = result(verdict(replaced(text, ("send Ask ", "send Ask(first) "))))
     assert (found.status, found.only_within_bounds) == (Status.HOLDS, True)
 
 
@@ -161,14 +162,14 @@ def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> Non
 
 
 def test_retries_without_effect_are_explained() -> None:
-    found = result(verdict(RETRY.replace("        send Answer to m.from\n", "")))
+    found = result(verdict(replaced(RETRY, ("        send Answer to m.from\n", ""))))
     assert found.message.endswith("messages that are sent or received again have no effect")
 
 
 def test_a_message_that_waits_for_a_sync_is_lost_and_repeated_like_others() -> None:
     def on_disk(text):
-        text = text.replace("    action ask", "    buffered served\n    action ask")
-        text = text.replace("to m.from", "to m.from after sync") + "    crashes <= 0\n"
+        text = replaced(text, ("    action ask", "    buffered served\n    action ask"))
+        text = replaced(text, ("to m.from", "to m.from after sync")) + "    crashes <= 0\n"
         return result(verdict(text + "fair Node.send Answer\n")).status
 
     assert (on_disk(RETRY), on_disk(ANSWERS_ONCE)) == (Status.HOLDS, Status.VIOLATED)
@@ -188,7 +189,7 @@ def test_the_verdict_names_the_assumption() -> None:
 
 
 def test_losses_can_be_assumed_to_end() -> None:
-    text = RETRY.replace("liveness Answered\n", "liveness Answered\n    assuming no lose Ask\n")
+    text = replaced(RETRY, ("liveness Answered\n", "liveness Answered\n    assuming no lose Ask\n"))
     assert result(verdict(text)).status is Status.HOLDS
 
 
@@ -198,14 +199,14 @@ def test_declared_fairness_keeps_its_condition() -> None:
 
 
 def test_a_lost_message_was_still_sent() -> None:
-    text = ASKS_ONCE.replace("eventually n.answered", "always eventually sent Ask from n")
+    text = replaced(ASKS_ONCE, ("eventually n.answered", "always eventually sent Ask from n"))
     assert result(verdict(text)).status is Status.HOLDS
-    first, *_ = result(verdict(text.replace("sent Ask", "sent Answer"))).trace.steps
+    first, *_ = result(verdict(replaced(text, ("sent Ask", "sent Answer")))).trace.steps
     assert [message.name for message in first.sent] == ["Ask"]
 
 
 def test_other_properties_see_the_same_states() -> None:
-    assert verdict(RETRY).census.states == verdict(RETRY.replace("fair lossy", "lossy")).census.states == 4
+    assert verdict(RETRY).census.states == verdict(replaced(RETRY, ("fair lossy", "lossy"))).census.states == 4
 
 
 @pytest.mark.slow
@@ -225,10 +226,10 @@ def test_the_page_shows_the_same_fair_runs() -> None:
 
 def test_liveness_is_not_proved() -> None:
     """The ranking would be right if a fair handler received each message that was sent once."""
-    text = ASKS_ONCE.replace("eventually n.answered", "sent Ask to n leads to n.served")
+    text = replaced(ASKS_ONCE, ("eventually n.answered", "sent Ask to n leads to n.served"))
     text += "fair Node.on Ask\nproof Answered\n    decreases {x in Node | not x.served}\n"
     options = ProofOptions(jobs=1, cache=False)
-    assert result(prove(spec(text.replace("fair lossy", "lossy")), options)).status is Status.HOLDS
+    assert result(prove(spec(replaced(text, ("fair lossy", "lossy"))), options)).status is Status.HOLDS
     found = result(prove(spec(text), options))
     assert found.status is Status.UNKNOWN
     assert "`fair lossy`" in found.message
@@ -256,7 +257,7 @@ def test_the_export_has_a_module_with_losses() -> None:
 )
 def test_wrong_networks(network, message) -> None:
     with pytest.raises(SpecError) as error:
-        spec(RETRY.replace(FAIR, network))
+        spec(replaced(RETRY, (FAIR, network)))
     assert [d.message for d in error.value.diagnostics] == [message]
 
 
@@ -296,14 +297,15 @@ def test_a_reply_can_be_late_each_time(name) -> None:
 
 
 def test_a_handler_that_waits_receives_the_reply_in_time() -> None:
-    text = LATE.replace("if waiting\n    ", "require waiting\n")
+    text = replaced(LATE, ("if waiting\n    ", "require waiting\n"))
     assert result(verdict(text)).status is Status.HOLDS
 
 
 def test_a_message_that_is_never_lost_need_not_arrive_twice() -> None:
-    text = ASKS_ONCE.replace("        served := true\n        send", "        served := not served\n        send")
-    text = text.replace(
-        "forall n in Node: eventually n.answered", "assuming no lose Ask\n    always eventually taken Node.on Ask"
+    text = replaced(ASKS_ONCE, ("        served := true\n        send", "        served := not served\n        send"))
+    text = replaced(
+        text,
+        ("forall n in Node: eventually n.answered", "assuming no lose Ask\n    always eventually taken Node.on Ask"),
     )
     assert result(verdict(text)).status is Status.VIOLATED
 
@@ -342,13 +344,18 @@ def test_a_message_that_one_node_ignores_can_be_duplicated_forever(name) -> None
 
 
 def test_a_duplicate_need_not_arrive_where_its_handler_is_fair() -> None:
-    text = ALARM.replace("m.from != self", "m.from != self and not ringing and not deaf").replace(
-        "    on Ring(m)\n",
-        "    durable deaf: Bool = false\n    on Ring(m)\n        fair where ringing\n        deaf := deaf or ringing\n",
+    text = replaced(
+        ALARM,
+        ("m.from != self", "m.from != self and not ringing and not deaf"),
+        (
+            "    on Ring(m)\n",
+            "    durable deaf: Bool = false\n    on Ring(m)\n        fair where ringing\n"
+            "        deaf := deaf or ringing\n",
+        ),
     )
     assert result(verdict(text)).status is Status.VIOLATED
-    repeated = text.replace("        ringing := false\n", "        ringing := false\n        send Ring\n")
-    repeated = repeated.replace("ringing := true\n", "ringing := true\n            send Ring\n")
+    repeated = replaced(text, ("        ringing := false\n", "        ringing := false\n        send Ring\n"))
+    repeated = replaced(repeated, ("ringing := true\n", "ringing := true\n            send Ring\n"))
     assert result(verdict(repeated)).status is Status.HOLDS
 
 
@@ -390,12 +397,12 @@ def test_a_message_without_a_receiver_is_lost_for_one_node_at_a_time(name) -> No
 
 
 def test_one_receipt_is_no_loss_for_the_others() -> None:
-    text = TWO_ROLES.replace("Reader = 2", "Reader = 1").replace("        send Item\n", "")
-    text = text.replace("    on Item\n        informed", "    on Item\n        require awake\n        informed")
-    text = text.replace("role Reader\n", "role Reader\n    durable awake: Bool = false\n")
+    text = replaced(TWO_ROLES, ("Reader = 2", "Reader = 1"), ("        send Item\n", ""))
+    text = replaced(text, ("    on Item\n        informed", "    on Item\n        require awake\n        informed"))
+    text = replaced(text, ("role Reader\n", "role Reader\n    durable awake: Bool = false\n"))
     text += "action turn(r in Reader)\n    fair\n    r.awake := not r.awake\n    if not r.awake\n        send Item\n"
     assert result(verdict(text)).status is Status.VIOLATED
-    found = verdict(text.replace("liveness Informed\n", "liveness Informed\n    assuming no lose Item\n"))
+    found = verdict(replaced(text, ("liveness Informed\n", "liveness Informed\n    assuming no lose Item\n")))
     assert result(found).status is Status.HOLDS
     assert "Informed assumes, from some point on: no lose Item" in found.notes
 
@@ -406,9 +413,9 @@ def test_the_export_has_a_copy_for_each_node() -> None:
 
 @pytest.mark.parametrize("network", ["fair lossy, reordering", "fair lossy, fifo"])
 def test_a_message_that_its_handler_sends_again_has_arrived(network) -> None:
-    text = LATE.replace(FAIR, network).replace("        send Reply to self\n", "")
-    text = text.replace("answered := true\n", "answered := true\n        else\n            send Reply to self\n")
-    text = text.replace("eventually n.answered", "always eventually n.answered or not flying Reply")
+    text = replaced(LATE, (FAIR, network), ("        send Reply to self\n", ""))
+    text = replaced(text, ("answered := true\n", "answered := true\n        else\n            send Reply to self\n"))
+    text = replaced(text, ("eventually n.answered", "always eventually n.answered or not flying Reply"))
     assert result(verdict(text + "initially\n    forall n in Node: send Reply from n to n\n")).status is Status.VIOLATED
 
 
@@ -438,7 +445,9 @@ instance i
 
 
 def test_only_the_first_message_of_a_queue_must_arrive() -> None:
-    found = result(verdict(BREAKING.replace("send Filler to self", "send Filler to self\n        send Filler to self")))
+    found = result(
+        verdict(replaced(BREAKING, ("send Filler to self", "send Filler to self\n        send Filler to self")))
+    )
     assert found.status is Status.VIOLATED
     assert found.message.startswith("`Last` need not arrive, because its connection always breaks before it is first")
     assert any("one that is first in its queue again and again" in note for note in verdict(BREAKING).notes)

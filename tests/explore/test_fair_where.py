@@ -10,6 +10,7 @@ from quorate.export.tla import export
 from quorate.language.passes.fair_loss import is_fair_at_times
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.prove.proving import spec
 
 ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
@@ -103,8 +104,8 @@ def test_a_round_waits_for_a_step_whose_condition_is_false(lines):
 @pytest.mark.parametrize("name", ENGINES)
 @pytest.mark.parametrize(("where", "expected"), [(1, Status.VIOLATED), (0, Status.HOLDS)])
 def test_strong_fairness_in_rounds_keeps_its_condition(where, expected, name):
-    text = COUNTS.format(f"strongly fair where count == {where}", "").replace("== 2", "> 0")
-    assert status(text.replace("    on Tick", "    action rest\n        skip\n    on Tick"), name) is expected
+    text = replaced(COUNTS.format(f"strongly fair where count == {where}", ""), ("== 2", "> 0"))
+    assert status(replaced(text, ("    on Tick", "    action rest\n        skip\n    on Tick")), name) is expected
 
 
 def test_the_export_has_both_kinds_of_fairness():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 
 HEAD = """
@@ -161,5 +162,5 @@ instance short
 
 @pytest.mark.parametrize("table", ["[b in Level -> b]", "{b in Level | true}"])
 def test_no_run_puts_off_a_fair_step_whose_parameter_has_all_elements(table: str) -> None:
-    text = f"{HEAD}{CLIMB}state marked: Set[Level] = {{}}\n{FINISH}".replace("b in marked", f"each in {{{table}}}")
+    text = replaced(f"{HEAD}{CLIMB}state marked: Set[Level] = {{}}\n{FINISH}", ("b in marked", f"each in {{{table}}}"))
     assert result(verdict_of(text), "L").status is Status.HOLDS

@@ -14,6 +14,7 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of, verdict_of
 from tests.native.agreeing import both
 
@@ -178,5 +179,5 @@ instance few
 # Regression: computations in ghost updates disabled steps even if no property read the ghost state.
 def test_unread_ghost_state_disables_no_step_and_hides_no_error() -> None:
     assert [p.code for p in verdict_of(UNREAD).violations] == ["Q0607"]
-    verdict = verdict_of(UNREAD.replace("let t = now.next", "let t = now"))
+    verdict = verdict_of(replaced(UNREAD, ("let t = now.next", "let t = now")))
     assert verdict.violations == () and verdict.census.states == 8

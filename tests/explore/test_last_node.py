@@ -12,6 +12,8 @@ from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Status
 
+from tests.edits import replaced
+
 CHAIN = """spec Chain
 order Node from zero
 role Node
@@ -117,7 +119,7 @@ def test_an_argument_of_taken_has_no_effect_on_the_step(clause) -> None:
 
 def test_each_node_is_byzantine_or_correct() -> None:
     def liars(condition):
-        text = RING.replace("role Node", f"network reordering\nrole Node\n    fault byzantine where {condition}")
+        text = replaced(RING, ("role Node", f"network reordering\nrole Node\n    fault byzantine where {condition}"))
         ring = spec(text.format(clause=": eventually last(holder)"))
         return check(ring, ring.instances[0], Options(), engine=engine("interpreter"))
 

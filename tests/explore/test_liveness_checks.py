@@ -21,6 +21,7 @@ from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
 from tests.catalogue import one_in
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of, verdict_of
 from tests.explore.random_liveness import random_spec, symmetric_spec
 from tests.pages import read
@@ -80,20 +81,20 @@ def test_a_fair_lock_lets_each_process_enter() -> None:
 
 
 def test_with_weak_fairness_a_process_waits_forever() -> None:
-    found = liveness(verdict_of(LOCK.replace("strongly fair", "fair")))
+    found = liveness(verdict_of(replaced(LOCK, ("strongly fair", "fair"))))
     assert loop(found) == (1, 3)
     assert "`enter(p0)` is enabled again and again, but not always" in found.message
     assert "write `strongly fair` instead of `fair`" in found.message
 
 
 def test_the_advice_about_fairness_repairs_the_spec() -> None:
-    unfair = LOCK.replace("    fair\n    require phase[p] == inside", "    require phase[p] == inside")
+    unfair = replaced(LOCK, ("    fair\n    require phase[p] == inside", "    require phase[p] == inside"))
     assert liveness(verdict_of(unfair + "fair leave\n")).status is Status.HOLDS
     assert "weaken the condition after" in liveness(verdict_of(unfair + "fair leave where false\n")).message
 
 
 def test_a_run_can_stop_where_no_enabled_step_is_fair() -> None:
-    verdict = verdict_of(LOCK.replace("    fair\n    require phase[p] == inside", "    require phase[p] == inside"))
+    verdict = verdict_of(replaced(LOCK, ("    fair\n    require phase[p] == inside", "    require phase[p] == inside")))
     found = liveness(verdict)
     assert loop(found) == (3, 0)
     assert found.message == (
@@ -105,7 +106,7 @@ def test_a_run_can_stop_where_no_enabled_step_is_fair() -> None:
 
 
 def test_a_violation_can_be_expected() -> None:
-    text = LOCK.replace("strongly fair", "fair")
+    text = replaced(LOCK, ("strongly fair", "fair"))
     assert verdict_of(f"{text}    expect violated EachEnters").outcome is Outcome.PASSED
     assert verdict_of(f"{text}    expect violated EachEnters after 4 steps").outcome is Outcome.PASSED
     assert verdict_of(f"{LOCK}    expect violated EachEnters").outcome is Outcome.VIOLATED
@@ -114,11 +115,13 @@ def test_a_violation_can_be_expected() -> None:
 def test_a_step_beyond_a_bound_is_enabled_but_never_taken() -> None:
     """A run that stops only because the instance ends is no violation, but it is not checked either."""
     assert liveness(verdict_of(COUNTER)).status is Status.VIOLATED  # the count goes on forever
-    verdict = verdict_of(COUNTER.replace("eventually done", "eventually size({k in Number | k < n}) == 4"))
+    verdict = verdict_of(replaced(COUNTER, ("eventually done", "eventually size({k in Number | k < n}) == 4")))
     assert liveness(verdict).message == "each fair run goes beyond the bounds of the instance"
     assert liveness(verdict).status is Status.UNKNOWN and verdict.outcome is Outcome.UNKNOWN
-    assert loop(liveness(verdict_of(COUNTER.replace("    fair\n", "")))) == (0, 0)
-    ending = COUNTER.replace("    n := n.next", "    if n == zero\n        n := n.next\n    else\n        done := true")
+    assert loop(liveness(verdict_of(replaced(COUNTER, ("    fair\n", ""))))) == (0, 0)
+    ending = replaced(
+        COUNTER, ("    n := n.next", "    if n == zero\n        n := n.next\n    else\n        done := true")
+    )
     assert liveness(verdict_of(ending)).status is Status.HOLDS
 
 
@@ -172,18 +175,23 @@ def test_an_excluded_step_can_happen_before_the_loop() -> None:
             always eventually x == 2
         """
     assert liveness(verdict_of(text)).status is Status.HOLDS
-    assert loop(liveness(verdict_of(text.replace("assuming no reset", "")))) == (0, 2)
+    assert loop(liveness(verdict_of(replaced(text, ("assuming no reset", ""))))) == (0, 2)
 
 
 def test_vacuous_properties_are_reported() -> None:
     found = verdict_of(
-        LOCK.replace(
-            "liveness EachEnters\n",
-            "liveness EachEnters\n    assuming no leave\n    assuming exists p in Process: phase[p] == inside\n",
+        replaced(
+            LOCK,
+            (
+                "liveness EachEnters\n",
+                "liveness EachEnters\n    assuming no leave\n    assuming exists p in Process: phase[p] == inside\n",
+            ),
         )
     )
     assert liveness(found).message == "vacuous: no fair run satisfies the assumptions"
-    found = verdict_of(LOCK.replace("phase[p] == waiting leads", "phase[p] == waiting and phase[p] == inside leads"))
+    found = verdict_of(
+        replaced(LOCK, ("phase[p] == waiting leads", "phase[p] == waiting and phase[p] == inside leads"))
+    )
     assert [clause.text[-37:] for clause in found.census.vacuous] == ["== inside leads to phase[p] == inside"]
 
 
@@ -195,7 +203,7 @@ def test_a_search_that_was_cut_short_decides_nothing() -> None:
 
 def test_an_unexpected_violation_of_another_property_comes_first() -> None:
     verdict = verdict_of(
-        LOCK.replace("instance", "invariant Never\n    forall p in Process: phase[p] != inside\ninstance")
+        replaced(LOCK, ("instance", "invariant Never\n    forall p in Process: phase[p] != inside\ninstance"))
     )
     assert liveness(verdict).status is Status.UNKNOWN and verdict.assurance is Assurance.VIOLATED
 
@@ -279,7 +287,9 @@ def test_each_value_of_a_constant_is_checked() -> None:
 
 @pytest.mark.parametrize("only", ["EachEnters", "OneInside"])
 def test_an_instance_can_select_its_properties(only: str) -> None:
-    spec = spec_of(LOCK.replace("instance two", "invariant OneInside\n    true\ninstance two") + f"    check {only}\n")
+    spec = spec_of(
+        replaced(LOCK, ("instance two", "invariant OneInside\n    true\ninstance two")) + f"    check {only}\n"
+    )
     verdict = check(spec, spec.instances[0], Options())
     assert [p.name for p in verdict.properties] == [only] and verdict.outcome is Outcome.PASSED
 
@@ -320,7 +330,7 @@ def test_symmetry_reduction_agrees_with_the_reference(seed: int) -> None:
 @pytest.mark.parametrize(("fairness", "status"), [("strongly fair", Status.HOLDS), ("fair", Status.VIOLATED)])
 def test_symmetry_reduction_follows_the_process_that_waits(fairness: str, status: Status) -> None:
     """Some process always enters, and in canonical states it has the name of one that has waited."""
-    spec, stored = spec_of(LOCK.replace("strongly fair", fairness).replace("Process = 2", "Process = 16")), []
+    spec, stored = spec_of(replaced(LOCK, ("strongly fair", fairness), ("Process = 2", "Process = 16"))), []
 
     def runs_of(steps: FairSteps) -> NativeRuns:
         runs = native_runs(steps.interpreter, Options())
@@ -385,7 +395,7 @@ def test_locks_are_free_from_starvation(engine_name: Literal["interpreter", "nat
 
 @pytest.mark.parametrize("line", ["fair enter", "fair leave"])
 def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
-    found = extended("ticket_lock", TICKET_LOCK.replace(line, ""), "interpreter")
+    found = extended("ticket_lock", replaced(TICKET_LOCK, (line, "")), "interpreter")
     assert found.trace is not None and loop(found)[1] == 0
     assert f"`{line.split()[1]}(" in found.message
 
@@ -395,7 +405,7 @@ def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
 def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
     engine_name: Literal["interpreter", "native"],
 ) -> None:
-    lazy = PETERSON.replace("fair climb(p) where level[p] > 0\n", "")
+    lazy = replaced(PETERSON, ("fair climb(p) where level[p] > 0\n", ""))
     assert loop(extended("peterson", lazy, engine_name)) == (5, 0)
 
 

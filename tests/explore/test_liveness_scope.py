@@ -18,6 +18,7 @@ from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 from tests.fuzz.case import Case
 from tests.fuzz.checks.liveness import larger_bounds_agree
@@ -47,7 +48,7 @@ instance small
 """
 
 
-NO_TICKS = job("clock == zero leads to done").replace("require done", "require false")
+NO_TICKS = replaced(job("clock == zero leads to done"), ("require done", "require false"))
 
 ALL_RUNS = {
     "a bound after the goal": job(),
@@ -111,7 +112,7 @@ def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> N
 
 def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypatch: pytest.MonkeyPatch) -> None:
     stall = "action stall\n    require clock == zero.next.next\n    clock := clock.next\n    done := false"
-    text = "spec Stall" + job("eventually always done", stall).replace("require not done", "require clock == zero")
+    text = "spec Stall" + replaced(job("eventually always done", stall), ("require not done", "require clock == zero"))
     assert result(verdict_of(text.removeprefix("spec Stall")), "L").only_within_bounds and not larger_bounds_agree(
         Case(text)
     )

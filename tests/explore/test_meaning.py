@@ -24,6 +24,8 @@ from quorate.steering.route import Route, follow
 from quorate.steering.saved_runs import run_of
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
+
 ALL = Options(stop_at_first=False, threads=1)
 
 
@@ -252,7 +254,7 @@ def test_a_step_is_checked_if_a_fold_of_the_constraint_passes_the_end_of_an_orde
 
 @engines("hunt", "compiled walks")
 def test_the_end_of_an_order_does_not_hide_an_undefined_element_in_a_constraint(name):
-    text = CLIMB.replace("define later", "# ").replace("decreases", "# ")
+    text = replaced(CLIMB, ("define later", "# "), ("decreases", "# "))
     text += "t == zero or forall b in Bool: if b then the known else t.next.next > t"
     assert found(text, name) == {"Undefined": 0}
 

@@ -6,6 +6,7 @@ import pytest
 from quorate.engines import engine
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 from tests.fuzz.case import Case
 from tests.fuzz.checks.export import export_agrees
@@ -63,7 +64,7 @@ def test_a_send_reads_the_messages_that_were_in_transit_before_it(send, using):
 
 def test_an_initial_send_reads_the_messages_that_were_in_transit_before_it():
     start = "initially\n    send Wake(false) to each n in Node where not flying Wake to n\ninstance two"
-    text = ROUNDS.format(send="skip").replace("instance two", start)
+    text = replaced(ROUNDS.format(send="skip"), ("instance two", start))
     assert [status(text, name) for name in ("Recorded", "Sent")] == [Status.HOLDS, Status.REACHED]
 
 
@@ -108,7 +109,7 @@ instance one
 def test_a_lie_does_not_wait_for_another_one(network, after, both):
     text = LIES.format(network=network, after=after, both=both)
     if network == "synchronous":  # the end of a round would remove the first lie
-        text = text.replace("    action idle\n        skip\n", "")
+        text = replaced(text, ("    action idle\n        skip\n", ""))
     assert status(text, "NotBoth") is Status.VIOLATED
 
 

@@ -13,6 +13,7 @@ from quorate.source import Source
 from quorate.steering.saved_runs import run_of
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 from tests.fuzz.case import Case
 from tests.fuzz.checks.export import export_agrees
@@ -66,13 +67,13 @@ def results(text):
     return {result.name: result for result in found.properties}
 
 
-@pytest.mark.parametrize("text", [BEATS, BEATS.replace("fault link", "fault partition") + "fair heal\n", LIES])
+@pytest.mark.parametrize("text", [BEATS, replaced(BEATS, ("fault link", "fault partition")) + "fair heal\n", LIES])
 def test_faults_do_not_keep_a_round_from_ending(text) -> None:
     assert results(text)["Goal"].status is Status.HOLDS
 
 
 def test_a_link_can_fail_in_each_round_before_the_message_arrives() -> None:
-    text = BEATS.replace("always eventually taken Node.tick(n)", "eventually n.heard") + "fair Node.mend Node\n"
+    text = replaced(BEATS, ("always eventually taken Node.tick(n)", "eventually n.heard")) + "fair Node.mend Node\n"
     trace, loaded = results(text)["Goal"].trace, spec(text)
     assert "next round" in [step.action for step in trace.steps[trace.loop_from :]]
     run = run_of(trace).for_spec(loaded)
@@ -80,20 +81,24 @@ def test_a_link_can_fail_in_each_round_before_the_message_arrives() -> None:
 
 
 def test_faults_go_on_after_the_last_round() -> None:
-    text = BEATS.replace("    action tick\n", "    action tick\n        require false\n") + "    allow deadlock\n"
-    text = text.replace(
-        "forall n in Node: always eventually taken Node.tick(n)", "forall m, n in Node: eventually always m.reaches(n)"
+    text = replaced(BEATS, ("    action tick\n", "    action tick\n        require false\n")) + "    allow deadlock\n"
+    text = replaced(
+        text,
+        (
+            "forall n in Node: always eventually taken Node.tick(n)",
+            "forall m, n in Node: eventually always m.reaches(n)",
+        ),
     )
     assert results(text + "fair Node.mend Node\n")["Goal"].status is Status.VIOLATED
 
 
 def test_a_round_that_handlers_prolong_is_explained() -> None:
-    text = BEATS.replace("heard := true", "send Beat to m.from")
+    text = replaced(BEATS, ("heard := true", "send Beat to m.from"))
     assert results(text)["Goal"].message.startswith("the round never ends")
 
 
 def test_the_advice_names_only_steps_of_the_spec() -> None:
-    text = BEATS.replace("always eventually taken Node.tick(n)", "eventually always n.moved")
+    text = replaced(BEATS, ("always eventually taken Node.tick(n)", "eventually always n.moved"))
     found = results(text + "    partitions <= 0\n")["Goal"]
     assert found.status is Status.VIOLATED
     assert "faults of the round" not in found.message
@@ -129,7 +134,7 @@ instance two
 
 def test_a_round_loses_messages_although_no_role_has_an_action() -> None:
     assert results(POSTS + "    allow deadlock\n")["NeverLost"].trace.steps[-1].action == "next round"
-    assert results(POSTS.replace("    fault link\n", ""))["Deadlock"].status is Status.VIOLATED
+    assert results(replaced(POSTS, ("    fault link\n", "")))["Deadlock"].status is Status.VIOLATED
 
 
 STOPPING = """
@@ -182,8 +187,8 @@ instance two
 @pytest.mark.parametrize("network", ["synchronous", "reordering"])
 @pytest.mark.parametrize("fault", ["stop", "byzantine where true"])
 def test_it_is_a_deadlock_if_all_nodes_have_failed(fault, network) -> None:
-    text = STOPPING.replace("synchronous", network).replace("fault stop\n    fault crash", f"fault {fault}")
-    text = text.replace("    allow deadlock\nliveness L\n", "    messages <= 1\n")
+    text = replaced(STOPPING, ("synchronous", network), ("fault stop\n    fault crash", f"fault {fault}"))
+    text = replaced(text, ("    allow deadlock\nliveness L\n", "    messages <= 1\n"))
     assert len(result(verdict_of(text), "Deadlock").trace.steps) == (fault == "stop")
 
 

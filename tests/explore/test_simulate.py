@@ -14,6 +14,7 @@ from quorate.support.budget import Budget
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of
 
 DICE = """
@@ -47,7 +48,7 @@ def simulate(*arguments: Any) -> Verdict:
 
 
 def walk(limit: int = 60, line: str = "check Below, High, Deadlock", seed: int = 1, **options: Any) -> Verdict:
-    spec = spec_of(DICE.replace("{limit}", str(limit)).replace("{line}", line))
+    spec = spec_of(replaced(DICE, ("{limit}", str(limit)), ("{line}", line)))
     number, length = options.pop("number", 20), options.pop("length", 60)
     return simulate(spec, first(spec), Walks(number, length, seed), Options(**options))
 

@@ -9,6 +9,7 @@ from quorate.prove.prove import for_proof
 from quorate.source import SpecError
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.explore.exploring import codes_of, result, spec_of, verdict_of
 from tests.prove.proving import verdict as proof_of
 
@@ -131,7 +132,7 @@ CHOICE, EACH = "fair any light or dim", "forall l in Lamp: strongly fair any lig
         ("fair any light", "always eventually taken light", False),
         (CHOICE, "forall l in Lamp: always eventually taken light(l)", False),
         (EACH, "forall l in Lamp: always eventually taken light(l)", True),
-        (EACH.replace("strongly ", ""), "forall l in Lamp: always eventually taken light(l)", False),
+        (replaced(EACH, ("strongly ", "")), "forall l in Lamp: always eventually taken light(l)", False),
         (CHOICE, "forall l in Lamp: l in lit leads to taken dim(l)", True),
         ("fair any light", "eventually taken dim", False),
         (CHOICE, "eventually always size(lit) <= 1", True),

@@ -17,6 +17,7 @@ from quorate.interpret.replay import NotARun
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
+from tests.edits import replaced
 from tests.explore.exploring import codes_of, first, result, spec_of, verdict_of
 
 COUNTER = """
@@ -402,7 +403,7 @@ def test_search_ends_when_all_checked_properties_are_found(name: Literal["interp
     verdict = verdict_of(TWO + "reachable Three\n    x == 3\n" + lines, engine=engine(name))
     assert (verdict.assurance, verdict.outcome) == (Assurance.VIOLATED, Outcome.PASSED)
     assert verdict.census.states == 5
-    later = verdict_of(TWO + "reachable Five\n    x == 5\n" + lines.replace("Three", "Five"), engine=engine(name))
+    later = verdict_of(TWO + "reachable Five\n    x == 5\n" + replaced(lines, ("Three", "Five")), engine=engine(name))
     assert statuses(later)["Five"] is Status.REACHED
 
 

@@ -10,6 +10,7 @@ from quorate.export.comments import without_comments
 from quorate.export.tla import export
 from quorate.source import SpecError
 
+from tests.edits import replaced
 from tests.export import hard_specs as hard
 from tests.export.test_tla import checked, exported, module_of, spec
 from tests.export.tla_syntax import first_error, parse, redefined
@@ -78,7 +79,7 @@ def test_initial_sets_are_not_taken_from_all_values_of_their_type() -> None:
 
 
 def test_a_long_sum_needs_no_deep_recursion() -> None:
-    module = module_of(hard.LONG_SUM.replace("1000", "200").replace("500500", "20100"))
+    module = module_of(replaced(hard.LONG_SUM, ("1000", "200"), ("500500", "20100")))
     assert module.holds("Gauss", module.initial()[0])
 
 
@@ -86,7 +87,9 @@ def test_a_long_sum_needs_no_deep_recursion() -> None:
     ("formula", "unit", "number"), [("n * unit <= 4 * unit", 2**30, 2**32), ("n <= unit", 2**31, 2**31)]
 )
 def test_an_integer_beyond_32_bits_is_refused(formula: str, unit: int, number: int) -> None:
-    text = hard.LONG_SUM.replace("instance small", f"constant unit: Int\ninvariant Fits\n    {formula}\ninstance small")
+    text = replaced(
+        hard.LONG_SUM, ("instance small", f"constant unit: Int\ninvariant Fits\n    {formula}\ninstance small")
+    )
     with pytest.raises(SpecError, match=f"the integer {number} cannot be exported"):
         exported(spec(f"{text}    unit = {unit}\n"))
     assert exported(spec(f"{text}    unit = {2**29 - 1}\n"))
@@ -102,10 +105,8 @@ def test_the_module_defines_the_values_that_a_configuration_cannot_contain() -> 
 
 def test_each_instance_of_a_module_has_its_own_map() -> None:
     text = hard.VALUES_OF_CONSTANTS
-    other = (
-        text[text.index("instance") :]
-        .replace("small", "back")
-        .replace("n1, n1 -> n2, n2 -> n0", "n2, n1 -> n0, n2 -> n1")
+    other = replaced(
+        text[text.index("instance") :], ("small", "back"), ("n1, n1 -> n2, n2 -> n0", "n2, n1 -> n0, n2 -> n1")
     )
     of = spec(text + other)
     (both,) = export(of, of.instances)

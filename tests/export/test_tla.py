@@ -15,6 +15,7 @@ from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
 from tests.catalogue import SPECS, by_spec, instance, loaded, one_in
+from tests.edits import replaced
 from tests.export.tla_evaluator import Module, configuration
 from tests.export.tla_syntax import first_error, parse, redefined
 from tests.export.tla_values import Undefined
@@ -99,7 +100,7 @@ def test_a_module_has_the_states_and_violations_of_its_instance(name: str, of: s
 @pytest.mark.parametrize("network", ["reordering", "fifo, breaking"])
 def test_a_module_with_a_disk_has_the_same_states(network: str) -> None:
     text = (Path(__file__).parents[1] / "language" / "mirror.spec").read_text()
-    text = text.replace("lossy, duplicating, reordering", network).replace("crashes <= 2", "crashes <= 1")
+    text = replaced(text, ("lossy, duplicating, reordering", network), ("crashes <= 2", "crashes <= 1"))
     of = spec(text + "    messages <= 1\n")
     module = checked(exported(of))
     states = [state for level in module.levels() for state in level]
@@ -143,7 +144,7 @@ instance small
 
 
 def test_a_step_past_the_end_of_an_order_is_disabled_and_is_not_a_deadlock() -> None:
-    module = module_of(COUNTER.replace("0..1", "0..9"))
+    module = module_of(replaced(COUNTER, ("0..1", "0..9")))
     *_, last = module.levels()
     (state,) = last
     assert state["number"] == 2
@@ -151,7 +152,7 @@ def test_a_step_past_the_end_of_an_order_is_disabled_and_is_not_a_deadlock() -> 
 
 
 def test_a_deadlock_is_a_state_without_steps() -> None:
-    module = module_of(COUNTER.replace("0..1", "0..9").replace("number := number.next", "require total < 1"))
+    module = module_of(replaced(COUNTER, ("0..1", "0..9"), ("number := number.next", "require total < 1")))
     *_, last = module.levels()
     (state,) = last
     assert module.following(state) == []
@@ -237,7 +238,7 @@ instance small
 
 @pytest.mark.parametrize("name", ["Sequences", "Integers", "bags", "TLC", "Next", "IF", "Some"])
 def test_a_module_does_not_have_a_reserved_name(name: str) -> None:
-    module = exported(spec(COUNTER.replace("Counter", name)))
+    module = exported(spec(replaced(COUNTER, ("Counter", name))))
     assert list(module.files) == [f"{name}_2.tla", f"{name}_small.cfg"]
     assert module.text.startswith(f"---- MODULE {name}_2 ----")
 
@@ -260,7 +261,7 @@ instance small
 
 
 def test_a_configuration_has_only_the_constants_of_its_module() -> None:
-    (text,) = exported(spec(COUNTER.replace("Number", "None"))).configurations.values()
+    (text,) = exported(spec(replaced(COUNTER, ("Number", "None")))).configurations.values()
     assert configuration(text) == {"MaxNone": 2}
 
 
@@ -298,7 +299,7 @@ instance small
 
 
 def test_a_long_name_stays_on_one_line() -> None:
-    assert first_error(parse(exported(spec(COUNTER.replace("total", "total" * 20))).text)) is None
+    assert first_error(parse(exported(spec(replaced(COUNTER, ("total", "total" * 20)))).text)) is None
 
 
 def test_a_limit_of_messages_disables_steps() -> None:

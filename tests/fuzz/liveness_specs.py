@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from random import Random
 
+from tests.edits import replaced
 from tests.explore.random_liveness import random_spec
 from tests.fuzz.generate import Writer, indented
 from tests.fuzz.phrases import Scope, Stuck
@@ -21,7 +22,7 @@ def liveness_text(seed: int, number: int) -> str:
     if number % 2 == 0:
         return Ranked(random.getrandbits(64)).whole()
     if number % 4 == 1:
-        return random_spec(random).replace("Process", "Node")
+        return replaced(random_spec(random), ("Process", "Node"))
     while True:
         try:
             return Fair(random).spec()
@@ -138,7 +139,7 @@ class Ranked(Generator):
         if self.advance and self.random.random() < chance:
             head = re.match(r".*\n( +(fair|strongly|require|pick).*\n)*", step)[0]
             step = f"{head}    {self.advance}\n{step.removeprefix(head)}"
-        return step.replace("action", "timeout", 1) if self.random.random() < 0.25 else step
+        return replaced(step, ("action", "timeout"), count=1) if self.random.random() < 0.25 else step
 
     def claim(self, number: int, goal: str, set_: str) -> str:
         kind = self.one("eventually", "eventually", "always eventually", f"{self.formula()} leads to")

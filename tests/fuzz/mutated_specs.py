@@ -13,6 +13,7 @@ from quorate.language import types as ty
 from quorate.source import SpecError
 
 from tests import pages
+from tests.edits import replaced
 from tests.fuzz.case import Case, items
 
 MOST_LINES = 130
@@ -105,7 +106,7 @@ def _somewhere(text: str, random: Random, old: str, new: str) -> str:
 
 
 def _declared(text: str, lines: str) -> str:
-    return text.replace("\ninstance ", f"\n{lines}\ninstance ")
+    return replaced(text, ("\ninstance ", f"\n{lines}\ninstance "))
 
 
 def _limited(text: str, name: str, most: int) -> str:
@@ -122,7 +123,7 @@ def mistake(case: Case, random: Random) -> str:
     steps = [item for item in items(case.text) if item.startswith(("role ", "action ", "timeout ", "fair "))]
     step = random.choice(steps)
     old, new = random.choice([each for each in MISTAKES if re.search(each[0], step, re.MULTILINE)])
-    return case.text.replace(step, _somewhere(step, random, old, new))
+    return replaced(case.text, (step, _somewhere(step, random, old, new)))
 
 
 def fault(case: Case, random: Random) -> str:

@@ -6,6 +6,8 @@ import re
 from collections.abc import Callable
 from random import Random
 
+from tests.edits import replaced
+
 _BOUND = re.compile(r" +pick (\w+) in")
 _SIMPLE = re.compile(r"( +)(?:require |send |\S+ := )")
 
@@ -23,7 +25,7 @@ def rearranged(text_of: Callable[[int, int], str]) -> Callable[[int, int], str]:
                 moved = [*lines[start + 1 : end + 1], line]
                 if "require" in line and not re.search(r"next|append|\[", line) and random.random() < 0.3:
                     place = len(moved) if random.random() < 0.7 else random.randrange(len(moved))
-                    moved.insert(place, line.replace("require", "assert", 1))
+                    moved.insert(place, replaced(line, ("require", "assert"), count=1))
                 lines[start : end + 1] = moved
         return "\n".join([*lines, ""])
 

@@ -11,6 +11,7 @@ import pytest
 from quorate.source import SpecError
 
 from tests.catalogue import seeds
+from tests.edits import replaced
 from tests.fuzz.accounts import Engine, Excused, Pair, Skipped, named
 from tests.fuzz.aiming import CHECKS, aimed, check_of, required_gaps
 from tests.fuzz.campaign import Campaign
@@ -84,7 +85,7 @@ def test_a_feature_is_recognised_only_where_it_is(feature: F) -> None:
 def test_a_fault_that_cannot_happen_does_not_count() -> None:
     spec = text(F.STOP, F.LIMIT, F.BAG)
     assert F.STOP in Case(spec).features
-    assert F.STOP not in Case(spec.replace("crashes <= 1", "crashes <= 0")).features
+    assert F.STOP not in Case(replaced(spec, ("crashes <= 1", "crashes <= 0"))).features
 
 
 def test_an_engine_that_steps_aside_decides_nothing() -> None:

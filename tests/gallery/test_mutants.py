@@ -27,6 +27,7 @@ from quorate.native.fair_runs import native_runs
 from quorate.verdict import Status
 
 from tests.catalogue import PROTOCOLS, THOROUGH, by_spec, loaded
+from tests.edits import replaced
 from tests.mutants import MUTANTS, load_mutant
 
 
@@ -217,11 +218,11 @@ def is_violated(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
 def test_a_mutant_that_does_not_fit_its_base_is_refused(tmp_path: Path) -> None:
     text = next(path for path in MUTANTS if path.stem == "paxos_ignores_promise").read_text(encoding="ascii")
     path = tmp_path / "x.mutant"
-    path.write_text(text.replace("promised <= m.ballot", "promised <= m.ballots"), encoding="ascii")
+    path.write_text(replaced(text, ("promised <= m.ballot", "promised <= m.ballots")), encoding="ascii")
     with pytest.raises(ValueError, match="occur 0 times"):
         load_mutant(path)
     path.write_text(
-        text.replace("        require promised <= m.ballot", "        promised := m.ballot"), encoding="ascii"
+        replaced(text, ("        require promised <= m.ballot", "        promised := m.ballot")), encoding="ascii"
     )
     with pytest.raises(ValueError, match="occur 2 times"):
         load_mutant(path)

@@ -22,6 +22,7 @@ from quorate.verdict import Assurance, Verdict
 
 from tests.catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
 from tests.catalogue import SPECS as FILES
+from tests.edits import replaced
 from tests.gallery.independent_models import (
     Model,
     count,
@@ -165,7 +166,7 @@ def test_lines_are_short_ascii(path: Path) -> None:
 
 def test_quorums_that_do_not_intersect_are_refused() -> None:
     text = (SPECS / "flexible_paxos.spec").read_text(encoding="ascii")
-    spec = load_source(Source("flexible_paxos.spec", text.replace("Promisers = 3 of", "Promisers = 2 of"))).spec
+    spec = load_source(Source("flexible_paxos.spec", replaced(text, ("Promisers = 3 of", "Promisers = 2 of")))).spec
     with pytest.raises(SpecError) as error:
         check(spec, spec.instances[0], engine=engine("auto"))
     assert [d.code for d in error.value.diagnostics] == ["Q0510"]

@@ -18,6 +18,7 @@ from quorate.support.budget import Budget, Stopped
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Outcome, Status
 
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of
 
 pytestmark = pytest.mark.compiler
@@ -173,13 +174,13 @@ def test_a_witness_that_was_asked_for_ends_the_hunt():
 
 @pytest.mark.slow
 def test_witnesses_alone_pass_unless_liveness_is_left_open():
-    text = LOCK.replace("instance i", "liveness Opens\n    eventually depth == 0\ninstance i")
+    text = replaced(LOCK, ("instance i", "liveness Opens\n    eventually depth == 0\ninstance i"))
     assert hunted(text, "check Halfway").outcome is Outcome.PASSED
     assert hunted(text, "check Halfway, Opens", replace(WALKS, rounds=1)).outcome is Outcome.BUDGET
 
 
 def test_a_hunt_begins_in_the_start_states_of_its_problem():
-    spec = spec_of(LOCK.replace("{line}", ALL))
+    spec = spec_of(replaced(LOCK, ("{line}", ALL)))
     question, start = question_of(spec, first(spec), Options()), (28, (True,) * 3, 0)
     answer = search(replace(question, starts=(start,)), WALKS, Options())
     assert answer.end is End.FOUND
@@ -262,7 +263,7 @@ def test_without_a_compiler_a_hunt_says_so_and_a_simulation_is_interpreted(monke
     monkeypatch.setattr(build, "find_compiler", lambda: None)
     with pytest.raises(SpecError, match="a hunt needs compiled code, but there is no C compiler"):
         hunted()
-    verdict = quorate.loads("spec T\n" + LOCK.replace("{line}", ALL)).simulate(walks=2)
+    verdict = quorate.loads("spec T\n" + replaced(LOCK, ("{line}", ALL))).simulate(walks=2)
     assert verdict.census.transitions == 200
     assert "by the interpreter" in verdict.notes[0]
 

@@ -10,6 +10,8 @@ import pytest
 import quorate
 from quorate.cli import run
 
+from tests.edits import replaced
+
 pytestmark = pytest.mark.compiler
 
 # No search covers the values of `noise`.
@@ -37,7 +39,7 @@ instance burglary
     allow deadlock
     expect violated Closed by hunt
 """
-UNEXPECTED = SAFE.replace("    expect violated Closed by hunt\n", "")
+UNEXPECTED = replaced(SAFE, ("    expect violated Closed by hunt\n", ""))
 
 
 @pytest.fixture
@@ -97,4 +99,4 @@ def test_what_a_hunt_cannot_decide_is_an_error():
 
 
 def test_hunt_is_still_a_name():
-    assert quorate.loads(SAFE.replace("Closed", "hunt")).typed.instances[0].is_hunted
+    assert quorate.loads(replaced(SAFE, ("Closed", "hunt"))).typed.instances[0].is_hunted

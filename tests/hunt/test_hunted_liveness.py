@@ -18,6 +18,7 @@ from quorate.native import build
 from quorate.support.budget import Budget
 from quorate.verdict import Outcome, Status
 
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of, verdict_of
 
 pytestmark = pytest.mark.compiler
@@ -208,10 +209,10 @@ liveness StaysOn
 """
 
 CASES = {
-    "weak fairness": (LOCK.replace("FAIRNESS", "fair"), {"Served", "Settles"}),
-    "strong fairness": (LOCK.replace("FAIRNESS", "strongly fair"), {"Settles"}),
-    "the end of an order": (BOUNDED.replace("DEEP", "false"), set()),
-    "behind the end of an order": (BOUNDED.replace("DEEP", "true"), {"Wins"}),
+    "weak fairness": (replaced(LOCK, ("FAIRNESS", "fair")), {"Served", "Settles"}),
+    "strong fairness": (replaced(LOCK, ("FAIRNESS", "strongly fair")), {"Settles"}),
+    "the end of an order": (replaced(BOUNDED, ("DEEP", "false")), set()),
+    "behind the end of an order": (replaced(BOUNDED, ("DEEP", "true")), {"Wins"}),
     "a limit": (LIMITED, set()),
     "rounds": (ROUNDS, {"NobodyHears"}),
     "ever higher ballots": (DUEL, {"Chooses"}),
@@ -259,7 +260,7 @@ def test_an_instance_can_expect_a_fair_run():
 
 @pytest.mark.slow
 def test_an_instance_that_expects_no_fair_run_is_not_hunted_for_one():
-    text = WEAK.replace("instance i", "invariant Free\n    holder == none\ninstance i")
+    text = replaced(WEAK, ("instance i", "invariant Free\n    holder == none\ninstance i"))
     spec = spec_of(text + "    expect violated Free by hunt\n")
     verdict = as_expected(spec, first(spec), Options())
     assert (violated(verdict), result(verdict, "Served").message) == ({"Free"}, "not checked")
@@ -307,5 +308,5 @@ def test_a_sample_passes_only_if_its_liveness_formulas_are_defined(goal, outcome
 
 
 def test_a_sample_has_its_rounds_for_each_property():
-    spec = spec_of(STAIRS.format(goal="eventually x == 1").replace("eventually x == 2", "always eventually x == 0"))
+    spec = spec_of(replaced(STAIRS.format(goal="eventually x == 1"), ("eventually x == 2", "always eventually x == 0")))
     assert violated(sample(spec, first(spec), 1, Options())) == {"Second"}

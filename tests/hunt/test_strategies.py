@@ -12,6 +12,7 @@ from quorate.hunt.shortening import shortened
 from quorate.hunt.strategies import FeatureView, Strategy, ViewScope
 from quorate.native.walks.walker import WalkTask
 
+from tests.edits import replaced
 from tests.explore.exploring import first, spec_of
 
 pytestmark = pytest.mark.compiler
@@ -47,7 +48,7 @@ DEPTH, BALLOT = 0, 2
 
 def walks(invariant, field, **changes):
     """A walker, the task of a round, and a plain strategy that sees one field of each node."""
-    spec = spec_of(LOCKS.replace("{invariant}", f"Safe\n    {invariant}"))
+    spec = spec_of(replaced(LOCKS, ("{invariant}", f"Safe\n    {invariant}")))
     question = question_of(spec, first(spec), Options())
     starts = question.interpreter.few_initial(1)
     views = (FeatureView(ViewScope.SINGLES, frozenset({field})),)

@@ -15,6 +15,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Outcome
 
+from tests.edits import replaced
 from tests.hunt.test_hunted_instances import UNEXPECTED, command  # noqa: F401 (a fixture)
 
 pytestmark = pytest.mark.compiler
@@ -76,14 +77,17 @@ def test_a_hunt_without_time_is_reported_as_cut_short():
 
 def test_a_successful_proof_does_not_hunt(monkeypatch):
     monkeypatch.setattr(suspects, "refutation", None)
-    text = TICKETS.replace("a != b and held[a] != zero => held[a] != held[b]", "a == b => held[a] == held[b]")
+    text = replaced(TICKETS, ("a != b and held[a] != zero => held[a] != held[b]", "a == b => held[a] == held[b]"))
     assert quorate.loads(text).prove(jobs=1).outcome is Outcome.PASSED
 
 
 # The counters open only after a long code, so no short search finds the run.
-LOCKED = TICKETS.replace("    last[k] :=", "    require right == 25\n    last[k] :=").replace(
-    "invariant",
-    """state right: 0..25 = 0
+LOCKED = replaced(
+    TICKETS,
+    ("    last[k] :=", "    require right == 25\n    last[k] :="),
+    (
+        "invariant",
+        """state right: 0..25 = 0
 state noise: 0..1000000 = 0
 
 action press(key in 0..3)
@@ -92,6 +96,7 @@ action press(key in 0..3)
     noise := if key == 0 then 2 * noise + 1 else if key == 1 then 2 * noise else noise
 
 invariant""",
+    ),
 )
 
 

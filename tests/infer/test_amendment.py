@@ -8,6 +8,8 @@ from quorate.language import ir
 from quorate.language.load import expressions_about, load_source
 from quorate.source import Source, SpecError
 
+from tests.edits import replaced
+
 STEPS = """\
 spec Lights
 state red: Bool = false
@@ -53,7 +55,7 @@ def test_a_missing_last_newline_stays_missing() -> None:
 
 def test_lemmas_follow_the_last_lemma_and_proofs_the_last_proof() -> None:
     found = amend(STEPS + PROOF + INSTANCE, Premises("Dark", ("Dark", 0), "go"))
-    proof = PROOF.replace("red => green\n", "red => green\n" + NEW)
+    proof = replaced(PROOF, ("red => green\n", "red => green\n" + NEW))
     assert found.text == STEPS + proof + "\nproof Dark by go\n    from Dark, NeverGreen\n" + INSTANCE
 
 
@@ -118,5 +120,5 @@ def test_the_hints_of_a_proof_stay() -> None:
         "private proof\nproof Safe unfolding dark  # no premise\n    from NeverGreen\n"
         "proof Dark by go from Dark(n), Safe, Dark\n    unfolding dark\n" + NEW
     )
-    found = amend(STEPS + HINTED.replace("(n), Safe", "(n), Gone") + "lemma Gone\n    red\n", removed=("Gone",))
+    found = amend(STEPS + replaced(HINTED, ("(n), Safe", "(n), Gone")) + "lemma Gone\n    red\n", removed=("Gone",))
     assert found.proofs == ("proof Dark by go\n    from Dark(n)\n    unfolding dark",)

@@ -11,6 +11,7 @@ from quorate.prove.prove import for_proof
 from quorate.source import Source
 
 from bench.inference import SPECS
+from tests.edits import replaced
 
 pytestmark = pytest.mark.compiler
 
@@ -48,7 +49,7 @@ role Node
         owns := true
 """
 
-COUNTED = LEASES.replace("take(q in Most)", "take").replace("q subset backers", "2 * size(backers) > size(Node)")
+COUNTED = replaced(LEASES, ("take(q in Most)", "take"), ("q subset backers", "2 * size(backers) > size(Node)"))
 
 JOURNAL = """
 spec Journal

@@ -19,6 +19,7 @@ from quorate.verdict import Assurance, Status
 
 from bench.inference import PROTOCOLS, Deletion, drawn, raft_part
 from tests.catalogue import one_in, sample
+from tests.edits import replaced
 from tests.mutants import MUTANTS, load_mutant
 
 pytestmark = pytest.mark.compiler
@@ -166,7 +167,7 @@ def test_lemmas_show_that_steps_are_defined_and_in_range() -> None:
 
 
 def test_an_invariant_that_the_lemmas_imply_is_derived_from_them():
-    found = repaired(STAGES.replace("lemma SecondIsLate\n    b => a\n", ""))
+    found = repaired(replaced(STAGES, ("lemma SecondIsLate\n    b => a\n", "")))
     assert "proof InOrder\n    from BMeansA, ThirdIsLate" in proved_text(found)
 
 
@@ -235,8 +236,8 @@ def test_a_search_without_time_claims_nothing() -> None:
 
 @pytest.mark.slow
 def test_an_edit_makes_a_clause_false_and_the_proof_goes_on_without_it() -> None:
-    keeps_grant = PROVED_LOCK.replace("    granted := granted minus {c}\n", "")
-    found = repaired(keeps_grant.replace("    free := true\n", "    free := true\n    granted := {}\n"))
+    keeps_grant = replaced(PROVED_LOCK, ("    granted := granted minus {c}\n", ""))
+    found = repaired(replaced(keeps_grant, ("    free := true\n", "    free := true\n    granted := {}\n")))
     assert [(p.name, p.trace is not None) for p in found.false] == [("Alone", True)]
     assert not re.search(r"^lemma Alone$", proved_text(found), re.MULTILINE)
 
@@ -244,14 +245,16 @@ def test_an_edit_makes_a_clause_false_and_the_proof_goes_on_without_it() -> None
 @pytest.mark.slow
 def test_a_new_field_and_step_get_their_lemmas() -> None:
     release = "    leaving := true\n\nstate leaving: Bool = false\n\naction release\n    require leaving\n"
-    found = repaired(PROVED_LOCK.replace("    free := true\n", f"{release}    leaving := false\n    free := true\n"))
+    found = repaired(
+        replaced(PROVED_LOCK, ("    free := true\n", f"{release}    leaving := false\n    free := true\n"))
+    )
     assert re.search(r"leaving =>|=> not leaving", proved_text(found))
     assert not found.false
 
 
 @pytest.mark.slow
 def test_a_wrong_protocol_without_an_instance_is_not_repaired() -> None:
-    found = repaired(LOCK.replace("    require free\n", "").partition("instance")[0])
+    found = repaired(replaced(LOCK, ("    require free\n", "")).partition("instance")[0])
     assert found.patch is None
     assert [p.name for p in found.verdict.violations] == ["Exclusive"]
 

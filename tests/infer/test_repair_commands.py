@@ -13,6 +13,7 @@ from quorate.cli import run
 from quorate.infer import answers
 
 from tests.catalogue import ROOT
+from tests.edits import replaced
 
 LIGHTS = """\
 # Two lights.
@@ -45,8 +46,8 @@ instance small
     Car = 2
     allow deadlock
 """
-FALSE_LEMMA = LIGHTS.replace("reachable", "lemma NobodyAsks\n    forall c in Car: c not in asked\n\nreachable")
-WRONG = LIGHTS.replace("    require not red\n", "")
+FALSE_LEMMA = replaced(LIGHTS, ("reachable", "lemma NobodyAsks\n    forall c in Car: c not in asked\n\nreachable"))
+WRONG = replaced(LIGHTS, ("    require not red\n", ""))
 
 
 class Shell:
@@ -75,7 +76,7 @@ def shell(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captur
 
 
 def test_lemmas_are_printed_and_then_written_without_a_second_search(shell: Shell) -> None:
-    shell.path.write_bytes(before := LIGHTS.replace("\n", "\r\n").encode("utf-8-sig"))
+    shell.path.write_bytes(before := replaced(LIGHTS, ("\n", "\r\n")).encode("utf-8-sig"))
     assert shell("infer", "--junit=out.xml") == 4
     printed = shell.out.partition("\nrepair found: ")[0]
     assert printed.startswith("lemma ") and shell.path.read_bytes() == before

@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 from quorate.cli import run
 
+from tests.edits import replaced
+
 pytestmark = pytest.mark.slow
 
 BASE = """spec Base
@@ -37,7 +39,7 @@ def test_a_lemma_for_a_base_does_not_break_its_extensions(tmp_path, monkeypatch,
 
 def test_a_proved_file_is_not_changed_through_a_link_with_another_base(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "base.spec").write_text(BASE.replace("x < 2\n    x := x + 1", "y < 2"))
+    (tmp_path / "base.spec").write_text(replaced(BASE, ("x < 2\n    x := x + 1", "y < 2")))
     (tmp_path / "same.spec").write_text(FILES["same.spec"])
     (tmp_path / "linked").mkdir()
     (tmp_path / "linked/base.spec").write_text(BASE)

@@ -6,6 +6,7 @@ import pytest
 from quorate.interpret.instance import instantiate
 from quorate.source import SpecError
 
+from tests.edits import replaced
 from tests.explore.exploring import codes_of, first, spec_of
 
 NAMING = """
@@ -119,4 +120,4 @@ def test_constant_given_by_size_ranges_over_all_sets_of_that_size() -> None:
     ("line", "code"), [("5 of Node", "Q0511"), ("2 of Nodes", "Q0212"), ("size({1}) of Node", "Q0409")]
 )
 def test_impossible_set_size_is_rejected(line: str, code: str) -> None:
-    assert codes_of(CHOSEN.replace("most of Node", line)) == [code]
+    assert codes_of(replaced(CHOSEN, ("most of Node", line))) == [code]

@@ -9,6 +9,7 @@ from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.explore.exploring import codes_of, first, interpreter_of, spec_of, verdict_of
 
 QUORUMS = """
@@ -139,7 +140,7 @@ def test_override_drops_the_expected_state_count_with_a_note() -> None:
 
 
 def test_unknown_instance_error_suggests_existing_names() -> None:
-    spec = spec_of(QUORUMS.replace("instance i", "instance small"))
+    spec = spec_of(replaced(QUORUMS, ("instance i", "instance small")))
     assert find_instance(spec, "small").name == "small"
     with pytest.raises(SpecError) as error:
         find_instance(spec, "smal")
@@ -184,9 +185,9 @@ instance i
 
 
 def test_quorums_need_common_elements_only_with_declared_families() -> None:
-    text = FLEXIBLE.replace("quorum R of S", "quorum R of S meets P")
+    text = replaced(FLEXIBLE, ("quorum R of S", "quorum R of S meets P"))
     assert families(text, "R") == (frozenset({0, 1}), frozenset({2, 3}))
-    assert codes_of(text.replace("3 of S", "2 of S")) == ["Q0510"]
+    assert codes_of(replaced(text, ("3 of S", "2 of S"))) == ["Q0510"]
 
 
 def test_quorums_of_an_order_are_shown_by_numbers() -> None:
@@ -215,9 +216,9 @@ instance i
 
 @pytest.mark.parametrize(("size", "derangements"), [(2, 1), (3, 2), (4, 9)])
 def test_open_constants_have_all_values_that_the_assumptions_allow(size: int, derangements: int) -> None:
-    interpreter = interpreter_of(RING.replace("{size}", str(size)))
+    interpreter = interpreter_of(replaced(RING, ("{size}", str(size))))
     assert len(interpreter.instance.worlds) == derangements
-    verdict = verdict_of(RING.replace("{size}", str(size)))
+    verdict = verdict_of(replaced(RING, ("{size}", str(size))))
     assert (verdict.census.states, verdict.assurance) == (derangements * size, Assurance.EXHAUSTIVE)
 
 
@@ -252,7 +253,7 @@ def test_constants_can_be_declared_in_any_order() -> None:
 
 
 def test_unsatisfiable_assumption_is_an_error() -> None:
-    assert codes_of(RING.replace("{size}", "1")) == ["Q0509"]
+    assert codes_of(replaced(RING, ("{size}", "1"))) == ["Q0509"]
 
 
 def test_undefined_assumption_is_an_error() -> None:
@@ -261,7 +262,7 @@ def test_undefined_assumption_is_an_error() -> None:
 
 
 def test_trace_shows_the_values_of_open_constants() -> None:
-    verdict = verdict_of(RING.replace("{size}", "3").replace("next[at] != at", "next[next[at]] == at"))
+    verdict = verdict_of(replaced(RING, ("{size}", "3"), ("next[at] != at", "next[next[at]] == at")))
     [broken] = [p for p in verdict.properties if p.name == "I"]
     assert broken.trace is not None
     assert [name for name, _ in broken.trace.constants] == ["next"]
@@ -281,7 +282,7 @@ def test_quorum_size_can_be_a_constant() -> None:
             Q = k of S
         """
     assert {len(q) for q in families(text)} == {4}
-    assert codes_of(text.replace("            k = 4\n", "")) == ["Q0511"]
+    assert codes_of(replaced(text, ("            k = 4\n", ""))) == ["Q0511"]
 
 
 def test_instance_with_all_constants_has_one_world() -> None:

@@ -8,6 +8,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, trace_from_states
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, Status, Step, Trace, show
 
+from tests.edits import replaced
 from tests.explore.exploring import interpreter_of, result, verdict_of
 
 PING = """
@@ -42,7 +43,7 @@ instance i
 
 def run_to_done(network: str, most: int = 3) -> tuple[Trace, list[tuple[str, str | None, str | None, list[str]]]]:
     """The run to `Done`: the trace, and for each step its action, node, message received and messages sent."""
-    text = PING.replace("{network}", network).replace("n.got == 3", f"n.got == {most}")
+    text = replaced(PING, ("{network}", network), ("n.got == 3", f"n.got == {most}"))
     trace = result(verdict_of(text), "Done").trace
     assert trace is not None
     return trace, [(s.action, s.node, s.received and show(s.received), [show(m) for m in s.sent]) for s in trace.steps]
@@ -82,7 +83,7 @@ def ping(n: int) -> RecordValue:
 
 def test_queue_delivers_messages_in_order() -> None:
     # The second copy of Ping(2) stays at the head, since its handler is disabled, so Ping(3) is never received.
-    assert result(verdict_of(PING.replace("{network}", "fifo")), "Done").status is Status.UNREACHED
+    assert result(verdict_of(replaced(PING, ("{network}", "fifo"))), "Done").status is Status.UNREACHED
     trace, steps = run_to_done("fifo", most=2)
     assert steps == [(a, n, r, s * 2 if a == "Node.on Pong" else s) for a, n, r, s in EXPECTED[:4]]
     queue = next(i for i, v in enumerate(trace.variables) if v.network)
@@ -129,7 +130,7 @@ def test_choices_of_a_step_exclude_its_node_and_message() -> None:
 
 
 def test_crash_and_message_loss_have_their_own_step_kinds() -> None:
-    text = PING.replace("{network}", "lossy, reordering").replace("durable got", "volatile got")
+    text = replaced(PING, ("{network}", "lossy, reordering"), ("durable got", "volatile got"))
     interpreter = interpreter_of(text + "    crashes <= 1\n")
     kinds = {action.qualified: action.kind for action in interpreter.spec.actions}
     assert kinds["Node.crash"] == "crash" and kinds["lose Ping"] == "lose"
@@ -202,6 +203,6 @@ def test_trace_shows_quorums_used_by_steps_and_clauses() -> None:
 
 
 def test_trace_does_not_show_majority_quorums() -> None:
-    text = VOTING.replace("{n0}, {n0, n1}", "majority").replace("> 1", "> 2")
+    text = replaced(VOTING, ("{n0}, {n0, n1}", "majority"), ("> 1", "> 2"))
     trace = result(verdict_of(text, stop_at_first=False), "OneIsNotEnough").trace
     assert trace is not None and trace.constants == ()

@@ -13,6 +13,8 @@ from quorate.language.load import Loaded, load, load_source, reload
 from quorate.language.syntax.compose import chain, sources
 from quorate.source import Diagnostic, Source, SpecError
 
+from tests.edits import replaced
+
 BASE = """spec Counter
 
 sort Node
@@ -105,7 +107,7 @@ def test_without_proof_removes_lemmas_and_proofs() -> None:
 
 
 def test_the_composed_spec_behaves_like_a_single_one() -> None:
-    whole = BASE.replace("count + 1", "top")
+    whole = replaced(BASE, ("count + 1", "top"))
     spec = loaded(
         f"""spec Main extends base
 
@@ -219,7 +221,7 @@ def test_a_declaration_that_two_bases_replace_must_be_replaced_again() -> None:
     assert found == "specs/main.spec:1:11 Q0217 `talkative` and `quiet` both replace `on Up of Node`"
     decided = "spec Main extends talkative, quiet\nrole Node\n    replace on Up(m)\n        skip\n"
     assert problems(decided, **bases) == []
-    assert problems("spec Main extends both\n", both=decided.replace("Main", "Both"), **bases) == []
+    assert problems("spec Main extends both\n", both=replaced(decided, ("Main", "Both")), **bases) == []
 
 
 def test_the_hint_for_two_replacements_has_the_whole_head() -> None:
@@ -249,7 +251,7 @@ def test_the_network_can_be_changed_without_reading_the_files_again() -> None:
 
 
 def test_warnings_refer_to_the_extending_file_only() -> None:
-    unused = BASE.replace("    define full", "    define idle = true\n    define full")
+    unused = replaced(BASE, ("    define full", "    define idle = true\n    define full"))
     found = loaded(f"spec Main extends base\ndefine lazy = true\n{INSTANCE}", base=unused).warnings
     assert [w.message for w in found] == ["the definition `lazy` is not used"]
 
@@ -447,7 +449,7 @@ def test_an_error_that_a_replacement_causes_in_the_base_names_both_files() -> No
 
 
 def test_a_base_with_errors_cannot_be_extended() -> None:
-    broken = BASE.replace("count := count + 1", "count = count + 1")
+    broken = replaced(BASE, ("count := count + 1", "count = count + 1"))
     (found,) = problems("spec Main extends base\n", base=broken)
     assert found.startswith("specs/base.spec:17:15 Q0104")
     assert problems("spec Main extends base\n", base="sort Node\n") != []

@@ -14,6 +14,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.language.typed import action, diagnostics, loaded, problems, spec
 
 SET = "lossy, duplicating, reordering"
@@ -21,7 +22,7 @@ MIRROR = (Path(__file__).parent / "mirror.spec").read_text()
 
 
 def mirror(network: str = SET) -> str:
-    return MIRROR.replace(SET, network)
+    return replaced(MIRROR, (SET, network))
 
 
 def explored(text: str, name: str = "interpreter") -> Verdict:
@@ -146,7 +147,7 @@ def test_a_protocol_with_a_disk_is_proved() -> None:
     ids=["the message does not wait", "only a crash within the step violates it"],
 )
 def test_a_false_property_is_found_and_not_proved(old: str, new: str, false: str) -> None:
-    text = MIRROR.replace(old, new)
+    text = replaced(MIRROR, (old, new))
     assert false in unproved(text)
     assert explored(text + f"    check {false}\n").violations
 
@@ -238,7 +239,7 @@ def test_a_line_of_the_role_makes_its_messages_wait(where: str, safe: bool) -> N
 
 
 def test_a_run_shows_the_message_that_leaves_and_the_writes_that_are_kept() -> None:
-    text = mirror().replace("instance", "invariant Sealed\n    forall n in Node: n.sealed == n.known\ninstance")
+    text = replaced(mirror(), ("instance", "invariant Sealed\n    forall n in Node: n.sealed == n.known\ninstance"))
     assert run(text) == [
         "n0 write",
         "n0 send Stored(index: 1) to n1",
@@ -248,9 +249,9 @@ def test_a_run_shows_the_message_that_leaves_and_the_writes_that_are_kept() -> N
 
 @pytest.mark.parametrize("network", ["reordering", "fifo"])
 def test_messages_that_wait_count_toward_the_limit(network: str) -> None:
-    text = mirror(network).replace("crashes <= 2", "crashes <= 0\n    check One\n    messages <= {}")
-    text = text.replace("instance", "invariant One\n    size(writer.queued(Stored)) < 2\ninstance")
-    assert [bool(explored(text.replace("<= {}", f"<= {most}")).violations) for most in (1, 2)] == [False, True]
+    text = replaced(mirror(network), ("crashes <= 2", "crashes <= 0\n    check One\n    messages <= {}"))
+    text = replaced(text, ("instance", "invariant One\n    size(writer.queued(Stored)) < 2\ninstance"))
+    assert [bool(explored(replaced(text, ("<= {}", f"<= {most}"))).violations) for most in (1, 2)] == [False, True]
 
 
 REPLIES = """

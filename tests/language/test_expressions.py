@@ -13,6 +13,7 @@ from quorate.language.traverse import children
 from quorate.language.types import erased
 
 from tests.catalogue import loaded, one_in
+from tests.edits import replaced
 from tests.language.typed import all_uids, clauses, parts, shown, spec
 from tests.pages import BLOCKS
 
@@ -48,7 +49,7 @@ invariant I
 
 def typed(clause: str) -> str:
     """Return the body of the clause, in which `n`, `v` and `q` are bound."""
-    (found,) = clauses(spec(STATE.replace("{clause}", clause)), "I")
+    (found,) = clauses(spec(replaced(STATE, ("{clause}", clause))), "I")
     return found.removeprefix("(forall n in Node, v in Value, q in Quorum: ").removesuffix(")")
 
 
@@ -138,7 +139,7 @@ def test_expressions(clause: str, expected: str | None) -> None:
 
 
 def test_expressions_have_types_without_ranges() -> None:
-    of = spec(STATE.replace("{clause}", "count + start == 3 and numbers[1] == 2 and votes[n] == none"))
+    of = spec(replaced(STATE, ("{clause}", "count + start == 3 and numbers[1] == 2 and votes[n] == none")))
     todo = [*parts(of).expressions]
     while todo:
         expr = todo.pop()

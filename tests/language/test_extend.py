@@ -10,6 +10,7 @@ from quorate.lsp.references import references
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source, SpecError
 
+from tests.edits import replaced
 from tests.language.test_compose import BASE, loaded, problems
 
 HEAD = "spec Main extends base\n"
@@ -40,7 +41,9 @@ def same(variant: str, copy: str, **bases: str) -> bool:
 def test_guards_come_after_those_of_the_base_and_statements_at_the_end() -> None:
     variant = "    extend action up\n        require not seen\n        seen := true\n"
     copy = (
-        "    replace action up\n" + UP.replace("full\n", "full\n        require not seen\n") + "        seen := true\n"
+        "    replace action up\n"
+        + replaced(UP, ("full\n", "full\n        require not seen\n"))
+        + "        seen := true\n"
     )
     assert same(ROLE + variant, ROLE + copy)
     assert not same(ROLE + variant, HEAD)
@@ -49,13 +52,13 @@ def test_guards_come_after_those_of_the_base_and_statements_at_the_end() -> None
 def test_inherited_marks_the_place_of_the_base() -> None:
     variant = "    extend action up\n        seen := false\n        inherited\n"
     assert same(
-        ROLE + variant, ROLE + "    replace action up\n" + UP.replace("full\n", "full\n        seen := false\n")
+        ROLE + variant, ROLE + "    replace action up\n" + replaced(UP, ("full\n", "full\n        seen := false\n"))
     )
 
 
 def test_inherited_in_a_branch_takes_the_guards_along() -> None:
     variant = "    extend action up\n        if seen\n            inherited\n"
-    assert same(ROLE + variant, ROLE + "    replace action up\n        if seen\n" + UP.replace(" " * 8, " " * 12))
+    assert same(ROLE + variant, ROLE + "    replace action up\n        if seen\n" + replaced(UP, (" " * 8, " " * 12)))
 
 
 def test_parameters_are_renamed_and_local_names_are_separate() -> None:
@@ -76,7 +79,7 @@ def test_a_procedure_can_be_extended() -> None:
 def test_an_extension_can_name_the_message_that_the_base_does_not() -> None:
     variant = "    extend on Up(m)\n        require m.from != self\n"
     copy = "    replace on Up(m)\n        require m.from != self\n        seen := true\n"
-    assert same(ROLE + variant, ROLE + copy, base=BASE.replace("on Up(m)", "on Up"))
+    assert same(ROLE + variant, ROLE + copy, base=replaced(BASE, ("on Up(m)", "on Up")))
 
 
 def test_two_bases_extend_one_step() -> None:
@@ -154,7 +157,7 @@ VARIANT = ROLE + "    require (not seen) except up\n\n    extend action up\n    
 
 
 def test_format_and_highlighting() -> None:
-    crooked = VARIANT.replace("require (", "require(").replace("extend action", "extend   action")
+    crooked = replaced(VARIANT, ("require (", "require("), ("extend action", "extend   action"))
     assert formatted(Source("main.spec", crooked)) == VARIANT
     kinds = {text: kind for _, kind, text in tokens(VARIANT)}
     assert kinds["extend action"] == "declaration"
@@ -196,5 +199,5 @@ def test_the_guards_of_an_earlier_extension_stay_first(layers: list[str], lines:
     for i, layer in enumerate(layers):
         own = block(layer.replace("to", f"to{i}"))
         files[f"layer{i + 1}"] = f"spec Layer extends layer{i}\nextend action jump(to{i})\n{own}"
-    copy = f"spec Main extends layer0\nreplace {head}{block(lines.replace('BASE', rest))}"
+    copy = f"spec Main extends layer0\nreplace {head}{block(replaced(lines, ('BASE', rest)))}"
     assert same(f"spec Main extends layer{len(layers)}\n", copy, **files)

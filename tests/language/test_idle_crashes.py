@@ -6,6 +6,7 @@ import pytest
 from quorate.language.load import load_source
 from quorate.source import Source
 
+from tests.edits import replaced
 from tests.explore.exploring import verdict_of
 
 TEXT = """
@@ -38,15 +39,15 @@ LIVE = "liveness Hears\n    {}\n"
     ],
 )
 def test_the_results_are_those_with_a_constant_volatile_field(claim: str, network: str, limit: str) -> None:
-    text = f"{TEXT.replace('reordering', network)}{claim}instance two\n    Node = 2\n{limit}"
+    text = f"{replaced(TEXT, ('reordering', network))}{claim}instance two\n    Node = 2\n{limit}"
     text += "    allow deadlock\n" if claim else ""
-    idle, resets = verdict_of(text), verdict_of(text.replace("fault crash", "volatile unused: Bool = false"))
+    idle, resets = verdict_of(text), verdict_of(replaced(text, ("fault crash", "volatile unused: Bool = false")))
     assert [(p.name, p.status) for p in idle.properties] == [(p.name, p.status) for p in resets.properties]
     assert idle.census.states == resets.census.states
 
 
 def test_an_inherited_crash_warns_at_the_field_that_became_durable() -> None:
-    base = "spec Base" + TEXT.replace("durable heard", "volatile heard")
+    base = "spec Base" + replaced(TEXT, ("durable heard", "volatile heard"))
     text = "spec Repaired extends base\nrole Node\n    replace durable heard: Bool = false\n"
     loaded = load_source(Source("repaired.spec", text), read=lambda name: Source(name, base))
     assert [each.span.line for each in loaded.warnings if each.code == "Q0819" and each.span] == [3]

@@ -8,6 +8,8 @@ from quorate.language.load import load_source
 from quorate.language.traverse import statements
 from quorate.source import Source, SpecError
 
+from tests.edits import replaced
+
 PROTOCOL = """
 role Node
     durable count: 0..2 = 0
@@ -122,7 +124,7 @@ def parts(spec: ir.Spec) -> set[str]:
         ("open without proof", "Bounded Node.moved seen is_seen"),
         ("open without proof except Small, Positive", "Bounded Positive Small Node.moved seen is_seen proof-Small"),
         ("open without Small, Positive", "Bounded Seen Node.moved seen is_seen"),
-        ("open without proof of Bounded", WHOLE.replace(" proof-Bounded", "")),
+        ("open without proof of Bounded", replaced(WHOLE, (" proof-Bounded", ""))),
         ("open\n    without proof, seen, is_seen, Node.moved", "Bounded"),
         ("closed", "Bounded"),
         ("closed without proof", "Bounded"),

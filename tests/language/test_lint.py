@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.source import Severity
 
+from tests.edits import replaced
 from tests.language.typed import loaded, problem
 
 FINE = """
@@ -86,8 +87,7 @@ def test_a_good_spec_has_no_warnings() -> None:
     ],
 )
 def test_each_warning(old: str, new: str, expected: list[str]) -> None:
-    assert old in FINE
-    assert remarks(FINE.replace(old, new)) == expected
+    assert remarks(replaced(FINE, (old, new))) == expected
 
 
 def test_a_spec_without_steps() -> None:
@@ -172,7 +172,7 @@ action send_it(n in Node)
     for network in ("lossy, duplicating, reordering", "reordering", "fifo"):
         for ask in asks:
             assert not [
-                line for line in remarks(text.replace("{network}", network).replace("{ask}", ask)) if "Ping" in line
+                line for line in remarks(replaced(text, ("{network}", network), ("{ask}", ask))) if "Ping" in line
             ]
-        plain = remarks(text.replace("{network}", network).replace("{ask}", ""))
+        plain = remarks(replaced(text, ("{network}", network), ("{ask}", "")))
         assert "3:9: Q0809 `Ping` is never received or read" in plain

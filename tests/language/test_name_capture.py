@@ -6,6 +6,7 @@ import pytest
 import quorate
 from quorate.language.elaborate.formulas.collections import DEFAULT_FUNCTIONS
 
+from tests.edits import replaced
 from tests.language.test_compose import loaded
 
 CHANGES = """spec Changes
@@ -107,7 +108,7 @@ def test_a_private_proof_cannot_take_a_built_in_word():
 
 @pytest.mark.parametrize("word", DEFAULT_FUNCTIONS)
 def test_each_function_that_a_spec_can_declare_gets_the_warning(tmp_path, word):
-    base, own = POPS.replace("tail", word), TAIL.replace("tail", word)
+    base, own = replaced(POPS, ("tail", word)), replaced(TAIL, ("tail", word))
     (tmp_path / "base.spec").write_text(base)
     (tmp_path / "one.spec").write_text(f"spec One extends base\n{own}")
     assert "Q0218" in [each.code for each in quorate.load(tmp_path / "one.spec").warnings]
@@ -116,7 +117,7 @@ def test_each_function_that_a_spec_can_declare_gets_the_warning(tmp_path, word):
 
 @pytest.mark.parametrize("word", ["keys", "merge", "queued", "updated"])
 def test_a_private_definition_of_an_earlier_release_still_loads(word):
-    spec = quorate.loads(f"{POPS}private proof\n{TAIL}".replace("tail", word))
+    spec = quorate.loads(replaced(f"{POPS}private proof\n{TAIL}", ("tail", word)))
     assert "Q0218" in [each.code for each in spec.warnings]
 
 

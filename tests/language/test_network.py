@@ -10,6 +10,7 @@ from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.types import show
 
+from tests.edits import replaced
 from tests.language.typed import action, body, shown, spec, variable
 
 TEXT = """
@@ -45,7 +46,7 @@ invariant Known
 
 
 def network(flags: str, *, as_set: bool = False) -> ir.Spec:
-    return spec(TEXT.replace("{network}", flags), "set" if as_set else "declared")
+    return spec(replaced(TEXT, ("{network}", flags)), "set" if as_set else "declared")
 
 
 def state(of: ir.Spec) -> dict[str, str]:
@@ -200,7 +201,7 @@ def test_loss_from_a_queue() -> None:
 
 
 def test_a_crash_breaks_the_queues_to_and_from_the_node() -> None:
-    of = spec(TEXT.replace("{network}", "fifo, breaking").replace("durable count", "volatile count"))
+    of = spec(replaced(TEXT, ("{network}", "fifo, breaking"), ("durable count", "volatile count")))
     assert body(of, "Node.crash") == [
         "Node.count := Node.count[self := 0]",
         "channels Node Node := [sender in Node -> [receiver in Node -> (if ((sender == self) or (receiver == self)) "
@@ -208,7 +209,7 @@ def test_a_crash_breaks_the_queues_to_and_from_the_node() -> None:
         "channels Client Node := [sender in Client -> [receiver in Node -> (if (receiver == self) "
         "then Empty() else channels Client Node[sender][receiver])]]",
     ]
-    as_set = spec(TEXT.replace("{network}", "fifo, breaking").replace("durable count", "volatile count"), "set")
+    as_set = spec(replaced(TEXT, ("{network}", "fifo, breaking"), ("durable count", "volatile count")), "set")
     assert body(as_set, "Node.crash") == ["Node.count := Node.count[self := 0]"]
 
 
@@ -258,7 +259,7 @@ instance two
 def test_delivery_in_each_network(flags: str, true: set[str]) -> None:
     found = set()
     for name in ("InOrder", "Once", "All", "OnlyTwo"):
-        of = spec(TALK.replace("{network}", flags).replace("{check}", name))
+        of = spec(replaced(TALK, ("{network}", flags), ("{check}", name)))
         (result,) = [p for p in check(of, of.instances[0]).properties if p.name == name]
         if result.status.value in ("holds", "reached"):
             found.add(name)
@@ -294,6 +295,6 @@ instance two
 @pytest.mark.slow
 def test_a_crash_loses_messages_in_transit(name: Literal["interpreter", "native"], flags: str, steps: int) -> None:
     """Without `breaking`, the listener must first receive the first word and then crash itself."""
-    of = spec(CRASH.replace("{network}", flags))
+    of = spec(replaced(CRASH, ("{network}", flags)))
     (result,) = [p for p in check(of, of.instances[0], engine=engine(name)).properties if p.kind == "reachable"]
     assert result.trace is not None and len(result.trace.steps) == steps

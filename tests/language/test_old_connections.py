@@ -13,6 +13,7 @@ from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.language.typed import spec
 
 EARLY = """
@@ -151,7 +152,7 @@ def test_the_nodes_receive_the_same_as_if_one_waited_in_the_sync(name):
 
 
 def test_a_run_shows_the_messages_of_the_restart_at_the_break():
-    text = TALK.replace("        sync\n", "        sync\n        done := 0\n    fault crash where done == 2\n")
+    text = replaced(TALK, ("        sync\n", "        sync\n        done := 0\n    fault crash where done == 2\n"))
     claim = "invariant Gap\n    forall c in Client: c.heard != {1, 2, 4}\n"
     (violation,) = explored(text + "    messages <= 4\n" + claim).violations
     sent = {step.action: len(step.sent) for step in violation.trace.steps if step.node == "s0"}
@@ -159,7 +160,7 @@ def test_a_run_shows_the_messages_of_the_restart_at_the_break():
 
 
 def test_the_node_does_not_stay_down():
-    text = TALK.replace("on Say(m)\n", "on Say(m)\n        fair\n")
+    text = replaced(TALK, ("on Say(m)\n", "on Say(m)\n        fair\n"))
     claim = "liveness Back\n    forall c in Client: sent Say(4) to c leads to 4 in c.heard\n"
     assert [p.status for p in explored(text + claim).properties if p.name == "Back"] == [Status.HOLDS]
 
@@ -281,9 +282,9 @@ def test_a_link_can_fail_while_a_handler_waits(fault):
 
 def test_a_node_that_only_receives_loses_what_is_sent_while_it_waits():
     text = RELAY.format(fault="", crashes=2)
-    text = text.replace("    on restart\n        send Tell(2) to each c in C\n", "    fault crash where half\n")
-    text = text.replace("    forall a in A, c in C: send Tell(1) from a to c\n", "")
-    text = text.replace("    on Tell(m)\n        heard := 10 * heard + m.n\n", "")
+    text = replaced(text, ("    on restart\n        send Tell(2) to each c in C\n", "    fault crash where half\n"))
+    text = replaced(text, ("    forall a in A, c in C: send Tell(1) from a to c\n", ""))
+    text = replaced(text, ("    on Tell(m)\n        heard := 10 * heard + m.n\n", ""))
     claim = "invariant Kept\n    forall a in A: sent Ask(2) to a => 2 in a.got or flying Ask(2) to a\n"
     (violation,) = explored(text + claim).violations
     assert [step.action for step in violation.trace.steps] == ["A.crash in Ask", "B.crash", "A.break connections"]
@@ -292,8 +293,8 @@ def test_a_node_that_only_receives_loses_what_is_sent_while_it_waits():
 
 
 def test_an_action_outside_of_roles_can_disable_a_step_that_waits():
-    text = RELAY.format(fault="", crashes=1).replace("require not half", "require not half and open")
-    text = text.replace("role A\n", "role A\n    durable open: Bool = true\n")
+    text = replaced(RELAY.format(fault="", crashes=1), ("require not half", "require not half and open"))
+    text = replaced(text, ("role A\n", "role A\n    durable open: Bool = true\n"))
     text += "action close(a in A, c in C)\n    require c.heard == 0\n    a.open := false\n"
     claim = "invariant Lost\n    forall a in A, c in C: not (a.half and 1 in a.got and not a.open and c.heard == 1)\n"
     assert explored(text + claim).violations

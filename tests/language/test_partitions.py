@@ -12,6 +12,7 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.language.typed import action, body, spec, variable
 
 TEXT = """
@@ -44,7 +45,7 @@ HEARD = "    on Tell(m)\n        got := true"
 
 
 def apart(network: str, fault: str, handler: str = HEARD) -> str:
-    return TEXT.replace("{network}", network).replace("{fault}", fault).replace("{handler}", handler)
+    return replaced(TEXT, ("{network}", network), ("{fault}", fault), ("{handler}", handler))
 
 
 def test_reachability_between_nodes_is_state() -> None:
@@ -58,7 +59,7 @@ def test_a_message_is_received_while_its_sender_reaches_the_receiver() -> None:
     of = spec(apart("lossy, duplicating, reordering", "fault partition"))
     assert "require Not((self in cut Client Node[m.from]))" in body(of, "Node.on Ask")
     assert "require Not((self in cut Node Client[m.from]))" in body(of, "Client.on Tell")
-    whole = spec(apart("lossy, duplicating, reordering", "fault stop").replace("c.reaches(n) or ", ""))
+    whole = spec(replaced(apart("lossy, duplicating, reordering", "fault stop"), ("c.reaches(n) or ", "")))
     assert not any("cut" in line for name in ("Node.on Ask", "Client.on Tell") for line in body(whole, name))
 
 
@@ -84,8 +85,9 @@ def test_a_partition_has_two_sides_and_ends() -> None:
 
 def test_a_link_fails_one_way_and_breaks_its_channel() -> None:
     of = spec(
-        apart("fifo, breaking", "fault link where not told", "    action rest\n        skip").replace(
-            "c.reaches(n)", "n.told"
+        replaced(
+            apart("fifo, breaking", "fault link where not told", "    action rest\n        skip"),
+            ("c.reaches(n)", "n.told"),
         )
     )
     broken = (
@@ -108,7 +110,7 @@ def test_a_link_fails_one_way_and_breaks_its_channel() -> None:
 
 def test_the_message_limit_does_not_count_links() -> None:
     """This also applies to rounds, whose state belongs to the network, too."""
-    of = spec(TALK.replace("{network}", "synchronous").replace("partitions <= 1", "messages <= 9"))
+    of = spec(replaced(TALK, ("{network}", "synchronous"), ("partitions <= 1", "messages <= 9")))
     assert check(of, of.instances[0]).assurance is Assurance.EXHAUSTIVE
 
 
@@ -158,14 +160,14 @@ instance two
 def test_delivery_during_partitions(name: Literal["interpreter", "native"], flags: str, reached: set[str]) -> None:
     """A queue waits, unless it breaks. In a synchronous network, a message that does not arrive in its round is
     lost."""
-    of = spec(TALK.replace("{network}", flags))
+    of = spec(replaced(TALK, ("{network}", flags)))
     found = check(of, of.instances[0], engine=engine(name)).properties
     assert {p.name for p in found if p.status is Status.REACHED} == reached
     assert {p.status for p in found if p.kind == "step"} == {Status.HOLDS}
 
 
 def test_without_a_partition_fifo_messages_arrive_in_order() -> None:
-    of = spec(TALK.replace("{network}", "fifo, breaking").replace("partitions <= 1", "partitions <= 0"))
+    of = spec(replaced(TALK, ("{network}", "fifo, breaking"), ("partitions <= 1", "partitions <= 0")))
     found = check(of, of.instances[0]).properties
     assert [p.name for p in found if p.status is Status.REACHED] == []
 
@@ -193,7 +195,7 @@ step NothingComesAcross
 
 @pytest.mark.parametrize(("fault", "proved"), [("fault partition", True), ("fault link", False)])
 def test_proofs_can_use_reachability(fault: str, proved: bool) -> None:
-    of = spec(SIDES.replace("{fault}", fault))
+    of = spec(replaced(SIDES, ("{fault}", fault)))
     found = prove(of, ProofOptions(timeout=10.0, explore=0.0, cache=False))
     assert (found.assurance is Assurance.PROVED) is proved
     assert {p.name for p in found.properties if p.status is Status.HOLDS} >= {"NothingComesAcross"}

@@ -5,6 +5,7 @@ import quorate
 from quorate.source import SpecError
 
 from tests.catalogue import ROOT, loaded
+from tests.edits import replaced
 
 
 @pytest.mark.parametrize(
@@ -59,8 +60,7 @@ def test_each_change_in_a_gallery_spec_is_a_step_that_is_taken(name):
     spec = loaded(ROOT / "specs" / f"{name}.spec").spec
     steps = " or ".join(action.qualified for action in spec.actions)
     first = spec.instances[0].name
-    text = spec.source.text.replace(f"\ninstance {first}\n", f"\ninstance {first}\n    constraint taken {steps}\n")
-    assert text != spec.source.text
+    text = replaced(spec.source.text, (f"\ninstance {first}\n", f"\ninstance {first}\n    constraint taken {steps}\n"))
     plain, constrained = (
         quorate.loads(each).check(first, engine="interpreter", depth=4) for each in (spec.source.text, text)
     )

@@ -12,6 +12,7 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.language.typed import body, spec, variable
 
 TEXT = """
@@ -43,7 +44,7 @@ HEARD = ("{}", "{0}", "{1}", "{0, 1}")
 
 
 def liars(sends: str = QUIET, asks: str = "") -> str:
-    return TEXT.replace("{sends}", sends).replace("{asks}", asks)
+    return replaced(TEXT, ("{sends}", sends), ("{asks}", asks))
 
 
 def test_correct_nodes_do_not_wait_for_byzantine_ones() -> None:
@@ -87,7 +88,7 @@ def test_only_byzantine_nodes_send_arbitrary_messages() -> None:
     asks += "reachable Heard\n    exists n in Node: n.heard[1] == {1}"
     text = liars("send Word(1) to each n in Node where n != self", asks)
     for faulty, honest in (("{n0}", Status.VIOLATED), ("{n in Node | false}", Status.HOLDS)):
-        of = spec(text.replace("{n0}", faulty))
+        of = spec(replaced(text, ("{n0}", faulty)))
         found = {p.name: p.status for p in check(of, of.instances[0], Options(stop_at_first=False)).properties}
         assert (found["Honest"], found["Heard"]) == (honest, Status.REACHED)
 
@@ -136,7 +137,7 @@ def proof(text: str) -> tuple[Assurance, dict[str, Status]]:
 
 
 def column(network: str, claims: str, more: str = "skip") -> str:
-    return COLUMN.replace("{network}", network).replace("{claims}", claims).replace("{more}", more)
+    return replaced(COLUMN, ("{network}", network), ("{claims}", claims), ("{more}", more))
 
 
 def test_a_proof_knows_which_messages_are_in_transit_but_not_how_many() -> None:
@@ -157,12 +158,12 @@ ONCE = "invariant Claim\n    forall w in Walker: w.count <= 1"
 
 def test_properties_that_depend_on_the_network_are_undecided() -> None:
     """Proofs use a more general network, so their counterexample may be impossible in the declared one."""
-    text = column("synchronous", ONCE, "count := min(count + 1, 9)").replace("steps < 2", "steps < 1")
+    text = replaced(column("synchronous", ONCE, "count := min(count + 1, 9)"), ("steps < 2", "steps < 1"))
     of = spec(text)
     assert [p.status for p in check(of, of.instances[0]).properties if p.name == "Claim"] == [Status.HOLDS]
     assert proof(text) == (Assurance.INCONCLUSIVE, {"Claim": Status.UNKNOWN})
-    assert proof(text.replace("synchronous", "fifo")) == (Assurance.INCONCLUSIVE, {"Claim": Status.UNKNOWN})
-    assert proof(text.replace("synchronous", "lossy, duplicating, reordering")) == (
+    assert proof(replaced(text, ("synchronous", "fifo"))) == (Assurance.INCONCLUSIVE, {"Claim": Status.UNKNOWN})
+    assert proof(replaced(text, ("synchronous", "lossy, duplicating, reordering"))) == (
         Assurance.VIOLATED,
         {"Claim": Status.VIOLATED},
     )

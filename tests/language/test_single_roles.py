@@ -12,6 +12,8 @@ from quorate.interpret.instance import instantiate
 from quorate.source import SpecError
 from quorate.verdict import Conforms, Outcome
 
+from tests.edits import replaced
+
 DATABASE = """\
 spec OneDatabase
 
@@ -56,7 +58,7 @@ lemma Known
 
 
 def test_a_run_shows_the_node_by_its_name() -> None:
-    (violation,) = quorate.loads(DATABASE.replace("require owner == none", "skip")).check().violations
+    (violation,) = quorate.loads(replaced(DATABASE, ("require owner == none", "skip"))).check().violations
     assert {step.node for step in violation.trace.steps} == {"Db", "c0", "c1"}
 
 
@@ -73,7 +75,7 @@ def test_another_size_cannot_be_set() -> None:
 
 def test_the_name_does_not_give_other_nodes_its_fields() -> None:
     with pytest.raises(SpecError, match="another node's state"):
-        quorate.loads(DATABASE.replace("owns := true", "owns := Db.owner == self"))
+        quorate.loads(replaced(DATABASE, ("owns := true", "owns := Db.owner == self")))
 
 
 def test_only_a_single_role_refines_a_single_role(tmp_path: Path) -> None:

@@ -12,6 +12,7 @@ from quorate.source import Source, SpecError
 from quorate.verdict import Status, show
 from quorate.verdict.values import value_from_json, value_to_json
 
+from tests.edits import replaced
 from tests.fuzz.campaign import Campaign
 
 BAG = """\
@@ -93,13 +94,13 @@ def test_a_procedure_checks_a_key_unless_every_call_has_one() -> None:
 
 
 def test_errors_say_why_a_map_is_not_sparse() -> None:
-    text, why = BAG.replace("= []", "= any"), "is not sparse, because `bag` takes every value of its type"
+    text, why = replaced(BAG, ("= []", "= any")), "is not sparse, because `bag` takes every value of its type"
     with pytest.raises(SpecError, match="too many to enumerate") as raised:
         checked(text)
     ((note, place),) = raised.value.diagnostics[0].notes
     assert why in note and place.line == 4
     with pytest.raises(SpecError, match=rf"{why} \(line 4\)"):
-        checked(text.replace("0..80", "0..1"), engine="native")
+        checked(replaced(text, ("0..80", "0..1")), engine="native")
 
 
 def test_zero_is_out_of_a_range_without_it() -> None:
@@ -149,7 +150,7 @@ def test_a_spec_with_a_bag_can_be_refined(tmp_path: Path, more: str, violated: l
 
 
 def test_a_constant_map_can_be_set() -> None:
-    text = BAG.replace("< 2", "< most[n]") + "constant most: Map[Node, 0..2]\n"
+    text = replaced(BAG, ("< 2", "< most[n]")) + "constant most: Map[Node, 0..2]\n"
     assert checked(text, sizes={"most": "[n0 -> 2, n1 -> 0]"}).census.states == 3
     for wrong, said in (("[n0 -> 1]", "no value for `n1`"), ("[n0 ->", "never closed"), ("3", "cannot be set")):
         with pytest.raises(SpecError, match=said):

@@ -12,6 +12,7 @@ from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_instance
 from quorate.language.types import show
 
+from tests.edits import replaced
 from tests.language.typed import action, body, shown, spec, variable
 
 
@@ -185,13 +186,13 @@ action {again}
     picked = "again\n    pick m in sent Pong"
     plain = "again(n in Node)\n    skip"
     for last_action, expected in ((again, True), (guarded, True), (picked, True), (plain, False)):
-        of = without_history(spec(text.replace("{again}", last_action)))
+        of = without_history(spec(replaced(text, ("{again}", last_action))))
         assert "sent Ping" in {v.name for v in of.variables}
         assert ("sent Pong" in {v.name for v in of.variables}) == expected
 
 
 def test_the_monotonic_message_set_is_not_ghost_state() -> None:
-    of = spec(GHOSTS.replace("network reordering", "network lossy, duplicating, reordering"))
+    of = spec(replaced(GHOSTS, ("network reordering", "network lossy, duplicating, reordering")))
     (plain,) = (i for i in of.instances if i.name == "plain")
     assert {"sent Ping", "sent Ack"} <= {v.name for v in for_instance(of, plain).variables}
 
@@ -226,7 +227,7 @@ instance limited
 
 
 def limited(network: str) -> ir.Spec:
-    text = LIMITS.replace("{network}", network).replace("        tell(self)", "        send Ping to self")
+    text = replaced(LIMITS, ("{network}", network), ("        tell(self)", "        send Ping to self"))
     of = spec(text)
     return for_instance(of, of.instances[0])
 
@@ -255,8 +256,8 @@ def test_limits(network: str, count: str) -> None:
 
 
 def test_a_limit_counts_messages_that_procedures_send() -> None:
-    text = LIMITS.replace("{network}", "reordering").replace(
-        "    on Ping\n        tell(self)\n", "    on Ping\n        skip\n"
+    text = replaced(
+        LIMITS, ("{network}", "reordering"), ("    on Ping\n        tell(self)\n", "    on Ping\n        skip\n")
     )
     of = spec(text + "action outside(n in Node)\n    tell(n)\n")
     found = for_instance(of, of.instances[0])
@@ -265,9 +266,7 @@ def test_a_limit_counts_messages_that_procedures_send() -> None:
 
 
 def test_recorded_messages_are_not_in_transit() -> None:
-    text = (
-        LIMITS.replace("{network}", "reordering").replace("tell(self)", "skip") + "invariant I\n    sent Ping == {}\n"
-    )
+    text = replaced(LIMITS, ("{network}", "reordering"), ("tell(self)", "skip")) + "invariant I\n    sent Ping == {}\n"
     of = spec(text)
     found = for_instance(of, of.instances[0])
     assert "sent Ping" in {v.name for v in found.variables}

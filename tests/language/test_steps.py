@@ -12,6 +12,7 @@ from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
 
+from tests.edits import replaced
 from tests.language.typed import diagnostics, spec
 
 COUNTER = """spec Counter
@@ -128,7 +129,7 @@ def test_a_bound_before_a_false_guard_is_reported() -> None:
 @pytest.mark.parametrize("late", ["pick b in Bool", "wait()"])
 def test_no_guard_follows_a_sync(first: str, late: str) -> None:
     procedures = "\n    procedure save\n        sync\n    procedure wait\n        require begun"
-    text = FAULTY.format(network="fifo").replace("sync", f"{first}\n        {late}{procedures}")
+    text = replaced(FAULTY.format(network="fifo"), ("sync", f"{first}\n        {late}{procedures}"))
     assert [d.code for d in diagnostics(text)] == ["Q0403"]
 
 
@@ -194,12 +195,12 @@ def test_a_private_proof_cannot_change_the_assertions(tmp_path: Path, head: str,
 @pytest.mark.parametrize("change", [("ok = x < 3", "ok = true"), ("g := x", "g := 0"), ("ok and", "ok or")])
 def test_an_assertion_is_part_of_the_meaning(change: tuple[str, str]) -> None:
     text = counter(more=WATCHED.format(" ok and low"))
-    assert list(differences(spec(text), spec(text.replace(*change))))
+    assert list(differences(spec(text), spec(replaced(text, change))))
     assert not list(differences(spec(text), spec(text + "lemma L\n    ok\n")))
 
 
 def test_assertions_alone_are_something_to_check() -> None:
-    text = counter(f"{UP}; assert x > 0").replace("reachable Start\n    x == 0\n", "")
+    text = replaced(counter(f"{UP}; assert x > 0"), ("reachable Start\n    x == 0\n", ""))
     verdict = checked(text)
     assert verdict.outcome is quorate.Outcome.PASSED and "assertions were checked" in quorate.as_text(verdict)
     assert quorate.loads(text).check(engine="interpreter", depth=1).assurance is quorate.Assurance.BOUNDED

@@ -12,6 +12,8 @@ from quorate.language.syntax.keywords import words
 from quorate.language.syntax.parser import parse, parse_expression
 from quorate.source import Source
 
+from tests.edits import replaced
+
 
 def expression(text: str) -> Any:
     return parse_expression(Source("formula", text))
@@ -165,8 +167,8 @@ SOFT = words("sum fold reach is initially refinement taken constraint engine up 
 
 @pytest.mark.parametrize("word", sorted(SOFT))
 def test_soft_keywords_can_be_names(word: str) -> None:
-    named, problems = parse(Source("a.spec", "spec A" + USES.replace("@", word)))
-    plain, _ = parse(Source("a.spec", "spec A" + USES.replace("@", "plain")))
+    named, problems = parse(Source("a.spec", "spec A" + replaced(USES, ("@", word))))
+    plain, _ = parse(Source("a.spec", "spec A" + replaced(USES, ("@", "plain"))))
     assert not problems
     assert repr(named.items) == repr(plain.items).replace("plain", word)
 

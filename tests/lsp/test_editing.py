@@ -12,6 +12,7 @@ from quorate.lsp.workspace import Workspace
 from quorate.source import Source, edited
 
 from tests.catalogue import ROOT
+from tests.edits import replaced
 
 SPEC = """spec Votes
 sort Node
@@ -40,7 +41,7 @@ BODY = " " * 8
 def completed(text: str) -> list[Completion]:
     """The completions at `$` in a text that follows the spec."""
     before = (SPEC + text).partition("$")[0].split("\n")
-    workspace = Workspace({"a": SPEC + text.replace("$", "")})
+    workspace = Workspace({"a": SPEC + replaced(text, ("$", ""))})
     return completions(workspace, workspace.read("a"), len(before), len(before[-1]) + 1)
 
 
@@ -112,7 +113,7 @@ def test_completions_have_types() -> None:
     ],
 )
 def test_a_fix_restores_the_text(right: str, wrong: str) -> None:
-    index = Workspace({"a": SPEC.replace(right, wrong)}).index("a")
+    index = Workspace({"a": replaced(SPEC, (right, wrong))}).index("a")
     (fix,) = (fix for diagnostic in index.diagnostics for fix in diagnostic.fixes)
     assert edited(index.source, fix.edits).text == SPEC
 

@@ -18,6 +18,7 @@ from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Span
 
 from tests.catalogue import ROOT, SPECS
+from tests.edits import replaced
 
 ALL = [
     pytest.param(path, id=path.stem, marks=() if path.stem == "paxos_liveness" else pytest.mark.slow) for path in SPECS
@@ -166,7 +167,7 @@ def test_fields_of_different_types_are_different_names(directory: Path) -> None:
 
 @pytest.mark.parametrize(("old", "new", "prefix"), [("Node", "Server", "s"), ("Value", "Number", "no")])
 def test_elements_follow_the_names_of_sorts(directory: Path, old: str, new: str, prefix: str) -> None:
-    assert renamed(directory, "base", old, new)["base"] == re.sub(r"\bn(?=\d)", prefix, BASE.replace(old, new))
+    assert renamed(directory, "base", old, new)["base"] == re.sub(r"\bn(?=\d)", prefix, replaced(BASE, (old, new)))
 
 
 @pytest.mark.parametrize(

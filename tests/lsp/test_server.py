@@ -16,6 +16,8 @@ from typing import Any
 import pytest
 from quorate.cli import run
 
+from tests.edits import replaced
+
 PATIENCE = 600
 LOCK = """spec Lock
 sort Node
@@ -33,7 +35,7 @@ reachable Held
 instance small
     Node = 2
 """
-ENDLESS = LOCK.replace("holders == {}", "true").replace("a == b", "true").replace("sort", "order").replace("2", "60")
+ENDLESS = replaced(LOCK, ("holders == {}", "true"), ("a == b", "true"), ("sort", "order"), ("2", "60"))
 
 
 class Editor:
@@ -146,7 +148,7 @@ def at(line: int, character: int) -> dict[str, int]:
 
 @pytest.mark.slow
 def test_a_name_is_broken_and_fixed_and_an_instance_is_checked(editor: Editor) -> None:
-    (error,) = editor.change(LOCK.replace("require holders", "require holdrs"))
+    (error,) = editor.change(replaced(LOCK, ("require holders", "require holdrs")))
     assert (error["code"], error["range"]) == ("Q0201", {"start": at(5, 12), "end": at(5, 18)})
     editor.click("check")
     assert editor.message() == "lock.quorate small: the spec has errors: unknown name `holdrs`"
@@ -162,7 +164,7 @@ def test_a_name_is_broken_and_fixed_and_an_instance_is_checked(editor: Editor) -
     page = Path(editor.receive("window/showDocument")["uri"].removeprefix("file://"))
     assert "Exclusive" in page.read_text(encoding="utf-8")
 
-    editor.change(LOCK.replace("holders == {}", "true"))
+    editor.change(replaced(LOCK, ("holders == {}", "true")))
     assert list(editor.lenses()) == ["prove", "check"]
     editor.request("shutdown", None)
     assert editor.ask("hover", position=at(5, 14))["code"] == -32600
@@ -183,15 +185,15 @@ def test_requests_about_names_and_format(editor: Editor) -> None:
     (action,) = editor.ask("codeAction", range={"start": at(13, 0), "end": at(13, 0)}, context={"diagnostics": []})
     assert action["command"]["arguments"] == [editor.uri, "small"]
 
-    editor.change(LOCK.replace(" := ", ":=").replace("\n", "\r\n"))
+    editor.change(replaced(LOCK, (" := ", ":="), ("\n", "\r\n")))
     editor.apply(editor.ask("formatting", options={"tabSize": 4, "insertSpaces": True}))
-    assert editor.text == LOCK.replace("\n", "\r\n")
+    assert editor.text == replaced(LOCK, ("\n", "\r\n"))
 
     editor.change(LOCK)
     assert editor.ask("prepareRename", position=at(3, 8)) == {"start": at(3, 6), "end": at(3, 13)}
     assert "already declared" in editor.ask("rename", position=at(3, 8), newName="n")["message"]
     editor.apply(editor.ask("rename", position=at(3, 8), newName="owners")["changes"][editor.uri])
-    assert editor.text == LOCK.replace("holders", "owners")
+    assert editor.text == replaced(LOCK, ("holders", "owners"))
 
     assert editor.change("spec A\nsort \U0001f512 B")[0]["range"] == {"start": at(1, 5), "end": at(1, 7)}
     for text, code in (("\0", "Q0703"), ("", "Q0107"), ("spec A extends lock", "Q0215"), ("spec \ud800", "Q0101")):
@@ -225,7 +227,7 @@ def test_an_extension_follows_the_unsaved_text_of_its_base(editor: Editor, tmp_p
     assert "proved" in editor.message() and len(editor.lenses()) == 3
 
     editor.uri = base
-    editor.change(LOCK.replace("a == b", "a == c"))
+    editor.change(replaced(LOCK, ("a == b", "a == c")))
     found = editor.receive("textDocument/publishDiagnostics", lambda p: p["uri"] == extension and p["diagnostics"])
     assert found["diagnostics"][0]["message"].startswith("lock.quorate:11: unknown name `c`")
     editor.uri = extension
@@ -235,11 +237,11 @@ def test_an_extension_follows_the_unsaved_text_of_its_base(editor: Editor, tmp_p
 @pytest.mark.slow
 def test_a_counterexample_is_sent_to_an_editor_that_shows_reports(tmp_path: Path) -> None:
     with session(tmp_path, showsReports=True) as editor:
-        editor.open("untitled:Untitled-1", LOCK.replace("holders == {}", "true"))
+        editor.open("untitled:Untitled-1", replaced(LOCK, ("holders == {}", "true")))
         editor.click("check")
         assert editor.message().endswith("violated: Exclusive after 2 steps")
         assert "acquire" in editor.receive("quorate/report")["html"]
-        editor.change(LOCK.replace("Node = 2", "allow deadlock"))
+        editor.change(replaced(LOCK, ("Node = 2", "allow deadlock")))
         editor.click("check")
         assert "no verdict: error[Q05" in editor.message()
 
@@ -267,8 +269,10 @@ def test_a_missing_extra_is_explained(monkeypatch: pytest.MonkeyPatch, capsys: p
     assert "Q0730" in capsys.readouterr().err
 
 
-WEAK = LOCK.replace("state holders", "state free: Bool = true\nstate holders").replace(
-    "    require holders == {}\n", "    require free\n    free := false\n"
+WEAK = replaced(
+    LOCK,
+    ("state holders", "state free: Bool = true\nstate holders"),
+    ("    require holders == {}\n", "    require free\n    free := false\n"),
 )
 MARKED = {"start": at(11, 10), "end": at(11, 19)}
 

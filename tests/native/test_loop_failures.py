@@ -12,6 +12,7 @@ from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.verdict import Outcome
 
 from tests.catalogue import THOROUGH
+from tests.edits import replaced
 from tests.explore.exploring import interpreter_of, verdict_of
 
 SPEC = """
@@ -70,7 +71,7 @@ ONLY_CUT = [
 
 
 def spec_with(step: str, first: str, answer: str = "none") -> str:
-    return SPEC.replace("STEP", step).replace("FIRST", first).replace("ANSWER", answer)
+    return replaced(SPEC, ("STEP", step), ("FIRST", first), ("ANSWER", answer))
 
 
 def codes(text: str, name: str = "interpreter") -> list[str]:
@@ -108,7 +109,7 @@ def test_compiled_code_only_disables_the_step_if_each_element_is_defined(step):
 
 @pytest.mark.slow
 def test_the_reduced_search_agrees():
-    text = spec_with(LOOPS[1], "false").replace("reordering", "lossy, duplicating, reordering")
+    text = replaced(spec_with(LOOPS[1], "false"), ("reordering", "lossy, duplicating, reordering"))
     assert codes(text, "reduced") == ["Q0601"]
 
 
@@ -119,7 +120,7 @@ def test_the_sort_of_such_a_loop_is_symmetric():
 
 def test_the_evaluation_for_traces_agrees():
     step = "require [b in Round -> if b <= round then round.next.next > b else the answer] != [b in Round -> true]"
-    text = spec_with(step, "true").replace("Round = 1", "Round = 2")
+    text = replaced(spec_with(step, "true"), ("Round = 1", "Round = 2"))
     interpreter = interpreter_of(text)
     (start,) = interpreter.initial()
     evaluator = NarrowEvaluator(interpreter.instance.worlds[0].domains, reads(interpreter.instance))

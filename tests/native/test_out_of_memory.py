@@ -14,6 +14,7 @@ from quorate.explore.problem import Options
 from quorate.native.engine import explore
 
 from tests.catalogue import THOROUGH
+from tests.edits import replaced
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
 
@@ -94,7 +95,7 @@ COMMANDS = {
     "hash compaction": (WRONG, (*PLAIN, "--hash-compact"), 1),
     "fair runs": (LIVE, PLAIN, 1),
     "disk": (
-        SAFE.replace("Node = 2", "Node = 1\n    check Small"),
+        replaced(SAFE, ("Node = 2", "Node = 1\n    check Small")),
         (*PLAIN, "--disk", "statesNUMBER", "--checkpoint", "0.000001"),
         0,
     ),

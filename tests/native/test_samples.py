@@ -24,6 +24,7 @@ from quorate.support.budget import UNLIMITED
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.effort import counted
 from tests.explore.exploring import first, interpreter_of, spec_of
 from tests.fuzz.planted_reductions import REDUCTION_FAULTS, Fault, planted_reduction
@@ -312,7 +313,9 @@ def fair_runs_of(text: str):
 )
 def test_a_wrong_step_in_the_graph_of_fair_runs_is_found(right, wrong, said, monkeypatch):
     """The compiler gets the changed spec, and the interpreter the right one, or the other way round."""
-    compiled, asked = (RELAY, RELAY.replace(right, wrong)) if not wrong else (RELAY.replace(right, wrong), RELAY)
+    compiled, asked = (
+        (RELAY, replaced(RELAY, (right, wrong))) if not wrong else (replaced(RELAY, (right, wrong)), RELAY)
+    )
     interpreter, generate = interpreter_of(compiled), fair_runs.generate
     monkeypatch.setattr(
         fair_runs, "generate", lambda p, *rest, **more: generate(replace(p, interpreter=interpreter), *rest, **more)
@@ -322,7 +325,7 @@ def test_a_wrong_step_in_the_graph_of_fair_runs_is_found(right, wrong, said, mon
 
 
 def test_a_wrong_formula_in_the_graph_of_fair_runs_is_found(monkeypatch):
-    text, generate = RELAY.replace("seen != {}", "time > 90"), fair_runs.generate
+    text, generate = replaced(RELAY, ("seen != {}", "time > 90")), fair_runs.generate
 
     def all_true(asked, *rest, **more):
         return generate(replace(asked, goals=tuple(replace(g, clauses=()) for g in asked.goals)), *rest, **more)

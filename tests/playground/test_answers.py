@@ -13,6 +13,8 @@ import pytest
 from quorate.playground import answers
 from quorate.support import host
 
+from tests.edits import replaced
+
 COUNTER = """spec Counter
 state n: 0..9 = 0
 action count
@@ -43,7 +45,7 @@ def test_the_answer_names_the_instance_that_was_checked(asked: str, checked: str
 
 
 def test_an_expected_violation_has_the_colour_of_its_trace() -> None:
-    answer = ask("check", COUNTER.replace("expect states 10", "allow deadlock\n    expect violated Small"))
+    answer = ask("check", replaced(COUNTER, ("expect states 10", "allow deadlock\n    expect violated Small")))
     assert answer["line"].startswith("violated as expected") and answer["tone"] == "bad"
 
 
@@ -58,7 +60,7 @@ def test_a_spec_extends_only_files_of_the_request() -> None:
     text = "\nspec Mine extends counter\n"
     assert ask("lint", text, files={"counter.spec": COUNTER})["bases"] == ["counter.spec"]
     assert [mark["source"] for mark in ask("lint", text)["marks"]] == ["Q0214"]
-    (in_base,) = ask("lint", text, files={"counter.spec": COUNTER.replace("n < 8", "m < 8")})["marks"]
+    (in_base,) = ask("lint", text, files={"counter.spec": replaced(COUNTER, ("n < 8", "m < 8"))})["marks"]
     assert in_base["from"][0] == 2
 
 
@@ -74,6 +76,6 @@ def test_proofs_in_a_browser_need_no_threads_or_processes(monkeypatch: pytest.Mo
     monkeypatch.delattr(subprocess, "Popen")
     monkeypatch.delattr(time, "thread_time")
     text = COUNTER[: COUNTER.index("instance")]
-    assert ask("prove", text.replace("n < 9", "n < 7"))["line"] == "holds: proved for every size"
-    refuted = ask("prove", text.replace("n < 8", "n < 2"))
+    assert ask("prove", replaced(text, ("n < 9", "n < 7")))["line"] == "holds: proved for every size"
+    refuted = ask("prove", replaced(text, ("n < 8", "n < 2")))
     assert refuted["counterexample"] and refuted["tone"] != "good"

@@ -20,6 +20,7 @@ from selenium.webdriver.common.keys import Keys
 
 from playground.build import ROOT, build
 from tests.chromium import DESK, PHONE, Window, needs_chromium, start
+from tests.edits import replaced
 
 pytestmark = [pytest.mark.slow, needs_chromium, pytest.mark.skipif(not shutil.which("npm"), reason="no npm")]
 
@@ -181,7 +182,7 @@ def test_the_editor_has_the_highlighting_of_other_editors(page: Visitor) -> None
 
 
 def test_errors_are_marked_and_shown_as_text(page: Visitor) -> None:
-    page.open(COUNTER.replace("n < 2", "wrong < 2  # <img src=x>"))
+    page.open(replaced(COUNTER, ("n < 2", "wrong < 2  # <img src=x>")))
     page.wait(lambda: page.count(".cm-lintRange-error"))
     assert page.text(".cm-lintRange-error") == "wrong"
     assert page.result("#check") == "not checked: the spec has 1 error"
@@ -246,8 +247,8 @@ def test_a_dark_phone_shows_one_view_at_a_time_in_its_whole_width(page: Visitor)
 
 
 def test_a_large_instance_names_its_command_and_can_be_stopped(page: Visitor) -> None:
-    large = PAXOS.replace("Ballot = 2", "Ballot = 3").replace("Acceptor = 3", "Acceptor = 4")
-    page.open(large.replace("states 3921", "states 2135473"))
+    large = replaced(PAXOS, ("Ballot = 2", "Ballot = 3"), ("Acceptor = 3", "Acceptor = 4"))
+    page.open(replaced(large, ("states 3921", "states 2135473")))
     page.click("#check")
     page.wait("progress.textContent.includes('depth')")
     assert "too large" in page.text("#advice")

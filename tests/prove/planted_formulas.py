@@ -13,6 +13,7 @@ from quorate.prove.logic import choices, definedness, evaluate, normal_forms, va
 from quorate.prove.planning import guidance, obligations, quorums, transitions
 from quorate.prove.solver import smtlib
 
+from tests.edits import replaced
 from tests.fuzz.planted import Edit
 
 
@@ -105,7 +106,7 @@ invariant NeverFails
 
 
 def _unused_argument(parameters: str, guard: str) -> Planted:
-    spec = HANDOVER.replace("PARAMETERS", parameters).replace("GUARD", guard)
+    spec = replaced(HANDOVER, ("PARAMETERS", parameters), ("GUARD", guard))
     return fault(spec, _Lowering._after, "if not tests:", "if True:")
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.edits import replaced
 from tests.prove.proving import spec
 from tests.prove.test_instance_modes import explored, inductive
 
@@ -46,7 +47,7 @@ spec S
 constant Backups: Set[101..109]
 define spare = size(Backups)
 state over: Bool = false
-{step.replace("BOUND", bound)}
+{replaced(step, ("BOUND", bound))}
 invariant Within
     not over
 instance i

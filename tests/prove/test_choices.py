@@ -13,6 +13,7 @@ from quorate.prove.solver.grounding import FiniteScope, Grounder
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here, without_cross_check
 from tests.prove.proving import failed, spec, verdict
 
@@ -40,7 +41,7 @@ invariant Claim
 
 
 def test_the_mentions_of_a_max_are_one_term_and_need_no_condition_about_ties():
-    plan = planned(spec(MARKS.replace("CLAIM", "forall n in Node: latest(n, seen[n]) == seen[n]")))
+    plan = planned(spec(replaced(MARKS, ("CLAIM", "forall n in Node: latest(n, seen[n]) == seen[n]"))))
     (kept,) = (o for o in plan.obligations if o.kind == "kept" and o.action == "look")
     script = Writer(plan.vocabulary, Style()).script([(f.name, f.formula) for f in kept.facts], kept.goal)
     assert len(re.findall(r"declare-fun \|choice \w+ 0\|", script.declarations)) == 1
@@ -61,7 +62,7 @@ def test_the_mentions_of_a_max_are_one_term_and_need_no_condition_about_ties():
     ],
 )
 def test_claims_about_greatest_elements(claim, holds):
-    assert (verdict(MARKS.replace("CLAIM", claim)).assurance is Assurance.PROVED) is holds
+    assert (verdict(replaced(MARKS, ("CLAIM", claim))).assurance is Assurance.PROVED) is holds
 
 
 CLOCKS = """spec Clocks
@@ -122,7 +123,7 @@ invariant NotEmpty
 
 @pytest.mark.parametrize(("limit", "failures"), [("3", []), ("2", ["sum_up: line 8 is in range"])])
 def test_each_entry_of_a_map_of_maxima_must_be_in_range(limit, failures):
-    assert failed(verdict(COUNTS.replace("LIMIT", limit))) == failures
+    assert failed(verdict(replaced(COUNTS, ("LIMIT", limit)))) == failures
 
 
 X, Y = (t.var(s.LogicVariable("v", i), t.INT) for i in range(2))
@@ -189,4 +190,4 @@ def test_the_element_that_represents_a_map_keeps_the_bounds_of_its_keys(type_, v
 
 def test_a_map_without_keys_is_validated():
     text = VOTES.format(type="Map[2..N, 0..1]", value="[k in 2..N -> q - 2]")
-    assert verdict(text.replace("size(Node) < 5", "s != {}")).assurance is Assurance.PROVED
+    assert verdict(replaced(text, ("size(Node) < 5", "s != {}"))).assurance is Assurance.PROVED

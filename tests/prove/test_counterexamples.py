@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from quorate.verdict import InductionFailure, show
 
+from tests.edits import replaced
 from tests.prove.proving import failed, verdict
 
 TELLING = """spec Telling
@@ -76,16 +77,16 @@ def first_state(failure):
 
 
 def test_a_lemma_about_all_sets_is_true_of_a_parameter():
-    assert not failed(verdict(ALL_SETS.replace("GUARD", "group != {} and group subset willing")))
+    assert not failed(verdict(replaced(ALL_SETS, ("GUARD", "group != {} and group subset willing"))))
 
 
 def test_a_state_that_violates_a_lemma_about_all_sets_is_no_counterexample():
-    found = verdict(ALL_SETS.replace("GUARD", "group == {} and willing != {}"), timeout=0.2)
+    found = verdict(replaced(ALL_SETS, ("GUARD", "group == {} and willing != {}")), timeout=0.2)
     assert not any(o.failure for o in found.obligations)
 
 
 def test_a_counterexample_satisfies_a_lemma_about_all_sets():
-    text = ALL_SETS.replace("GUARD", "exists a, b in group: a != b").replace("n not in willing", "n in willing")
+    text = replaced(ALL_SETS, ("GUARD", "exists a, b in group: a != b"), ("n not in willing", "n in willing"))
     (broken,) = (o.failure for o in verdict(text).obligations if o.name == "Waiting by start")
     assert broken.sizes == (("Node", "2"),)
     assert first_state(broken)["willing"] == "{n0, n1}"
@@ -107,7 +108,7 @@ lemma Owned
 
 def test_no_premise_is_undefined_in_a_counterexample():
     def counterexample(guard):
-        found = verdict(UNDEFINED.replace("GUARD", guard), timeout=0.2)
+        found = verdict(replaced(UNDEFINED, ("GUARD", guard)), timeout=0.2)
         return next(o.failure for o in found.obligations if o.name == "Unused by use")
 
     assert counterexample("owner == none") is None

@@ -10,6 +10,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import failed, verdict
 
@@ -77,7 +78,7 @@ def test_a_guard_keeps_a_size_below_any_constant() -> None:
 
 
 def test_counting_an_element_twice_is_refuted() -> None:
-    found = verdict(POOL.replace("c not in held and ", "") + CONSERVED)
+    found = verdict(replaced(POOL, ("c not in held and ", "")) + CONSERVED)
     assert failed(found) == [o.name for o in found.obligations if o.failure] == ["Conserved by Server.take"]
 
 

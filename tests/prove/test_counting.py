@@ -11,6 +11,7 @@ from quorate.prove.prove import planned
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec, verdict
 
@@ -71,7 +72,7 @@ def test_true_claim_is_proved(claim: str, assumed: str) -> None:
     [
         (f"most(a, c union {{y}}) and most(b, c union {{x}}) => {MEET}", "true"),
         ("most(c, c)", "true"),
-        ("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE.replace(">", ">=")),
+        ("strong(a) and strong(b) => (a intersect b) minus faulty != {}", replaced(BYZANTINE, (">", ">="))),
         ("size(a) > size(Node) + f", "f >= 0"),  # a threshold without a quorum makes nothing else true
         ("2 * size(a) == size(Node) => 2 * size(a union b) == size(Node)", "true"),
     ],

@@ -11,6 +11,7 @@ from quorate.prove.solver.smtlib import Script
 from quorate.prove.validation.cross_check import FalseProof, _time_limit, cross_check
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
 
@@ -42,7 +43,7 @@ FALSE_PROOFS = {
     "invariant": (COUNTER + "invariant Small\n    x < 4\n", "`Small` was proved, but is violated"),
     "lemma": (COUNTER + "lemma Moved\n    x > 0\n", "`Moved` was proved, but is violated"),
     "step": (COUNTER + "step Early\n    old(x) < 3\n", "`Early` was proved, but is violated"),
-    "range": (COUNTER.replace("x < 5", "x < 6") + "invariant Any\n    x >= 0\n", "undefined or out of range"),
+    "range": (replaced(COUNTER, ("x < 5", "x < 6")) + "invariant Any\n    x >= 0\n", "undefined or out of range"),
     "undefined": ("spec S\nstate x: Bool? = none\ninvariant Some\n    the x or true\n", "but is undefined"),
     "no instance": (JOINING + "invariant One\n    forall a, b in up: a == b\n", r"`default` \(Node = 2\)"),
     "later instance": (JOINING + AT_MOST_TWO + "instance a\n    Node = 1\ninstance b\n    Node = 3\n", "`b`"),

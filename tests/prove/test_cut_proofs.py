@@ -12,6 +12,7 @@ from quorate.prove.solver.finite_scope import FiniteCheck, FiniteUnknown
 from quorate.report.formats.cache import is_answer
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.prove.proving import spec
 
 OPTIONS = ProofOptions(explore=0.0, jobs=1, budget=Budget(shrink=0.0))
@@ -31,7 +32,7 @@ proof Done
     least i, j in todo by cost[i] ORDER cost[j]
     least i, j in todo by cost[i] >= cost[j]
 """
-TRUE, NOT_TOTAL = TWO_ORDERS.replace("ORDER", "<="), TWO_ORDERS.replace("ORDER", "<")
+TRUE, NOT_TOTAL = replaced(TWO_ORDERS, ("ORDER", "<=")), replaced(TWO_ORDERS, ("ORDER", "<"))
 
 
 @pytest.fixture(autouse=True)

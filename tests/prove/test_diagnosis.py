@@ -9,6 +9,7 @@ from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
 CHAIN = """spec Chain
@@ -36,27 +37,27 @@ def failure(text: str, **options: object):
 
 
 def test_a_list_is_blamed_with_all_that_it_lacks():
-    failed, words = failure(CHAIN.replace("GUARD", "false") + "proof B by go from B\n")
+    failed, words = failure(replaced(CHAIN, ("GUARD", "false")) + "proof B by go from B\n")
     assert failed.failure.missing == ("A", "C")
     assert "a premise is missing: the obligation is proved if `from` also names `A`, `C`" in words
 
 
 @pytest.mark.parametrize("named", ["B", "A", "A, B, C"])
 def test_a_list_is_not_blamed_if_the_obligation_fails_with_all_properties(named):
-    failed, words = failure(CHAIN.replace("GUARD", "d") + f"proof B by go from {named}\n")
+    failed, words = failure(replaced(CHAIN, ("GUARD", "d")) + f"proof B by go from {named}\n")
     assert (failed.failure.excluded_by, failed.failure.missing) == ("", ())
     assert "a lemma must exclude the state above" in words and "`from`" not in words
 
 
 def test_a_property_that_rests_on_the_goal_is_not_offered_as_its_premise():
     derived = "lemma D\n    not (a or d)\nproof D from C\nlemma E\n    not d\nproof E from D\n"
-    failed, words = failure(CHAIN.replace("GUARD", "false") + derived)
+    failed, words = failure(replaced(CHAIN, ("GUARD", "false")) + derived)
     assert failed.failure.missing == ()
     assert "no property that `from` could name excludes this state" in words
 
 
 def test_an_explicit_lemma_that_a_step_needs_is_named():
-    failed, _ = failure(CHAIN.replace("GUARD", "false").replace("lemma C", "explicit lemma C"))
+    failed, _ = failure(replaced(CHAIN, ("GUARD", "false"), ("lemma C", "explicit lemma C")))
     assert failed.failure.missing == ("C",)
 
 
@@ -90,7 +91,7 @@ lemma Goal
     forall b in Node: exists n in Node: n in blue or b != b
 proof Goal from Other, Shy
 """
-    found = diagnosis(text, text.replace("Other, Shy", "Other, Shy(b)"))
+    found = diagnosis(text, replaced(text, ("Other, Shy", "Other, Shy(b)")))
     assert (found.cause, found.idle, found.runaway) == ("instances", ("Other", "Shy"), ())
     assert found.advice.startswith("`from Other(n), Shy(a)`")
 
@@ -123,7 +124,7 @@ lemma Goal
     forall a, b in red: exists c in knows[a], d in blue: c in knows[b]
 proof Goal from Wild, Shy
 """
-    found = diagnosis(text, text.replace("Wild, Shy", "Wild(a, b), Shy(a)"))
+    found = diagnosis(text, replaced(text, ("Wild, Shy", "Wild(a, b), Shy(a)")))
     assert found.cause == "work" and found.runaway[0][0] == "Wild" and found.runaway[0][1] > 500
     assert found.advice.startswith("`from Wild(a, b)`")
 

@@ -15,6 +15,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.verdict import Assurance, Status, Verdict, show
 
+from tests.edits import replaced
 from tests.prove.proving import SPECS, spec, verdict
 
 DUEL = """
@@ -54,17 +55,17 @@ proof Finishes
     decreases {t in T | x < t <= last}
 """
 
-BY_PARAMETER = DUEL.replace("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)").replace(
-    "pick b in Ballot where", "require"
+BY_PARAMETER = replaced(
+    DUEL, ("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)"), ("pick b in Ballot where", "require")
 )
 
 REJECTED = {
     "pick": (DUEL, "may be infinite, since Ballot has no end; bound `b`"),
     "parameter": (BY_PARAMETER, "since Ballot has no end"),
-    "no zero": (DUEL.replace(" from zero", "").replace("Ballot = zero", "Ballot = any"), "since Ballot has no end"),
-    "least": (DUEL.replace("pick b in Ballot where", "let b = min b in Ballot where"), "since Ballot has no end"),
-    "next": (CLOCK.replace(" <= last", ""), "since T has no end"),
-    "max": (CLOCK.replace("last", "(max u in T)"), "`max` in line 12 may have no value"),
+    "no zero": (replaced(DUEL, (" from zero", ""), ("Ballot = zero", "Ballot = any")), "since Ballot has no end"),
+    "least": (replaced(DUEL, ("pick b in Ballot where", "let b = min b in Ballot where")), "since Ballot has no end"),
+    "next": (replaced(CLOCK, (" <= last", "")), "since T has no end"),
+    "max": (replaced(CLOCK, ("last", "(max u in T)")), "`max` in line 12 may have no value"),
     "max in a definition": (CLOCK + "define last = max u in T where u >= x\n", "`max` in line 13"),
     "max in the state": (CLOCK + "state last: T = max u in T\n", "`max` in line 13"),
     "assumed end": (
@@ -77,12 +78,12 @@ REJECTED = {
     ),
     "end at the start": (CLOCK + "state last: T = any\ninitially not exists t in T: last < t\n", "T has an end"),
     "end in the property": (
-        CLOCK.replace("    eventually", "    assuming {t in T | t > last} == {}\n    eventually")
+        replaced(CLOCK, ("    eventually", "    assuming {t in T | t > last} == {}\n    eventually"))
         + "constant last: T\n",
         "T has an end",
     ),
     "end by an invariant": (
-        CLOCK.replace("    eventually", "    assuming forall t in T: t in seen\n    eventually")
+        replaced(CLOCK, ("    eventually", "    assuming forall t in T: t in seen\n    eventually"))
         + "constant last: T\nstate seen: Set[T] = {}\nlemma Below\n    forall t in seen: t <= last\n",
         "T has an end",
     ),
@@ -98,9 +99,9 @@ def test_a_proof_cannot_use_the_end_of_an_order(text: str, reason: str) -> None:
 
 
 def test_a_last_ballot_can_be_assumed() -> None:
-    text = DUEL.replace("b > highest}", "highest < b <= last}") + "constant last: Ballot\n"
+    text = replaced(DUEL, ("b > highest}", "highest < b <= last}")) + "constant last: Ballot\n"
     assert verdict(text).assurance is Assurance.INCONCLUSIVE
-    assumed = text.replace("liveness Chosen\n", "liveness Chosen\n    assuming highest <= last\n")
+    assumed = replaced(text, ("liveness Chosen\n", "liveness Chosen\n    assuming highest <= last\n"))
     assert verdict(assumed).assurance is Assurance.PROVED
 
 
@@ -113,7 +114,7 @@ def test_a_last_ballot_can_be_assumed() -> None:
     ],
 )
 def test_a_premise_that_needs_a_last_element_is_called_vacuous(clause: str, is_vacuous: bool) -> None:
-    text = CLOCK.replace("eventually done", clause).replace("{t in T | x < t <= last}", "{b in Bool | not done}")
+    text = replaced(CLOCK, ("eventually done", clause), ("{t in T | x < t <= last}", "{b in Bool | not done}"))
     found = verdict(text + "    while true\naction finish\n    fair\n    done := true\n")
     assert found.assurance is Assurance.PROVED
     expected = [("vacuous: its premise is never true unless T has an end", True)] * is_vacuous
@@ -215,9 +216,13 @@ lemma HasEnd
     ends
 proof HasEnd from Named(max u in T)
 """
-STATED = LAST_TERM.replace("\n    ends\n", "\n    exists t in T: forall u in T: u <= t\n").replace(
-    "Named\n    forall t in T: (forall u in T: u <= t) => ends",
-    "Named\n    forall t in T: (forall u in T: u <= t) => exists m in T: forall u in T: u <= m",
+STATED = replaced(
+    LAST_TERM,
+    ("\n    ends\n", "\n    exists t in T: forall u in T: u <= t\n"),
+    (
+        "Named\n    forall t in T: (forall u in T: u <= t) => ends",
+        "Named\n    forall t in T: (forall u in T: u <= t) => exists m in T: forall u in T: u <= m",
+    ),
 )
 FINISHES = "liveness Finishes\n    eventually done\nproof Finishes\n    decreases {b in Bool | not done}\n"
 
@@ -243,7 +248,7 @@ def test_the_encoding_as_integers_has_an_end_only_without_liveness() -> None:
     ],
 )
 def test_assumptions_about_all_elements_are_allowed(assumed: str, is_known: bool) -> None:
-    text = CLOCK.replace("eventually done", "eventually x >= last").replace("x < t <=", "x <= t <=")
+    text = replaced(CLOCK, ("eventually done", "eventually x >= last"), ("x < t <=", "x <= t <="))
     found = verdict(f"{text}constant last: T\nconstant f: Map[T, T]\nassume A\n    {assumed}\n")
     assert found.assurance is Assurance.PROVED
     assert any("not known whether the assumptions allow" in note for note in found.notes) is not is_known
@@ -257,8 +262,11 @@ def rows(found: Verdict) -> dict[str, str]:
     "text",
     [
         LAST_TERM,
-        LAST_TERM.replace("Named(max u in T)", "Named(top)") + "define top = max u in T where u >= x\n",
-        (LAST_TERM.replace("lemma HasEnd", "explicit lemma HasEnd") + "lemma Copy\n    ends\nproof Copy from HasEnd\n"),
+        replaced(LAST_TERM, ("Named(max u in T)", "Named(top)")) + "define top = max u in T where u >= x\n",
+        (
+            replaced(LAST_TERM, ("lemma HasEnd", "explicit lemma HasEnd"))
+            + "lemma Copy\n    ends\nproof Copy from HasEnd\n"
+        ),
     ],
     ids=["hint", "definition", "other lemma"],
 )
@@ -269,13 +277,13 @@ def test_liveness_cannot_rest_on_a_lemma_about_finite_orders(text: str) -> None:
 
 
 def test_a_lemma_about_finite_orders_does_not_hinder_other_proofs() -> None:
-    text = LAST_TERM.replace("require ends", "require not done")
+    text = replaced(LAST_TERM, ("require ends", "require not done"))
     assert verdict(text + FINISHES).assurance is Assurance.PROVED
 
 
 @pytest.mark.slow
 def test_a_step_past_the_last_element_is_no_progress() -> None:
-    text = STATED.replace("    fair\n", "").replace("    x := t.next", "    fair\n    x := t.next")
+    text = replaced(STATED, ("    fair\n", ""), ("    x := t.next", "    fair\n    x := t.next"))
     assert rows(verdict(text + FINISHES))["Finishes"].startswith("it depends on HasEnd")
 
 
@@ -289,7 +297,7 @@ STEPS = LAST_TERM.partition("explicit")[0]
 
 
 def test_liveness_cannot_inherit_a_lemma_about_finite_orders(tmp_path: Path) -> None:
-    found = rows(refining(tmp_path, LAST_TERM.replace("lemma HasEnd", "invariant HasEnd"), STEPS))
+    found = rows(refining(tmp_path, replaced(LAST_TERM, ("lemma HasEnd", "invariant HasEnd")), STEPS))
     assert found["R.HasEnd"] == "proved" and "needs finitely many elements of T" in found["Finishes"]
 
 
@@ -333,7 +341,7 @@ def test_the_last_node_disables_a_step_that_needs_the_next_one(peer, status):
 
 
 def test_an_order_that_forms_quorums_ends_too():
-    text = CLOCK.replace("x < t <= last", "x < t and t in q") + "quorum Q of T\nconstant q: Q\n"
+    text = replaced(CLOCK, ("x < t <= last", "x < t and t in q")) + "quorum Q of T\nconstant q: Q\n"
     assert verdict(text).properties[-1].status is not Status.HOLDS
 
 
@@ -343,7 +351,7 @@ def test_ghost_code_does_not_make_an_order_end():
 
 @pytest.mark.parametrize("domain", ["{self.next}", "self..self.next"])
 def test_the_last_node_disables_a_step_whose_parameter_needs_the_next_one(domain):
-    text = RING.format("self").replace("action go", f"action go(other in {domain})")
+    text = replaced(RING.format("self"), ("action go", f"action go(other in {domain})"))
     assert [each.status for each in verdict(text).properties] == [Status.UNKNOWN]
 
 

@@ -11,6 +11,7 @@ from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
 POKED = """spec Poked
@@ -33,14 +34,14 @@ def words(found) -> str:
 
 
 def test_a_property_that_needs_more_elements_to_be_false_is_violated() -> None:
-    found = verdict(POKED.replace("GUARD", "a != b"))
+    found = verdict(replaced(POKED, ("GUARD", "a != b")))
     assert found.assurance is Assurance.VIOLATED
     assert len(found.violations[0].trace.steps) == 2
     assert "a run with Node 2 violates the property" in words(found)
 
 
 def test_a_missing_lemma_is_not_stated_as_a_fact() -> None:
-    found = verdict(POKED.replace("GUARD", "a in poked"))
+    found = verdict(replaced(POKED, ("GUARD", "a in poked")))
     assert found.assurance is Assurance.INCONCLUSIVE
     assert "nor one with Node 4: a lemma must exclude the state above, or the property is false" in words(found)
 
@@ -48,7 +49,7 @@ def test_a_missing_lemma_is_not_stated_as_a_fact() -> None:
 @pytest.mark.slow
 def test_a_failed_proof_with_many_properties_fits_on_a_screen() -> None:
     lemmas = "".join(f"invariant Same{i}\n    broken == {{}}\nproof Same{i}\n    from Clean\n" for i in range(40))
-    found = verdict(POKED.replace("GUARD", "a != b") + lemmas)
+    found = verdict(replaced(POKED, ("GUARD", "a != b")) + lemmas)
     short, full = (proof.report(found, Style(), View(full)) for full in (False, True))
     assert len(short.splitlines()) <= 40 and "40 properties" in short and "Proof dependencies" not in short
     assert "Same39" in full and "Proof dependencies" in full
@@ -63,6 +64,6 @@ def test_bounded_model_checking_reports_the_depth_that_it_reached(monkeypatch) -
         extend(unrolling)
 
     monkeypatch.setattr(bounded_check.Unrolling, "extend", three_steps)
-    read = spec(POKED.replace("GUARD", "a in poked") + "instance two\n    Node = 2\n")
+    read = spec(replaced(POKED, ("GUARD", "a in poked")) + "instance two\n    Node = 2\n")
     found = check(read, read.instances[0], Options(depth=500), engine=bounded_check.ENGINE)
     assert (found.cut, found.census.depth) == ("time", 3)

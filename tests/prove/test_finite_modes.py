@@ -16,6 +16,7 @@ from quorate.prove.prove import for_proof
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.catalogue import one_in
+from tests.edits import replaced
 from tests.mutants import MUTANTS, load_mutant
 from tests.prove.proving import SPECS, spec
 
@@ -109,7 +110,7 @@ def test_induction_with_greater_k_proves_more() -> None:
 
 
 def test_induction_reports_violation_in_the_base_case() -> None:
-    counter = spec(COUNTER.replace("x != 6", "x != 2"))
+    counter = spec(replaced(COUNTER, ("x != 6", "x != 2")))
     found = prove_instance(counter, counter.instances[0], 2, 10.0)
     assert found.assurance is Assurance.VIOLATED
     assert found.properties[0].trace is not None and len(found.properties[0].trace.steps) == 1

@@ -11,6 +11,7 @@ from quorate.prove.planning.obligations import Obligation, plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.prove.proving import failed, spec, verdict
 
 CHAIN = """spec Chain
@@ -108,7 +109,7 @@ def test_a_counterexample_uses_the_body_of_a_folded_definition() -> None:
 
 def test_only_the_instances_are_given() -> None:
     text = CHAIN + "lemma Two\n    forall t, u in Term: t in done => t in done\nproof Two from Step(u), Step(zero)\n"
-    o = obligation(text.replace("=> t in done\nproof", "=> u in done\nproof"), "Two from Step")
+    o = obligation(replaced(text, ("=> t in done\nproof", "=> u in done\nproof")), "Two from Step")
     assert [fact.name for fact in o.hypotheses] == ["Step(u)", "Step(zero)"]
     assert not any(fact.formula.quantified for fact in o.hypotheses)
     assert o.unguided is not None and [fact.name for fact in o.unguided.hypotheses] == ["Step"]
@@ -245,7 +246,7 @@ def test_a_clause_is_not_defined_because_of_what_follows_from_it() -> None:
 def test_a_refinement_needs_no_image_for_the_assertions_of_its_abstract_spec(mapping: str, tmp_path: Path) -> None:
     ghost = "ghost ghost_done: Set[Term] = {zero}\nafter finish(t)\n    ghost_done := done\n    assert In: t in done\n"
     (tmp_path / "chain.spec").write_text(CHAIN + ghost)
-    text = CHAIN.replace("lemma Step", "invariant Own") + "refinement R of chain\n    flag = flag\n" + mapping
+    text = replaced(CHAIN, ("lemma Step", "invariant Own")) + "refinement R of chain\n    flag = flag\n" + mapping
     names = {p.name for p in spec(text, str(tmp_path / "concrete.spec")).properties}
     assert names == {"Own", "R", "R.initially", "R.Step"}
 

@@ -13,6 +13,7 @@ from quorate.prove.prove import for_proof, prove
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.refinement.pairs import checked, loaded, violated
 from tests.refinement.test_refinement_proofs import OPTIONS, proof, proved
 
@@ -69,12 +70,12 @@ FINISH = """
 """
 RANKING = "    proof Ends\n        decreases {b in Bool | not done}\n"
 ENDS = "    liveness Ends\n        eventually done\n"
-FOR_SOME = FINISH + ENDS.replace("eventually", "forall n in {the c}: eventually") + RANKING
+FOR_SOME = FINISH + replaced(ENDS, ("eventually", "forall n in {the c}: eventually")) + RANKING
 OTHER_STEP = (
     FINISH + "    action other(n in Node)\n        fair where the c == n\n        done := true\n" + ENDS + RANKING
 )
 STRONG = (
-    FINISH.replace("fair", "strongly fair")
+    replaced(FINISH, ("fair", "strongly fair"))
     + ENDS
     + "    liveness Always\n        true leads to true\n    proof Always\n        decreases {b in Bool | false}\n"
     + "    proof Ends\n        by strong finish(the c) from Always\n"
@@ -126,7 +127,7 @@ def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_elem
         proof Ends
             decreases {b in Bool | not done}
     """
-    assert proved(proof(text.replace("FIRST", first), options=replace(OPTIONS, timeout=0.3))) == {"Flat", "Mention"}
+    assert proved(proof(replaced(text, ("FIRST", first)), options=replace(OPTIONS, timeout=0.3))) == {"Flat", "Mention"}
 
 
 @pytest.mark.parametrize("mention", ["define unused = size(Ballot)", "reachable Many\n            size(Ballot) > 2"])
@@ -234,13 +235,13 @@ def test_a_limit_on_messages_in_transit_does_not_limit_the_sent_ones():
             Node = 1
             messages <= 1
     """
-    assert [inductive(text.replace("MOST", most)) for most in "13"] == [False, True]
+    assert [inductive(replaced(text, ("MOST", most))) for most in "13"] == [False, True]
 
 
 def test_a_ghost_that_no_property_reads_must_stay_in_its_range():
     text = f"{FLIP}    ghost g: 0..1 = 0\n    after flip\n        g := NEXT\n    invariant I\n        b or not b\n"
     text += "    instance i\n        allow deadlock\n"
-    assert [inductive(text.replace("NEXT", value)) for value in ("g + 1", "1 - g")] == [False, True]
+    assert [inductive(replaced(text, ("NEXT", value))) for value in ("g + 1", "1 - g")] == [False, True]
 
 
 GHOST_START = f"""    sort Node

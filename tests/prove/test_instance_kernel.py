@@ -17,6 +17,7 @@ from quorate.prove.planning.transitions import transition
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec
 
@@ -35,11 +36,11 @@ invariant Q
     x <= 1
 instance i
 """
-TRUE = COUNTER.replace("require x < 3", "require x < 1")
-UNDEFINED = TRUE.replace("x := 0", "x := x - 1")
-FALSE_AT_FIRST = TRUE.replace("= 0\naction", "= 3\naction")
+TRUE = replaced(COUNTER, ("require x < 3", "require x < 1"))
+UNDEFINED = replaced(TRUE, ("x := 0", "x := x - 1"))
+FALSE_AT_FIRST = replaced(TRUE, ("= 0\naction", "= 3\naction"))
 CUT_OFF = COUNTER + "    constraint x < 2\n"
-PICKED = TRUE.replace("x := 0", "pick k in {0, 50}\n        x := if k == 50 then 3 else 0")
+PICKED = replaced(TRUE, ("x := 0", "pick k in {0, 50}\n        x := if k == 50 then 3 else 0"))
 
 
 def proof(text, k=1):
@@ -129,4 +130,4 @@ def test_solver_supplies_a_state_for_a_narrow_path():
     narrow = (
         "state y: 0..40 = 0\nstate z: 0..40 = 0\naction rare\n    require y * z == 23 * 23\n    x := 1\ninvariant P"
     )
-    assert proof(TRUE.replace("invariant P", narrow)).validation.untested == ()
+    assert proof(replaced(TRUE, ("invariant P", narrow))).validation.untested == ()

@@ -19,6 +19,7 @@ from quorate.prove.solver.smtlib import Script
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.refinement.pairs import loaded
 from tests.refinement.test_refinement_proofs import OPTIONS, proof, proved
@@ -316,7 +317,7 @@ def test_an_abstract_property_cannot_be_named_initially(kind):
 
 @pytest.mark.parametrize("name", ["definedness", "counting"])
 def test_a_property_may_have_a_name_that_the_prover_uses(name):
-    text = STORE + NEWEST.replace("NewestIsHeld", name) + "    action reset(n in Node)\n"
+    text = STORE + replaced(NEWEST, ("NewestIsHeld", name)) + "    action reset(n in Node)\n"
     assert proof(text + "        holds[n] := {max w in holds[n]}\n").assurance is Assurance.PROVED
 
 
@@ -347,8 +348,8 @@ def test_the_size_of_an_enum_is_known():
         invariant Bounded
             used <= size(Colour)
     """)
-    assert proof(text.replace("LIMIT", "3")).assurance is Assurance.PROVED
-    assert proof(text.replace("LIMIT", "4")).assurance is Assurance.VIOLATED
+    assert proof(replaced(text, ("LIMIT", "3"))).assurance is Assurance.PROVED
+    assert proof(replaced(text, ("LIMIT", "4"))).assurance is Assurance.VIOLATED
 
 
 def test_a_hint_for_a_refused_step_is_ignored():

@@ -12,6 +12,7 @@ from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.prove.fair_runs import Runs
 from tests.prove.proving import SPECS, failed, spec, verdict, without_lemma
 from tests.prove.random_rankings import Generator
@@ -45,7 +46,7 @@ def why(text: str, name: str) -> str:
 @pytest.mark.parametrize("step", ["enter", "leave"])
 def test_proof_fails_without_fairness(step: str) -> None:
     """`quorate ci` proves the spec as it is."""
-    found = verdict(TICKET_LOCK.replace(f"fair {step}\n", ""), timeout=2.0)
+    found = verdict(replaced(TICKET_LOCK, (f"fair {step}\n", "")), timeout=2.0)
     assert failed(found) == ["EveryoneEnters: a fair step is enabled and makes the ranking smaller"]
 
 
@@ -105,8 +106,8 @@ proof KnowledgeIsSaid
     decreases {x in {m} | not exists s in sent Say: s.from == x and s.known[n]}
 """
     assert verdict(text).assurance is Assurance.PROVED
-    assert failed(verdict(text.replace("        fair\n", ""), timeout=1.0))
-    assert failed(verdict(text.replace("Say(known)", "Say([x in Node -> false])"), timeout=1.0))
+    assert failed(verdict(replaced(text, ("        fair\n", "")), timeout=1.0))
+    assert failed(verdict(replaced(text, ("Say(known)", "Say([x in Node -> false])")), timeout=1.0))
 
 
 def test_assumptions_that_are_never_true_prove_nothing() -> None:
@@ -159,8 +160,7 @@ def test_lock_needs_strong_fairness() -> None:
     ],
 )
 def test_other_property_must_show_that_the_step_is_enabled(old: str, new: str, reason: str) -> None:
-    assert old in SPIN_LOCK
-    assert reason in why(SPIN_LOCK.replace(old, new), "EveryoneEnters")
+    assert reason in why(replaced(SPIN_LOCK, (old, new)), "EveryoneEnters")
 
 
 # --- reports
@@ -178,8 +178,8 @@ def test_counterexample_shows_the_missing_lemma() -> None:
 
 def test_step_that_writes_what_the_ranking_reads_must_make_it_smaller() -> None:
     """In the counterexample, the step reaches the goal, but the set is already empty."""
-    text = LAMP.replace("action", "state warm: Bool = false\naction").replace(
-        "on := true", "on := true\n    warm := true"
+    text = replaced(
+        LAMP, ("action", "state warm: Bool = false\naction"), ("on := true", "on := true\n    warm := true")
     )
     text += "liveness GoesOn\n    eventually on\nproof GoesOn\n    decreases {b in Bool | b and not warm}\n"
     (broken,) = [o for o in verdict(text).obligations if o.failure is not None]
@@ -187,7 +187,7 @@ def test_step_that_writes_what_the_ranking_reads_must_make_it_smaller() -> None:
 
 
 def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
-    text = TICKET_LOCK.replace(" and ticket[q] == now_serving", "")
+    text = replaced(TICKET_LOCK, (" and ticket[q] == now_serving", ""))
     (broken,) = [o for o in verdict(text).obligations if o.failure is not None]
     assert (broken.kind, broken.action) == ("ranking", "draw")
     assert broken.failure is not None

@@ -5,10 +5,11 @@ from __future__ import annotations
 import pytest
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.prove.proving import SPECS, failed, verdict
 
 LOCK = (SPECS / "spin_lock.spec").read_text(encoding="ascii").partition("\nliveness")[0]
-WEAK_LOCK = LOCK.replace("strongly fair", "fair")
+WEAK_LOCK = replaced(LOCK, ("strongly fair", "fair"))
 
 FALSE = {
     "a weakly fair lock can starve a process": ("set 2 does not grow by arrive", WEAK_LOCK + """

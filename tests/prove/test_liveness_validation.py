@@ -13,6 +13,7 @@ from quorate.prove.prove import planned
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import validate
 
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 from tests.prove.random_rankings import Generator
 from tests.prove.test_liveness_soundness import FALSE
@@ -62,7 +63,7 @@ proof Rests
     by strong rest(n) from Wakes
     decreases awake
 """
-PARTIAL = STABLE.replace("always calm", "always turn[max n in todo by turn[n]] == zero")
+PARTIAL = replaced(STABLE, ("always calm", "always turn[max n in todo by turn[n]] == zero"))
 COUNTED = """
 spec Counted
 record Job(size: 0..3, rest: 0..3?)
@@ -77,7 +78,7 @@ liveness Done
 proof Done
     decreases {n in 0..x | n > 0}, jobs
 """
-ONE_STEP = WEAK.replace("    strongly fair\n", "")
+ONE_STEP = replaced(WEAK, ("    strongly fair\n", ""))
 
 
 def instead(owner, name, change):

@@ -26,6 +26,7 @@ from quorate.prove.solver.results import Discharged
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.processes import ends, runs
 from tests.prove.proving import SPECS, failed, spec, verdict, without_lemma
 
@@ -302,7 +303,8 @@ reachable Moved
 
 def test_proofs_use_a_monotonic_message_set() -> None:
     found = verdict(
-        """
+        replaced(
+            """
 spec Channel
 sort Node
 message Ping(n: Node)
@@ -319,7 +321,10 @@ invariant SentBeforeGot
     forall n in Node: n.got => exists m in Node: sent Ping(n) from m to n
 reachable Got
     exists n in Node: n.got
-""".replace("message Ping(n: Node)", "message Ping(n: Node) from Node to Node").replace("message Unused\n", "")
+""",
+            ("message Ping(n: Node)", "message Ping(n: Node) from Node to Node"),
+            ("message Unused\n", ""),
+        )
     )
     assert failed(found) == []
     assert any("set of all sent messages" in note for note in found.notes)
@@ -381,7 +386,7 @@ def test_cached_proof_counts_only_for_the_same_text(tmp_path: Path, monkeypatch:
     text = COUNTER.format(guard="N")
     assert run(text) > 0 and run(text) == 0
     assert run("# a line more\n" + text) == 0, "the text for the solver should not depend on line numbers"
-    edited = text.replace("x <= N\n", "x <= N + 1\n")
+    edited = replaced(text, ("x <= N\n", "x <= N + 1\n"))
     assert run(edited) > 0 and run(edited) == 0
     monkeypatch.setattr("quorate.prove.solver.cache.program_digest", lambda: "another")
     assert run(text) > 0 and run(text) == 0
@@ -435,7 +440,7 @@ def test_suggested_lemma_is_true_and_completes_the_proof() -> None:
     proposed = [s for o in found.obligations if o.failure is not None for s in o.failure.suggestions]
     assert proposed
     clauses = "".join(f"    {line}\n" for line in proposed)
-    strengthened = without_lemma(text, lost).replace("proof Agreement", f"lemma {lost}\n{clauses}\nproof Agreement")
+    strengthened = replaced(without_lemma(text, lost), ("proof Agreement", f"lemma {lost}\n{clauses}\nproof Agreement"))
     assert verdict(strengthened).assurance is Assurance.PROVED
 
 
@@ -598,6 +603,6 @@ def test_a_lemma_is_unused_only_in_the_spec_that_declares_it(tmp_path: Path) -> 
 
 
 def test_no_lemma_is_unused_while_a_liveness_property_has_no_proof() -> None:
-    text = COUNTER.format(guard="N").replace("action up", "action up\n    fair")
+    text = replaced(COUNTER.format(guard="N"), ("action up", "action up\n    fair"))
     graph = prove(spec(text + "lemma Later\n    x == x\nliveness Full\n    eventually x == N\n"), ProofOptions()).graph
     assert graph is not None and not graph.unused

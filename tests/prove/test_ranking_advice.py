@@ -9,6 +9,7 @@ from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
 from quorate.prove.solver.budget import Budget
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.prove.proving import SPECS, spec, verdict, without_lemma
 
 PATIENT = 600.0
@@ -31,7 +32,7 @@ def test_a_ranking_that_only_needs_a_lemma_gets_no_advice() -> None:
 
 
 def test_a_set_that_grows_in_a_reachable_state_is_named() -> None:
-    fault, _ = advice(TICKET_LOCK.replace(" and ticket[q] == now_serving", ""))
+    fault, _ = advice(replaced(TICKET_LOCK, (" and ticket[q] == now_serving", "")))
     assert "instance three, `draw` makes `{q in Process | phase[q] == waiting}` larger" in fault
 
 
@@ -42,7 +43,7 @@ def test_an_incomplete_ranking_is_continued() -> None:
 
 
 def test_no_ranking_is_suggested_for_a_false_property() -> None:
-    assert advice(TICKET_LOCK.replace("fair leave\n", ""))[1] == ""
+    assert advice(replaced(TICKET_LOCK, ("fair leave\n", "")))[1] == ""
 
 
 @pytest.mark.slow

@@ -13,6 +13,7 @@ from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
 WEAK = """spec Weak
@@ -70,7 +71,7 @@ def test_an_undecided_obligation_is_tried_again_with_more_work_another_seed_or_o
     assert again.recalled and (again.message, again.diagnosis) == (first.message, first.diagnosis)
     assert not failure(HARD, timeout=0.15).recalled
     assert not failure(HARD, timeout=0.1, seed=1).recalled
-    assert not failure(HARD.replace("] > rank", "] < rank"), timeout=0.1).recalled
+    assert not failure(replaced(HARD, ("] > rank", "] < rank")), timeout=0.1).recalled
 
 
 @pytest.mark.parametrize("cut", ["no portfolio", "interrupt", "lost solver"])

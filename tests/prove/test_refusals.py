@@ -9,6 +9,7 @@ from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.prove.proving import verdict
 
 VOTES = """\
@@ -98,12 +99,12 @@ def test_a_proof_without_an_assumption_is_not_complete() -> None:
 
 def test_it_is_an_error_if_no_property_is_left() -> None:
     with pytest.raises(SpecError) as error:
-        verdict(VOTES.replace("yes subset asked", "not done") + FINISH)
+        verdict(replaced(VOTES, ("yes subset asked", "not done")) + FINISH)
     assert [(d.code, d.message) for d in error.value.diagnostics] == [("Q0902", SIZE)]
 
 
 def test_initial_conditions_are_hypotheses() -> None:
-    start = VOTES.replace("= {}", "= any")
+    start = replaced(VOTES, ("= {}", "= any"))
     assert verdict(start).assurance is Assurance.VIOLATED
     assert verdict(start + "initially yes subset asked\n").assurance is Assurance.PROVED
     assert "vacuous" in verdict(start + "initially yes subset asked and done\n").reason

@@ -10,6 +10,7 @@ from quorate.prove.prove import planned
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
 
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
 # `Clean` follows from `Calm`, which is false.
@@ -63,7 +64,7 @@ def test_a_part_and_the_whole_do_not_share_a_cached_verdict(tmp_path, capsys):
         code = run(["prove", str(tmp_path / "poked.spec"), "--jobs", "1", "--json", *options])
         return code, json.loads(capsys.readouterr().out)["verdicts"][0]["assurance"]
 
-    true = POKED.replace("    poked := ", "    require n in poked\n    poked := ")
+    true = replaced(POKED, ("    poked := ", "    require n in poked\n    poked := "))
     assert answer(POKED, "--only", "Clean") == (0, "selected")
     assert answer(POKED, "--only", "Calm") == (1, "violated")
     assert answer(POKED) == (1, "violated")

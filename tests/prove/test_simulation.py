@@ -18,6 +18,7 @@ from quorate.prove.validation.simulation import validate_network
 from quorate.verdict import Assurance
 
 from tests.catalogue import PROTOCOLS, THOROUGH, loaded, seeds
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.planted_formulas import fault
 from tests.prove.proving import spec, verdict
@@ -63,11 +64,11 @@ role Node
 
 
 def late(network, *step):
-    return LATE.replace("NETWORK", network).replace("STEP", "\n        ".join(step))
+    return replaced(LATE, ("NETWORK", network), ("STEP", "\n        ".join(step)))
 
 
 def ping(network, more="", sync=""):
-    return PING.replace("NETWORK", network).replace(" SYNC", sync) + more
+    return replaced(PING, ("NETWORK", network), (" SYNC", sync)) + more
 
 
 def start(field):

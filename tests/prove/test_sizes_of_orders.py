@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.verdict import Assurance, Status
 
+from tests.edits import replaced
 from tests.prove.proving import verdict
 
 JOURNAL = """
@@ -28,7 +29,7 @@ liveness Served
 
 
 def assuming(condition: str) -> str:
-    return JOURNAL.replace("liveness Served\n", f"liveness Served\n    assuming {condition}\n")
+    return replaced(JOURNAL, ("liveness Served\n", f"liveness Served\n    assuming {condition}\n"))
 
 
 ENDS = {

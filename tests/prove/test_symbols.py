@@ -14,6 +14,7 @@ from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.prove.proving import verdict
 
 WORDS = ["x", "x0", "0", "1", "", "goal", "abs", "Int", "flag", "x 1", "x+1", "x%201", "x.f", "x .f", "|", "\\", "é\n"]
@@ -146,11 +147,11 @@ invariant AtMostKey
 
 @pytest.mark.parametrize(("text", "word", "steps"), [(CAPTURE, "x0", 2), (SPOILED, "goal", 1)], ids=["x0", "goal"])
 def test_a_name_that_the_prover_uses_does_not_make_a_false_property_provable(text: str, word: str, steps: int) -> None:
-    found = verdict(text.replace("NAME", word), explore=1.0)
+    found = verdict(replaced(text, ("NAME", word)), explore=1.0)
     assert found.assurance is Assurance.VIOLATED
     assert [len(p.trace.steps) for p in found.properties if p.trace] == [steps]
 
 
 @pytest.mark.parametrize("word", ["abs", "div", "distinct", "select"])
 def test_a_variable_can_have_the_name_of_a_function_of_the_solver(word: str) -> None:
-    assert verdict(BOUNDED.replace("NAME", word)).assurance is Assurance.PROVED
+    assert verdict(replaced(BOUNDED, ("NAME", word))).assurance is Assurance.PROVED

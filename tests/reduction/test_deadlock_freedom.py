@@ -14,6 +14,7 @@ from quorate.reduction.enabling import enabling_conditions
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
+from tests.edits import replaced
 from tests.fuzz.campaign import KINDS, Campaign
 from tests.portfolio.portfolios import in_turns, late
 
@@ -89,10 +90,10 @@ def status(text):
     ("text", "expected"),
     [
         (ECHO, (None, Outcome.PASSED)),
-        (ECHO.replace("instance", ENDED), (Status.HOLDS, Outcome.PASSED)),
+        (replaced(ECHO, ("instance", ENDED)), (Status.HOLDS, Outcome.PASSED)),
         (ALONE, (Status.HOLDS, Outcome.PASSED)),
-        (ALONE.replace("Node = 2", "Node = 1"), (Status.UNKNOWN, Outcome.UNKNOWN)),
-        (ALONE.replace("duplicating, ", ""), (Status.UNKNOWN, Outcome.UNKNOWN)),
+        (replaced(ALONE, ("Node = 2", "Node = 1")), (Status.UNKNOWN, Outcome.UNKNOWN)),
+        (replaced(ALONE, ("duplicating, ", "")), (Status.UNKNOWN, Outcome.UNKNOWN)),
     ],
     ids=["beside-others", "terminal", "by-a-handler", "stuck", "messages-are-used-up"],
 )
@@ -105,7 +106,7 @@ def test_what_the_reduced_search_says(text, expected):
 def test_the_search_refutes_what_random_runs_suggest(monkeypatch):
     monkeypatch.setattr(deadlock, "_sample", lambda *_: set())
     assert status(ALONE) == (Status.HOLDS, Outcome.PASSED)
-    assert status(ALONE.replace("Node = 2", "Node = 1")) == (Status.UNKNOWN, Outcome.UNKNOWN)
+    assert status(replaced(ALONE, ("Node = 2", "Node = 1"))) == (Status.UNKNOWN, Outcome.UNKNOWN)
 
 
 @pytest.mark.slow
@@ -134,4 +135,4 @@ def test_random_specs_agree(kind):
 @pytest.mark.compiler
 def test_a_guess_that_cannot_be_compiled_costs_no_verdict():
     too_wide = "terminal\n    forall n in Node: (size(n.heard) + 1) * 999999999999999999 * 9 > 0\ninstance"
-    assert status(ECHO.replace("instance", too_wide)) == (None, Outcome.PASSED)
+    assert status(replaced(ECHO, ("instance", too_wide))) == (None, Outcome.PASSED)

@@ -5,6 +5,7 @@ from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, problem
 from quorate.reduction.widening import widened
 
+from tests.edits import replaced
 from tests.explore.exploring import interpreter_of
 
 SPEC = """
@@ -32,5 +33,5 @@ def test_initially_cannot_read_the_messages_in_transit(line):
 
 
 def test_initial_messages_can_depend_on_the_state():
-    text = SPEC.replace("M(0)", "M(k)")
+    text = replaced(SPEC, ("M(0)", "M(k)"))
     assert widened(problem(interpreter_of(text), Options())).interpreter.spec.network.kind == "set"

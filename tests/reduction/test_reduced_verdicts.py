@@ -13,6 +13,7 @@ from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document
 from quorate.verdict import Assurance, Outcome, Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result
 
 pytestmark = pytest.mark.compiler
@@ -54,7 +55,9 @@ instance three
     Node = 3
     Term = 2
 """
-WRONG = VOTING.replace("instance three", "invariant OneVote\n    forall a in Node: size(a.votes) < 2\ninstance three")
+WRONG = replaced(
+    VOTING, ("instance three", "invariant OneVote\n    forall a in Node: size(a.votes) < 2\ninstance three")
+)
 
 
 def printed(text: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], *arguments: str) -> tuple[int, str]:
@@ -68,7 +71,9 @@ def test_the_report_says_what_is_covered_and_what_is_not(tmp_path, capsys, monke
     monkeypatch.setattr("quorate.portfolio.follow_up._may_help", lambda *_: False)
     files = {option: tmp_path / f"report.{option}" for option in ("json", "html", "junit")}
     outputs = [word for option, path in files.items() for word in (f"--{option}", str(path))]
-    may_stop = VOTING.replace("timeout start\n", "timeout start\n        require term == zero or term.prev == zero\n")
+    may_stop = replaced(
+        VOTING, ("timeout start\n", "timeout start\n        require term == zero or term.prev == zero\n")
+    )
     code, text = printed(may_stop, tmp_path, capsys, "check", "--engine", "reduced", *outputs)
     assert code == 0
     assert "holds: every reachable state, covered by" in text and "not fully checked: deadlocks" in text
@@ -91,7 +96,7 @@ def test_a_counterexample_has_only_the_steps_that_matter() -> None:
 @pytest.mark.parametrize("line", ["expect states 5", "allow deadlock"])
 def test_a_count_and_liveness_stay_undecided(line: str) -> None:
     live = "liveness Starts\n    eventually exists a in Node: a.term != zero\n" * (line == "allow deadlock")
-    verdict = quorate.loads(VOTING.replace("instance", f"{live}instance") + f"    {line}\n").check(engine="reduced")
+    verdict = quorate.loads(replaced(VOTING, ("instance", f"{live}instance")) + f"    {line}\n").check(engine="reduced")
     assert verdict.outcome is Outcome.UNKNOWN and result(verdict, "VotersFollow").status is Status.HOLDS
 
 
@@ -153,7 +158,7 @@ def test_a_violation_counts_only_if_it_is_possible_with_queues(monkeypatch: pyte
     assert statuses == {"Sorted": Status.UNKNOWN, "Sent": Status.HOLDS, "Low": Status.VIOLATED}
     received = [step.received for step in result(verdict, "Low").trace.steps if step.received]
     assert [dict(message.fields)["value"] for message in received] == [1, 2, 3]
-    stopped = quorate.loads(QUEUE.replace("n.last < 3", "true")).check(engine="reduced")
+    stopped = quorate.loads(replaced(QUEUE, ("n.last < 3", "true"))).check(engine="reduced")
     assert stopped.outcome is Outcome.UNKNOWN and "Sorted does not fit the declared network" in stopped.reason
 
 
@@ -162,7 +167,7 @@ CLOCK = "state time: 0..20 = 0\naction tick\n    require time < 20\n    time := 
 
 def test_a_complete_plain_search_decides_after_a_run_that_does_not_fit() -> None:
     """The run is found early, because the clock leaves the reduced search much more to do."""
-    text = QUEUE.replace("n.last < 3", "time <= 20").replace("role Node", CLOCK + "role Node")
+    text = replaced(QUEUE, ("n.last < 3", "time <= 20"), ("role Node", CLOCK + "role Node"))
     spec = quorate.loads(text + "    allow deadlock\n")
     verdict, plain = spec.check(engine="reduced"), spec.check(engine="interpreter")
     assert verdict.assurance is Assurance.EXHAUSTIVE and {p.status for p in verdict.properties} == {Status.HOLDS}

@@ -11,6 +11,7 @@ from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
 from quorate.reduction.split import obstacles, split
 from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
 
+from tests.edits import replaced
 from tests.explore.exploring import interpreter_of
 
 BASE = """
@@ -107,7 +108,7 @@ PROPERTIES = {
 
 @pytest.mark.parametrize("text", PROPERTIES)
 def test_a_use_in_a_property_is_monotone_only_if_more_messages_keep_the_finding(text: str) -> None:
-    assert cause_in(text.replace(": ", "\n    ", 1)) is PROPERTIES[text]
+    assert cause_in(replaced(text, (": ", "\n    "), count=1)) is PROPERTIES[text]
 
 
 @pytest.mark.parametrize(
@@ -127,7 +128,7 @@ def test_only_literals_narrow_the_observed_messages() -> None:
 
 
 def test_a_lie_that_is_repeated_keeps_its_kind_monotone() -> None:
-    base = BASE.replace("role Node\n", "constant liar: Node\nrole Node\n    fault byzantine where self == liar\n")
+    base = replaced(BASE, ("role Node\n", "constant liar: Node\nrole Node\n    fault byzantine where self == liar\n"))
     asked = problem_with("", base)
     assert [each.exact for each in split(asked).observed] == [True]
     assert split(with_repeated_lies(asked)).observed == ()
@@ -183,6 +184,6 @@ invariant P
     ],
 )
 def test_a_field_of_a_ghost_is_dropped_only_if_it_cannot_matter(before: str, claim: str, kept: list[str]) -> None:
-    text = DEED.replace("{before}", before).replace("{claim}", claim)
+    text = replaced(DEED, ("{before}", before), ("{claim}", claim))
     (record,) = with_smaller_ghosts(problem_with(text)).interpreter.spec.records
     assert [name for name, _ in record.fields] == kept

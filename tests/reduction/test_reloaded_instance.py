@@ -3,6 +3,8 @@
 import pytest
 import quorate
 
+from tests.edits import replaced
+
 SPEC = """spec SparseReload
 sort Node
 enum Key = root, leaf(n: Bool)
@@ -32,6 +34,6 @@ instance i
 @pytest.mark.slow
 @pytest.mark.parametrize(("most", "failures"), [("2", ["Low"]), ("1", [])])
 def test_a_constraint_reads_its_own_sparse_map(most, failures):
-    verdict = quorate.loads(SPEC.replace("MOST", most)).check(engine="reduced", deadlock=False)
+    verdict = quorate.loads(replaced(SPEC, ("MOST", most))).check(engine="reduced", deadlock=False)
     assert [each.name for each in verdict.failures] == failures
     assert verdict.outcome is (quorate.Outcome.VIOLATED if failures else quorate.Outcome.PASSED)

@@ -7,6 +7,7 @@ from quorate.report.text.exploration import render_result
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Verdict
 
+from tests.edits import replaced
 from tests.refinement.pairs import COUNTER, checked, loaded, violated
 
 HALVES = """
@@ -94,7 +95,7 @@ def test_initial_states_must_have_initial_images(start: str, wrong: bool) -> Non
 
 @pytest.mark.parametrize(("ours", "theirs", "wrong"), [(3, 1, False), (4, 1, True), (4, 2, False)])
 def test_both_specs_can_have_initial_conditions(ours: int, theirs: int, wrong: bool) -> None:
-    abstract = COUNTER.replace("= 0", "= any") + f"    initially count <= {theirs}\n"
+    abstract = replaced(COUNTER, ("= 0", "= any")) + f"    initially count <= {theirs}\n"
     verdict = checked(halves("any") + f"    initially halves <= {ours}\n", abstract)
     assert violated(verdict) == ({"R.initially": 0} if wrong else {})
 
@@ -154,7 +155,7 @@ def test_types_of_the_abstract_spec_can_be_used_and_their_names_can_clash() -> N
             job = if phase == off then nothing else work(if phase == busy then busy else idle)
     """
     assert violated(checked(concrete, abstract)) == {}
-    assert violated(checked(concrete.replace("phase == busy", "phase != busy"), abstract)) == {"R": 1}
+    assert violated(checked(replaced(concrete, ("phase == busy", "phase != busy")), abstract)) == {"R": 1}
 
 
 def test_fields_of_roles_and_crashes_are_mapped_by_name() -> None:
@@ -173,15 +174,15 @@ def test_abstract_ghost_state_is_left_out_unless_it_is_mapped() -> None:
 
 
 def test_recursive_definitions_read_the_image() -> None:
-    abstract = COUNTER.replace("count < 3", "above(2) < 5")
+    abstract = replaced(COUNTER, ("count < 3", "above(2) < 5"))
     abstract += "    define above(n in 0..2): 0..9 = if n == 0 then count else 1 + above(n - 1)\n        decreases n\n"
     assert violated(checked(halves(), abstract)) == {}
     assert violated(checked(halves(end=8), abstract, "check R")) == {"R": 8}
 
 
 def test_refinements_form_chains() -> None:
-    quarters = halves(end=15).replace("halves", "quarters").replace("0..8", "0..16").replace("count", "halves")
-    verdict = checked(quarters + "        \n", halves(end=8).replace("abstract", "top"), top=COUNTER)
+    quarters = replaced(halves(end=15), ("halves", "quarters"), ("0..8", "0..16"), ("count", "halves"))
+    verdict = checked(quarters + "        \n", replaced(halves(end=8), ("abstract", "top")), top=COUNTER)
     assert [p.name for p in verdict.properties] == ["R", "R.initially", "R.R.Small"] and not violated(verdict)
 
 

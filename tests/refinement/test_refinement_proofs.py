@@ -17,6 +17,7 @@ from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here, without_cross_check
 from tests.refinement.pairs import loaded
 
@@ -71,34 +72,34 @@ def test_an_abstract_invariant_serves_as_a_lemma() -> None:
 
 
 def test_a_false_abstract_invariant_is_not_a_lemma() -> None:
-    verdict = proof(FLAG.replace("require not taken", "skip"), MUTEX.replace("require inside == {}", "skip"))
+    verdict = proof(replaced(FLAG, ("require not taken", "skip")), replaced(MUTEX, ("require inside == {}", "skip")))
     assert not proved(verdict) & {"R.Exclusion", "Taken"}
     assert any("does not prove Exclusion" in note for note in verdict.notes)
 
 
 def test_an_invariant_that_the_abstract_spec_does_not_prove_can_be_proved_here() -> None:
-    verdict = proof(FLAG, MUTEX.replace("require inside == {}", "skip"))
+    verdict = proof(FLAG, replaced(MUTEX, ("require inside == {}", "skip")))
     assert verdict.assurance is Assurance.PROVED
     assert not any(o.kind == "inherited" for o in verdict.obligations)
 
 
 def test_nothing_is_inherited_through_a_step_that_breaks_the_refinement() -> None:
-    verdict = proof(FLAG.replace("require not taken", "skip"))
+    verdict = proof(replaced(FLAG, ("require not taken", "skip")))
     assert proved(verdict) == {"R.initially"}
     assert "fails:   `enter` requires inside == {}" in report(verdict, Style())
 
 
 @pytest.mark.parametrize("hint", ["", "proof R.initially from R.Exclusion"])
 def test_nothing_is_inherited_from_a_wrong_initial_state(hint: str) -> None:
-    abstract = MUTEX.replace("= {}\n", "= any\n    initially forall m, n in inside: m == n\n", 1)
-    text = FLAG.replace("[n in Node -> false]", "any").replace("Bool = false", "Bool = true")
+    abstract = replaced(MUTEX, ("= {}\n", "= any\n    initially forall m, n in inside: m == n\n"), count=1)
+    text = replaced(FLAG, ("[n in Node -> false]", "any"), ("Bool = false", "Bool = true"))
     assert not proved(proof(f"{text}    {hint}\n", abstract)) & {"R", "R.initially", "R.Exclusion"}
 
 
 def test_the_refinement_does_not_assume_its_own_consequences_after_the_step() -> None:
     """With `Single` after the step, `take` would look like `enter`."""
     single = "    invariant Single\n        forall m, n in Node: holds[m] and holds[n] => m == n\n"
-    text = FLAG.replace("require not taken", "skip") + single + "    proof Single from R.Exclusion\n"
+    text = replaced(FLAG, ("require not taken", "skip")) + single + "    proof Single from R.Exclusion\n"
     assert proved(proof(text)) == {"R.initially"}
 
 
@@ -109,7 +110,7 @@ def test_the_premises_of_a_step_can_be_named() -> None:
 
 def test_an_unsupported_abstract_step_costs_the_refinement_and_what_it_gives() -> None:
     own = "    invariant Own\n        taken or not taken\n"
-    verdict = proof(FLAG + own, MUTEX.replace("require inside == {}", "require (sum m in inside: 1) == 0"))
+    verdict = proof(FLAG + own, replaced(MUTEX, ("require inside == {}", "require (sum m in inside: 1) == 0")))
     assert "Own" in proved(verdict) and "R" not in proved(verdict)
 
 
@@ -136,4 +137,4 @@ def test_cached_verdicts_depend_on_the_abstract_file(tmp_path: Path) -> None:
 
     before = keys(MUTEX)
     assert len(before) == 2 and before == keys(MUTEX)
-    assert before.isdisjoint(keys(MUTEX.replace("require inside == {}", "skip")))
+    assert before.isdisjoint(keys(replaced(MUTEX, ("require inside == {}", "skip"))))

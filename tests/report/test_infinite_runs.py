@@ -24,6 +24,7 @@ from quorate.report.text.verdicts import report
 from quorate.source import Source
 from quorate.verdict import Step, Trace, Verdict
 
+from tests.edits import replaced
 from tests.report.format_examples import GITLAB, SARIF, VERDICTS
 from tests.report.page_reading import Reading
 
@@ -62,7 +63,7 @@ instance two
 """
 """Two nodes pass a token back and forth."""
 
-STOPPED = RING.replace("    on Token(m)\n        fair\n", "    on Token(m)\n")
+STOPPED = replaced(RING, ("    on Token(m)\n        fair\n", "    on Token(m)\n"))
 LOOP, STOP = "steps 2 to 5 repeat forever", "the run stops after 1 step"
 
 
@@ -139,7 +140,7 @@ def test_the_page_of_a_trace_alone_says_how_the_run_goes_on(example: tuple[Verdi
 
 def test_the_page_shows_only_values_that_the_loop_keeps() -> None:
     goal = "forall n in Node: always eventually n.seen == 1 and not started"
-    verdict = verdict_of(RING.replace("always eventually not started", goal))
+    verdict = verdict_of(replaced(RING, ("always eventually not started", goal)))
     text = Reading(page([verdict])).text
     assert "Variables in this clause, which the loop does not change\nstarted = true since step 1 " in text
 

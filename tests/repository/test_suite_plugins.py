@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.edits import replaced
 from tests.plugins.durations import FILE, HEAD, recorded
 from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, ROTATIONS, quick_modules
 
@@ -107,3 +108,10 @@ def test_helpers_are_imported_by_their_full_names() -> None:
         near = {each.stem for directory in (path.parent, ROOT / "tests") for each in directory.glob("*.py")}
         imported = re.findall(r"^ *(?:from (\w+) import |import (\w+)$)", path.read_text(encoding="utf-8"), re.M)
         assert not near & {"".join(names) for names in imported}, path
+
+
+def test_an_edit_fails_unless_each_pattern_occurs() -> None:
+    assert replaced("a a b", ("a", "c"), ("c b", "d")) == "c d"
+    assert replaced("a a", ("a", "c"), count=1) == "c a"
+    with pytest.raises(AssertionError, match="'a' does not occur"):
+        replaced("a b", ("a", "c"), ("a", "d"))

@@ -19,6 +19,7 @@ from quorate.verdict import Conforms
 
 from tests.catalogue import by_spec
 from tests.conform.walks import writer_for
+from tests.edits import replaced
 
 ROOT = Path(__file__).parent.parent.parent
 
@@ -132,7 +133,7 @@ def test_a_proof_of_another_text_does_not_exclude_goals(run_command: Any) -> Non
     """The invariant would still exclude the goal, but here it is false."""
     assert run_command("prove", TURNS)[0] == 0
     _, _, result = run_command(
-        "generate", TURNS.replace("state even: Bool = true", "state even: Bool = false"), "--states", "1"
+        "generate", replaced(TURNS, ("state even: Bool = true", "state even: Bool = false")), "--states", "1"
     )
     assert result["unreachable"] == []
 
@@ -216,7 +217,7 @@ invariant Begins"""
 
 def test_ghost_updates_are_not_goals() -> None:
     """A branch that only changes ghost state does not belong to the protocol."""
-    spec = load_source(Source("x.spec", TURNS.replace("invariant Begins", HISTORY))).spec
+    spec = load_source(Source("x.spec", replaced(TURNS, ("invariant Begins", HISTORY)))).spec
     suite = generate(spec, spec.instances[0], 100)
     goals = [str(goal) for scenario in suite.scenarios for goal in scenario.covers]
     assert any(goal.startswith("path turn: ") for goal in goals)

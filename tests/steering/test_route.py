@@ -14,6 +14,8 @@ from quorate.report.formats.cache import is_answer
 from quorate.steering.waypoints import read_waypoints
 from quorate.support.budget import stop_for
 
+from tests.edits import replaced
+
 GRID = """\
 spec Grid
 sort Node
@@ -50,7 +52,7 @@ instance small
     allow deadlock
     expect states 324
 """
-SAFE = GRID.replace("y < 3", "y < 9")
+SAFE = replaced(GRID, ("y < 3", "y < 9"))
 ENGINES = pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
 
 
@@ -112,7 +114,7 @@ def test_a_steered_search_never_holds(options):
 
 
 def test_an_expected_number_of_steps_is_not_compared():
-    verdict = check(GRID.replace("expect states 324", "expect violated Low after 3 steps"), via=["Wide"])
+    verdict = check(replaced(GRID, ("expect states 324", "expect violated Low after 3 steps")), via=["Wide"])
     assert [(e.text, e.met) for e in verdict.expectations] == [("violated Low", True)] and len(actions(verdict)) == 5
 
 
@@ -167,8 +169,8 @@ def test_a_violation_on_the_way_is_reported(waypoint):
 
 
 def test_the_saved_run_is_checked_too():
-    past = next(p.trace for p in check(SAFE.replace("x == 2", "y == 5")).properties if p.name == "Wide")
-    assert actions(check(GRID.replace("y < 3", "y != 3"), start=past)) == ["up"] * 3
+    past = next(p.trace for p in check(replaced(SAFE, ("x == 2", "y == 5"))).properties if p.name == "Wide")
+    assert actions(check(replaced(GRID, ("y < 3", "y != 3")), start=past)) == ["up"] * 3
 
 
 def test_a_waypoint_can_read_ghost_state_that_no_property_reads():
@@ -190,8 +192,8 @@ def test_errors_in_waypoints_are_reported(text, code):
 
 
 def test_a_run_that_does_not_fit_is_refused():
-    assert "step 2, `right`, is not enabled" in error(GRID.replace("x < 5", "x < 1"), start=witness()).message
-    assert "value of `x`" in error(GRID.replace("x: 0..5 = 0", "x: 0..5 = 1"), start=witness()).message
+    assert "step 2, `right`, is not enabled" in error(replaced(GRID, ("x < 5", "x < 1")), start=witness()).message
+    assert "value of `x`" in error(replaced(GRID, ("x: 0..5 = 0", "x: 0..5 = 1")), start=witness()).message
 
 
 def test_saved_states_are_not_trusted():
@@ -216,7 +218,7 @@ def test_a_hunt_follows_the_route_and_its_seed_repeats_it():
 
 @pytest.mark.slow
 def test_a_hunt_leaves_a_dead_end():
-    spec = quorate.loads(GRID.replace("y < 3", "not (forall n in Node: n.seen != none and n.seen != n and x == 5)"))
+    spec = quorate.loads(replaced(GRID, ("y < 3", "not (forall n in Node: n.seen != none and n.seen != n and x == 5)")))
     for seed in range(4):  # the other node is a dead end after the first waypoint
         assert spec.hunt(via=["n0.seen != none"], seed=seed).outcome is Outcome.VIOLATED
 

@@ -21,6 +21,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms, Status, show
 
+from tests.edits import replaced
 from tests.fuzz.case import Case, check_few
 from tests.native.agreeing import both, question_of
 
@@ -62,20 +63,20 @@ FAULTS = {
 
 @pytest.mark.parametrize("line", FAULTS)
 def test_an_undefined_operation_is_reported_in_the_words_of_the_spec(line: str) -> None:
-    case = Case(SETTING.replace("{}", line))
+    case = Case(replaced(SETTING, ("{}", line)))
     assert FAULTS[line] in repr(check_few(case.spec, case.decl).violations)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("line", FAULTS)
 def test_native_code_finds_the_same_fault(line: str) -> None:
-    case = Case(SETTING.replace("{}", line))
+    case = Case(replaced(SETTING, ("{}", line)))
     interpreted, native = both(case.spec, case.decl)
     assert interpreted.runs == native.runs != ()
 
 
 def test_a_recursion_that_is_too_deep_is_an_error_with_its_place() -> None:
-    case = Case(SETTING.replace("{}", "n := drops(100000)"))
+    case = Case(replaced(SETTING, ("{}", "n := drops(100000)")))
     with pytest.raises(SpecError, match="this recursion is too deep"):
         check_few(case.spec, case.decl)
 
@@ -118,7 +119,7 @@ def symmetric(chosen: bool) -> Options:
 
 
 def test_the_values_of_a_union_are_shown_as_they_are_written() -> None:
-    case = Case(SETTING.replace("{}", "skip"))
+    case = Case(replaced(SETTING, ("{}", "skip")))
     domains, place = instantiate(case.spec, case.decl).worlds[0].domains, ty.Record("Place")
     values = domains.values(place, case.spec.span)
     shown = [to_value(domains, place, value) for value in values]
@@ -179,7 +180,7 @@ def test_queues_division_unions_and_subsets_are_proved_for_every_size() -> None:
     [("Past", "[clock]", "[N]"), ("Even", "k / 2 * 2", "k / 2"), ("Up", "n in some:", "n in Node:")],
 )
 def test_a_mistake_in_these_operations_is_not_proved(name: str, old: str, new: str) -> None:
-    assert statuses(PROVED.replace(old, new))[name] is not Status.HOLDS
+    assert statuses(replaced(PROVED, (old, new)))[name] is not Status.HOLDS
 
 
 BANK = """
@@ -204,7 +205,7 @@ instance i
 @pytest.mark.slow
 @pytest.mark.parametrize(("received", "kept"), [("+ k", True), ("+ 1", False)])
 def test_a_sum_is_inductive_for_an_instance_if_it_is_kept(received: str, kept: bool) -> None:
-    case = Case(BANK.replace("+ k", received))
+    case = Case(replaced(BANK, ("+ k", received)))
     verdict = prove_instance(case.spec, case.decl, 1, 10.0)
     assert [result.status is Status.HOLDS for result in verdict.properties if result.name == "Kept"] == [kept]
 

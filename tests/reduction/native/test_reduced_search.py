@@ -25,6 +25,7 @@ from quorate.reduction.split import split
 from quorate.source import Source
 from quorate.support.budget import Budget
 
+from tests.edits import replaced
 from tests.processes import interruptible
 
 pytestmark = pytest.mark.compiler
@@ -262,7 +263,7 @@ def test_each_reduction_saves_states():
 
 @pytest.mark.slow
 def test_threads_find_the_same():
-    larger = ELECTION.replace("Node = 2", "Node = 3").replace("Term = 4", "Term = 6")
+    larger = replaced(ELECTION, ("Node = 2", "Node = 3"), ("Term = 4", "Term = 6"))
     one, several = searched(larger), searched(larger, threads=4)
     assert one.expanded > 500  # small searches use one thread
     lowest = [with_lowest_counters(problem_of(larger), each.combinations) for each in (one, several)]
@@ -276,7 +277,7 @@ def test_a_violation_ends_the_search():
     assert result.expanded < searched(ELECTION).expanded
 
 
-ENDLESS = ELECTION.replace("Node = 2", "Node = 4").replace("Term = 4", "Term = 9")
+ENDLESS = replaced(ELECTION, ("Node = 2", "Node = 4"), ("Term = 4", "Term = 9"))
 
 
 @pytest.mark.parametrize(
@@ -301,12 +302,12 @@ def test_ctrl_c_ends_the_search():
 
 def test_too_many_nodes_are_refused():
     with pytest.raises(Unavailable, match="more than 63 nodes"):
-        searched(UNDEFINED.replace("Node = 3", "Node = 64"))
+        searched(replaced(UNDEFINED, ("Node = 3", "Node = 64")))
 
 
 @pytest.mark.slow
 def test_a_large_sort_is_permuted_in_part():
-    question = problem_of(NEVER_IDLE.replace("Node = 3", "Node = 12").replace("< 3", "< 1"))
+    question = problem_of(replaced(NEVER_IDLE, ("Node = 3", "Node = 12"), ("< 3", "< 1")))
     question = replace(question, goals=())
     result = search(question, split(question), Options(), reductions=Reductions.SYMMETRY)
     assert result.expanded == 8 * 2**5  # seven nodes are interchangeable, and five are not
