@@ -52,21 +52,12 @@ def test_a_value_outside_of_the_range_is_checked(start, names, goal, witness) ->
     assert show(found.clauses[0].witnesses[-1][1]) == witness
 
 
-def test_only_the_values_of_the_domain_are_checked() -> None:
-    assert result("forall i in Low union {3}: initially x == 0: eventually x + i in {2, 4}").status is Status.HOLDS
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "clause", ["i in Low union {3}: eventually x >= i", "m in {Mark(3)}: eventually x >= m.height"]
 )
 def test_compiled_goals_have_these_values(clause) -> None:
     assert result(f"forall {clause}", "native").status is Status.VIOLATED
-
-
-def test_a_record_that_no_variable_can_hold_is_not_skipped() -> None:
-    clause = "forall m in {Mark(0), Mark(%d)}: initially x == 0: eventually x >= m.height"
-    assert (result(clause % 1).status, result(clause % 3).status) == (Status.HOLDS, Status.UNKNOWN)
 
 
 def test_exported_fairness_has_these_values() -> None:

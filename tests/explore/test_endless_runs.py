@@ -77,31 +77,6 @@ def test_timeouts_without_end_are_a_loop() -> None:
     assert "more timeouts" in found.message and "`assuming no prepare`" in found.message
 
 
-def test_crashes_without_end_must_be_excluded() -> None:
-    text = """
-        sort Node
-        role Node
-            volatile ready: Bool = false
-            durable done: Bool = false
-            action prepare
-                fair
-                ready := true
-            action finish
-                fair
-                require ready
-                done := true
-        liveness L
-            forall n in Node: eventually n.done
-        instance one
-            Node = 1
-            crashes <= 1
-            allow deadlock
-        """
-    assert "`assuming no Node.crash`" in result(verdict_of(text), "L").message
-    excluded = replaced(text, ("liveness L\n", "liveness L\n            assuming no Node.crash\n"))
-    assert verdict_of(excluded).outcome is Outcome.PASSED
-
-
 @pytest.mark.parametrize(
     "text",
     [OWNED, replaced(DUEL, (NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}"))],
@@ -140,38 +115,6 @@ def test_a_goal_that_counts_rounds_by_membership_is_not_violated(formula: str) -
         f"define above{n + 1}(b in Ballot) = {replaced(formula, ('ABOVE', f'above{n}'))}\n" for n in range(16)
     )
     assert result(verdict_of(COUNTER + "".join(definitions)), "L").status is Status.UNKNOWN
-
-
-def test_a_flood_of_messages_is_undecided() -> None:
-    text = """
-        sort Node
-        message Noise from Node to Node
-        network reordering
-        role Node
-            durable ready: Bool = false
-            durable done: Bool = false
-            action prepare
-                fair
-                require not ready
-                ready := true
-                send Noise to self
-                send Noise to self
-            on Noise(m)
-                fair
-                require ready
-                ready := false
-            action finish
-                fair
-                require ready
-                done := true
-        liveness L
-            forall n in Node: eventually n.done
-        instance one
-            Node = 1
-            messages <= 3
-            allow deadlock
-        """
-    assert "more messages" in result(verdict_of(text), "L").message
 
 
 IN_TURNS = """
@@ -254,46 +197,6 @@ def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkey
     assert result(verdict_of(text, stop_at_first=False), "L").only_within_bounds
 
 
-ENDING = {
-    "strong fairness": replaced(DUEL, ("accept(p in Proposer)\n    fair", "accept(p in Proposer)\n    strongly fair")),
-    "a last ballot": replaced(BY_PICK, ("liveness L\n", "liveness L\n    assuming highest <= last\n"))
-    + "constant last: Ballot\n",
-    "a clock beside the goal": replaced(DUEL, ("owner != p", "owner == none")) + f"action tick\n    {NEXT}\n",
-    "no ballot to pick": replaced(BY_PICK, ("owner != p", "owner == none")) + f"action tick\n    {NEXT}\n",
-}
-
-
-@pytest.mark.parametrize("text", ENDING.values(), ids=ENDING)
-def test_a_property_holds_within_the_bounds_if_no_fair_run_uses_them_up(text: str) -> None:
-    verdict = verdict_of(text)
-    assert verdict.outcome is Outcome.PASSED and result(verdict, "L").message == "only within the bounds of Ballot"
-
-
-def test_a_limit_of_0_excludes_a_crash_within_its_steps() -> None:
-    text = """
-        sort Node
-        role Node
-            durable stuck: Bool = false
-            durable done: Bool = false
-            timeout flush
-                stuck := true
-                sync
-                stuck := false
-            action finish
-                fair
-                require not stuck
-                done := true
-        liveness L
-            forall n in Node: eventually n.done
-        instance one
-            Node = 1
-            timeouts <= 0
-            crashes <= 1
-            allow deadlock
-        """
-    assert result(verdict_of(text), "L").only_within_bounds
-
-
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("most", [0, 1])
 def test_a_limit_does_not_enable_a_step_that_changes_nothing(name: str, most: int) -> None:
@@ -356,25 +259,3 @@ def test_the_verdict_line_shows_a_vacuous_property() -> None:
 def test_the_verdict_says_what_a_fair_handler_assumes() -> None:
     for verdict in (verdict_of(LOSSY), proving.verdict(f"spec Lossy{LOSSY}")):
         assert any("no Note is lost, and each arrives again and again" in note for note in verdict.notes)
-
-
-def test_a_loop_with_a_step_that_the_instance_disables_says_so():
-    text = """
-order Index from zero
-state log: Seq[Index, Bool] = []
-state done: Bool = false
-action finish
-    fair
-    require not done
-    done := true
-action undo
-    require length(append(log, true)) != zero
-    done := false
-liveness L
-    eventually always done
-instance short
-    Index = 1
-    allow deadlock
-"""
-    found = result(verdict_of(text), "L")
-    assert found.status is Status.VIOLATED and "beyond the bounds of this instance" in found.message

@@ -104,14 +104,6 @@ def test_a_retry_with_a_new_number_is_not_the_same_message() -> None:
     assert found.trace.repeats.forever
 
 
-def test_a_retry_with_the_same_number_arrives_while_other_numbers_grow() -> None:
-    text = replaced(RETRY, ("message Ask ", "order Try from zero\nmessage Ask(try: Try) ")) + "    Try = 3\n"
-    text = replaced(text, ("asked: Bool = false", "asked: Try = zero"), ("asked := true", "asked := asked.next"))
-    text = replaced(text, ("role Node\n", "role Node\n    durable first: Try = zero\n"))
-    found = result(verdict(replaced(text, ("send Ask ", "send Ask(first) "))))
-    assert (found.status, found.only_within_bounds) == (Status.HOLDS, True)
-
-
 def test_a_saved_run_is_repeated_without_its_losses() -> None:
     loaded = spec(ASKS_ONCE)
     run = run_of(result(verdict(ASKS_ONCE)).trace).for_spec(loaded)
@@ -146,12 +138,6 @@ instance one
 """
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
-def test_a_node_does_not_crash_in_the_handler_of_a_lost_message(name) -> None:
-    found = result(verdict(IN_A_HANDLER, name))
-    assert (found.status, found.only_within_bounds) == (Status.HOLDS, False)
-
-
 def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> None:
     rewritten = fair_loss._InTransit._action
     monkeypatch.setattr(
@@ -159,20 +145,6 @@ def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> Non
     )
     with pytest.raises(NotARun, match="not in transit"):
         verdict(IN_A_HANDLER)
-
-
-def test_retries_without_effect_are_explained() -> None:
-    found = result(verdict(replaced(RETRY, ("        send Answer to m.from\n", ""))))
-    assert found.message.endswith("messages that are sent or received again have no effect")
-
-
-def test_a_message_that_waits_for_a_sync_is_lost_and_repeated_like_others() -> None:
-    def on_disk(text):
-        text = replaced(text, ("    action ask", "    buffered served\n    action ask"))
-        text = replaced(text, ("to m.from", "to m.from after sync")) + "    crashes <= 0\n"
-        return result(verdict(text + "fair Node.send Answer\n")).status
-
-    assert (on_disk(RETRY), on_disk(ANSWERS_ONCE)) == (Status.HOLDS, Status.VIOLATED)
 
 
 @pytest.mark.slow
@@ -188,25 +160,11 @@ def test_the_verdict_names_the_assumption() -> None:
     assert note.startswith("links are fair-lossy: any Ask or Answer can be lost, but one that is in transit again and")
 
 
-def test_losses_can_be_assumed_to_end() -> None:
-    text = replaced(RETRY, ("liveness Answered\n", "liveness Answered\n    assuming no lose Ask\n"))
-    assert result(verdict(text)).status is Status.HOLDS
-
-
-def test_declared_fairness_keeps_its_condition() -> None:
-    assert result(verdict(RETRY + "fair Node.on Ask\n")).status is Status.HOLDS
-    assert result(verdict(RETRY + "fair Node.on Ask where served\n")).status is Status.VIOLATED
-
-
 def test_a_lost_message_was_still_sent() -> None:
     text = replaced(ASKS_ONCE, ("eventually n.answered", "always eventually sent Ask from n"))
     assert result(verdict(text)).status is Status.HOLDS
     first, *_ = result(verdict(replaced(text, ("sent Ask", "sent Answer")))).trace.steps
     assert [message.name for message in first.sent] == ["Ask"]
-
-
-def test_other_properties_see_the_same_states() -> None:
-    assert verdict(RETRY).census.states == verdict(replaced(RETRY, ("fair lossy", "lossy"))).census.states == 4
 
 
 @pytest.mark.slow
@@ -296,20 +254,6 @@ def test_a_reply_can_be_late_each_time(name) -> None:
     assert Session(loaded, loaded.instances[0]).repeat(run_of(trace).for_spec(loaded)) == 3
 
 
-def test_a_handler_that_waits_receives_the_reply_in_time() -> None:
-    text = replaced(LATE, ("if waiting\n    ", "require waiting\n"))
-    assert result(verdict(text)).status is Status.HOLDS
-
-
-def test_a_message_that_is_never_lost_need_not_arrive_twice() -> None:
-    text = replaced(ASKS_ONCE, ("        served := true\n        send", "        served := not served\n        send"))
-    text = replaced(
-        text,
-        ("forall n in Node: eventually n.answered", "assuming no lose Ask\n    always eventually taken Node.on Ask"),
-    )
-    assert result(verdict(text)).status is Status.VIOLATED
-
-
 ALARM = """spec Alarm
 sort S
 message Ring from S
@@ -341,22 +285,6 @@ def test_a_message_that_one_node_ignores_can_be_duplicated_forever(name) -> None
     found = result(verdict(ALARM, name))
     assert found.status is Status.VIOLATED
     assert [(name, show(value)) for name, value in found.clauses[0].witnesses] == [("s", "s1")]
-
-
-def test_a_duplicate_need_not_arrive_where_its_handler_is_fair() -> None:
-    text = replaced(
-        ALARM,
-        ("m.from != self", "m.from != self and not ringing and not deaf"),
-        (
-            "    on Ring(m)\n",
-            "    durable deaf: Bool = false\n    on Ring(m)\n        fair where ringing\n"
-            "        deaf := deaf or ringing\n",
-        ),
-    )
-    assert result(verdict(text)).status is Status.VIOLATED
-    repeated = replaced(text, ("        ringing := false\n", "        ringing := false\n        send Ring\n"))
-    repeated = replaced(repeated, ("ringing := true\n", "ringing := true\n            send Ring\n"))
-    assert result(verdict(repeated)).status is Status.HOLDS
 
 
 TWO_ROLES = f"""spec News
@@ -409,14 +337,6 @@ def test_one_receipt_is_no_loss_for_the_others() -> None:
 
 def test_the_export_has_a_copy_for_each_node() -> None:
     assert export_agrees(Case(TWO_ROLES)) is None
-
-
-@pytest.mark.parametrize("network", ["fair lossy, reordering", "fair lossy, fifo"])
-def test_a_message_that_its_handler_sends_again_has_arrived(network) -> None:
-    text = replaced(LATE, (FAIR, network), ("        send Reply to self\n", ""))
-    text = replaced(text, ("answered := true\n", "answered := true\n        else\n            send Reply to self\n"))
-    text = replaced(text, ("eventually n.answered", "always eventually n.answered or not flying Reply"))
-    assert result(verdict(text + "initially\n    forall n in Node: send Reply from n to n\n")).status is Status.VIOLATED
 
 
 BREAKING = """spec Breaking

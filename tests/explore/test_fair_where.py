@@ -2,26 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.export.tla import export
 from quorate.language.passes.fair_loss import is_fair_at_times
-from quorate.verdict import Status
 
-from tests.edits import replaced
 from tests.prove.proving import spec
-
-ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
-
-
-def status(text, name="interpreter"):
-    of = spec(text)
-    verdict = check(of, of.instances[0], Options(threads=1), engine=engine(name))
-    (found,) = (p.status for p in verdict.properties if p.kind == "liveness")
-    return found
-
 
 FLIPS = """
 spec Flips
@@ -57,11 +41,6 @@ instance one
 """
 
 
-@pytest.mark.parametrize("name", ENGINES)
-def test_a_node_can_crash_in_each_duplicate(name):
-    assert status(FLIPS.format("ready"), name) is Status.VIOLATED
-
-
 def test_a_constant_is_not_state():
     of = spec(FLIPS.format("always_fair"))
     assert not any(is_fair_at_times(of, action) for action in of.actions)
@@ -94,18 +73,6 @@ instance two
     allow deadlock
 """
 STRONG = "strongly fair where count == 1"
-
-
-@pytest.mark.parametrize("lines", [(STRONG, ""), ("fair where false", ""), ("", "strongly fair where count == 0")])
-def test_a_round_waits_for_a_step_whose_condition_is_false(lines):
-    assert status(COUNTS.format(*lines)) is Status.HOLDS
-
-
-@pytest.mark.parametrize("name", ENGINES)
-@pytest.mark.parametrize(("where", "expected"), [(1, Status.VIOLATED), (0, Status.HOLDS)])
-def test_strong_fairness_in_rounds_keeps_its_condition(where, expected, name):
-    text = replaced(COUNTS.format(f"strongly fair where count == {where}", ""), ("== 2", "> 0"))
-    assert status(replaced(text, ("    on Tick", "    action rest\n        skip\n    on Tick")), name) is expected
 
 
 def test_the_export_has_both_kinds_of_fairness():

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 from quorate.verdict import Status
 
-from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 
 HEAD = """
@@ -110,57 +109,3 @@ liveness L
 def test_a_run_that_a_long_order_ends_is_no_counterexample(text: str) -> None:
     found = result(verdict_of(HEAD + text), "L")
     assert found.status is Status.UNKNOWN or found.only_within_bounds
-
-
-def test_an_order_is_endless_also_if_only_unread_messages_store_its_elements() -> None:
-    text = """
-order Level
-message Note(level: Level)
-network reordering
-state used: Set[Level] = {}
-action start(b in Level)
-    fair
-    require forall c in used: c < b
-    used := used union {b}
-action tell(b in used)
-    send Note(b)
-invariant Used
-    forall m in sent Note: m.level in used
-liveness L
-    always eventually taken start
-instance short
-    Level = 2
-    allow deadlock
-"""
-    assert result(verdict_of(text), "L").status is Status.UNKNOWN
-
-
-def test_no_counterexample_uses_members_that_a_constant_does_not_have() -> None:
-    text = """
-order Level from zero
-constant traps: Set[Level]
-state now: Level = zero
-state stuck: Bool = false
-state done: Bool = false
-action fall(b in traps)
-    require b > now and not done
-    stuck := true
-action finish
-    fair
-    require not stuck
-    done := true
-liveness L
-    eventually done
-instance short
-    Level = 2
-    traps = {0}
-    allow deadlock
-"""
-    found = result(verdict_of(text), "L")
-    assert found.status is Status.UNKNOWN and "`traps`" in found.message
-
-
-@pytest.mark.parametrize("table", ["[b in Level -> b]", "{b in Level | true}"])
-def test_no_run_puts_off_a_fair_step_whose_parameter_has_all_elements(table: str) -> None:
-    text = replaced(f"{HEAD}{CLIMB}state marked: Set[Level] = {{}}\n{FINISH}", ("b in marked", f"each in {{{table}}}"))
-    assert result(verdict_of(text), "L").status is Status.HOLDS

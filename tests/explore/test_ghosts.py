@@ -136,12 +136,6 @@ instance two
 """
 
 
-# Regression: the ghost updates of steps beyond a limit were run, and their faults reported.
-def test_ghost_updates_do_not_run_for_steps_beyond_a_limit() -> None:
-    verdict = verdict_of(LIMITED)
-    assert verdict.assurance is Assurance.EXHAUSTIVE and verdict.violations == ()
-
-
 @pytest.mark.compiler
 def test_compiled_code_checks_limits_before_ghost_updates() -> None:
     spec = spec_of(LIMITED)

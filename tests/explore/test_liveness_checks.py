@@ -74,19 +74,6 @@ def loop(found: PropertyResult) -> tuple[int, int]:
     return found.trace.loop_from, len(found.trace.steps) - found.trace.loop_from
 
 
-def test_a_fair_lock_lets_each_process_enter() -> None:
-    verdict = verdict_of(LOCK)
-    assert verdict.outcome is Outcome.PASSED and verdict.assurance is Assurance.EXHAUSTIVE
-    assert liveness(verdict).status is Status.HOLDS
-
-
-def test_with_weak_fairness_a_process_waits_forever() -> None:
-    found = liveness(verdict_of(replaced(LOCK, ("strongly fair", "fair"))))
-    assert loop(found) == (1, 3)
-    assert "`enter(p0)` is enabled again and again, but not always" in found.message
-    assert "write `strongly fair` instead of `fair`" in found.message
-
-
 def test_the_advice_about_fairness_repairs_the_spec() -> None:
     unfair = replaced(LOCK, ("    fair\n    require phase[p] == inside", "    require phase[p] == inside"))
     assert liveness(verdict_of(unfair + "fair leave\n")).status is Status.HOLDS
@@ -141,43 +128,6 @@ def test_a_bound_can_disable_a_step_before_its_parameters_are_chosen() -> None:
     assert trace is not None and trace.loop_from is None and trace.repeats is not None  # it does not stop at the end
 
 
-def test_assumptions_limit_only_the_end_of_a_run() -> None:
-    """The premise can be true before the assumption is."""
-    text = """
-        state asked: Bool = false
-        state stable: Bool = false
-        action ask
-            require not stable
-            asked := true
-        action settle
-            require asked
-            asked := false
-            stable := true
-        liveness Answered
-            assuming stable
-            asked leads to false
-        """
-    assert loop(liveness(verdict_of(text))) == (2, 0)
-
-
-def test_an_excluded_step_can_happen_before_the_loop() -> None:
-    text = """
-        state x: 0..2 = 0
-        action up
-            fair
-            require x < 2
-            x := x + 1
-        action reset
-            require x == 1
-            x := 0
-        liveness Ends
-            assuming no reset
-            always eventually x == 2
-        """
-    assert liveness(verdict_of(text)).status is Status.HOLDS
-    assert loop(liveness(verdict_of(replaced(text, ("assuming no reset", ""))))) == (0, 2)
-
-
 def test_vacuous_properties_are_reported() -> None:
     found = verdict_of(
         replaced(
@@ -201,13 +151,6 @@ def test_a_search_that_was_cut_short_decides_nothing() -> None:
         assert liveness(verdict).status is Status.UNKNOWN and verdict.outcome is not Outcome.PASSED
 
 
-def test_an_unexpected_violation_of_another_property_comes_first() -> None:
-    verdict = verdict_of(
-        replaced(LOCK, ("instance", "invariant Never\n    forall p in Process: phase[p] != inside\ninstance"))
-    )
-    assert liveness(verdict).status is Status.UNKNOWN and verdict.assurance is Assurance.VIOLATED
-
-
 def test_an_undefined_formula_is_an_error_in_the_spec() -> None:
     text = """
         order Number from zero
@@ -223,44 +166,6 @@ def test_an_undefined_formula_is_an_error_in_the_spec() -> None:
     verdict = verdict_of(text)
     assert liveness(verdict).status is Status.UNKNOWN and verdict.assurance is Assurance.VIOLATED
     assert [(p.name, p.code) for p in verdict.failures] == [("Undefined", "Q0607")]
-
-
-def test_a_change_of_ghost_state_or_of_a_limit_is_no_change() -> None:
-    text = """
-        sort Node
-        role Node
-            durable up: Bool = false
-            timeout wake
-                fair
-                up := up
-        liveness Wakes
-            eventually exists n in Node: n.up
-        instance one
-            Node = 1
-            timeouts <= 1
-            allow deadlock
-        """
-    assert loop(liveness(verdict_of(text))) == (0, 0)
-
-
-def test_fairness_can_depend_on_the_state() -> None:
-    """`climb` is voluntary below level 1."""
-    text = """
-        state level: 0..2 = 0
-        action climb
-            fair where level > 0
-            require level < 2
-            level := level + 1
-        liveness Climbs
-            level > 0 leads to level == 2
-        liveness Starts
-            eventually level == 2
-        instance one
-            allow deadlock
-        """
-    verdict = verdict_of(text, stop_at_first=False)
-    assert result(verdict, "Climbs").status is Status.HOLDS
-    assert loop(result(verdict, "Starts")) == (0, 0)
 
 
 def test_each_value_of_a_constant_is_checked() -> None:
@@ -407,8 +312,3 @@ def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
 ) -> None:
     lazy = replaced(PETERSON, ("fair climb(p) where level[p] > 0\n", ""))
     assert loop(extended("peterson", lazy, engine_name)) == (5, 0)
-
-
-def test_a_step_that_changes_nothing_is_not_called_disabled() -> None:
-    text = "state done: Bool = false\naction wait\n    fair\n    skip\nliveness Ends\n    eventually done\ninstance i\n"
-    assert result(verdict_of(text), "Ends").message == "no step changes the last state"

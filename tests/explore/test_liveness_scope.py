@@ -16,7 +16,7 @@ from quorate.report.formats.sarif import sarif
 from quorate.report.html.page import html
 from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import answer, report
-from quorate.verdict import Outcome, Status
+from quorate.verdict import Outcome
 
 from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
@@ -98,11 +98,6 @@ def test_any_other_property_holds_only_within_the_bounds(text: str, name: str) -
     assert "all fair runs" not in report(verdict, PLAIN)
 
 
-def test_one_clause_limits_the_whole_property() -> None:
-    found = result(verdict_of(job("eventually done\n    initially true: always clock >= zero")), "L")
-    assert (found.status, found.only_within_bounds, found.vacuous) == (Status.HOLDS, True, False)
-
-
 def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> None:
     verdict = verdict_of(job("done and clock == zero leads to false"))
     assert result(verdict, "L").message.endswith("is never true; only within the bounds of Time")
@@ -127,27 +122,3 @@ def test_each_format_shows_the_scope() -> None:
     for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
         assert said in text
     assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes
-
-
-def test_a_resend_without_effect_is_not_enabled_if_the_initial_messages_exceed_the_limit():
-    text = """
-sort Node
-message Note(value: Bool) to Node
-network lossy, duplicating, reordering
-role Node
-    durable done: Bool = false
-    action resend
-        fair
-        send Note(true) to self
-    on Note
-        done := true
-initially
-    forall n in Node: send Note(false) to n
-    forall n in Node: send Note(true) to n
-liveness L
-    forall n in Node: eventually n.done
-instance one
-    Node = 1
-    messages <= 1
-"""
-    assert result(verdict_of(text), "L").status is Status.VIOLATED

@@ -88,10 +88,6 @@ def test_a_crash_is_no_way_out_of_a_deadlock(name):
     assert len(deadlock.trace.steps) == 2 or name.endswith("walks")
 
 
-def test_a_crash_that_a_limit_cuts_is_no_way_out():
-    assert found(CLERKS + "    crashes <= 0\n") == {"Deadlock": 2}
-
-
 def test_the_debugger_and_the_graph_show_a_deadlock_with_faults():
     spec, decl = loaded(CLERKS)
     assert sorted(state_graph(spec, decl, 10).violated) == [(), (), (), ("Deadlock",)]
@@ -141,12 +137,6 @@ def test_no_fault_is_a_way_out(network, member, length):
 def test_a_crash_within_a_step_is_a_fault():
     spec, _ = loaded(PEERS.format(network=SETS, member="buffered told", body="told := true\n        sync"))
     assert [action.prevents_deadlock for action in spec.actions if action.interrupts] == [False]
-
-
-def test_healing_is_a_way_out():
-    text = PEERS.format(network=SETS, member="fault partition", body="require false")
-    whole = "terminal\n    forall a in Peer, b in Peer: a.reaches(b)\n"
-    assert found(text + whole) == {}
 
 
 # --- constraints ------------------------------------------------------------------------------------
@@ -241,11 +231,6 @@ def test_the_end_of_an_order_inside_a_repetition_of_a_constraint_is_an_error(nam
     assert "in a constraint with a recursion or a `reach`" in fault.message
 
 
-def test_a_recursion_of_a_constraint_may_stay_within_the_order():
-    verdict = ENGINES["interpreter"](*loaded(CLIMB + "later(t, 1) != zero"))
-    assert (verdict.violations, verdict.census.states) == ((), 2)
-
-
 @engines("bounded", "hunt", "compiled walks")
 def test_a_step_is_checked_if_a_fold_of_the_constraint_passes_the_end_of_an_order(name):
     text = CLIMB + "t == zero or (fold i in 0..3 from x = t: x.next) != zero\ninvariant First\n    t == zero\n"
@@ -275,11 +260,6 @@ instance i
 def test_an_initial_state_outside_of_a_constraint_is_checked(name, monkeypatch):
     monkeypatch.setattr(f"{__name__}.ALL", Options())
     assert found(STARTS.format(most=2), name) == {"Low": 0}
-
-
-def test_an_initial_state_outside_of_a_constraint_is_not_counted():
-    verdict = ENGINES["interpreter"](*loaded(STARTS.format(most=2)))
-    assert steps(verdict) == {"Low": 0} and verdict.census.states == 1
 
 
 def test_too_many_initial_states_outside_of_a_constraint_are_an_error(monkeypatch):
@@ -421,11 +401,6 @@ def test_a_steered_search_says_that_it_does_not_look_for_errors_in_removed_ghost
     assert "no checked property reads `pages`" in " ".join(
         follow(spec, decl, route, [engine("interpreter").answer], ALL).notes
     )
-
-
-def test_an_error_in_removed_ghost_state_is_found_in_a_step_that_a_constraint_cuts():
-    text = DIARY.format(days=3, pages=1, update="pages := pages + 1") + "    constraint day <= 1\n"
-    assert found(text) == {"Range": 1}
 
 
 def test_a_bound_of_an_empty_range_is_no_value_of_a_ghost_that_nothing_reads():

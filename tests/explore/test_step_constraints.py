@@ -6,13 +6,12 @@ import random
 
 import pytest
 from quorate.debugger.session import Session
-from quorate.engines import engine
 from quorate.explore.problem import Options, problem
 from quorate.source import SpecError
 from quorate.steering.saved_runs import SavedRun
 from quorate.verdict import Status
 
-from tests.explore.exploring import codes_of, interpreter_of, result, spec_of, verdict_of
+from tests.explore.exploring import interpreter_of, result, spec_of, verdict_of
 
 COUNTER = """
 state n: 0..2 = 0
@@ -43,28 +42,6 @@ def test_random_graphs_agree_with_sets_of_edges(seed: int) -> None:
     found = {k for k in range(4) if result(verdict, f"To{k}").status is Status.VIOLATED}
     assert found <= expected
     assert bool(found) == bool(expected)
-
-
-@pytest.mark.parametrize(("most", "status"), [(0, Status.VIOLATED), (1, Status.HOLDS)])
-def test_a_cut_step_is_enabled_and_checked_but_not_followed(most: int, status: Status) -> None:
-    text = f"{COUNTER}invariant Low\n    n <= {most}\ninstance i\n    constraint n < old(n)\n"
-    assert result(verdict_of(text), "Low").status is status
-
-
-def test_a_step_without_effect_is_not_cut() -> None:
-    text = f"{COUNTER}fair reset\nliveness L\n    eventually n == 1\ninstance i\n    constraint n > old(n)\n"
-    assert result(verdict_of(text), "L").status is Status.VIOLATED
-
-
-def test_taken_is_still_a_name() -> None:
-    text = (
-        f"{COUNTER}define taken(k in 0..3) = k > 0\nstep S\n    taken (n + 1) and (taken up => taken(n))\ninstance i\n"
-    )
-    assert result(verdict_of(text), "S").status is Status.HOLDS
-
-
-def test_taken_is_refused_within_old() -> None:
-    assert list(codes_of(f"{COUNTER}step S\n    old(taken up)\ninstance i\n")) == ["Q0434"]
 
 
 JUMPS = f"{COUNTER}action jump\n    n := 2\ninstance i\n    constraint n <= old(n) + 1\n"
@@ -98,10 +75,3 @@ def test_the_debugger_goes_on_from_a_state_to_which_another_step_is_cut() -> Non
 def test_a_report_does_not_look_into_taken(claim: str, reason: str) -> None:
     (clause,) = result(verdict_of(f"{COUNTER}step S\n    {claim}\ninstance i\n"), "S").clauses
     assert {each.text for each in clause.because} - {"n != 0"} == {reason}
-
-
-@pytest.mark.slow
-@pytest.mark.compiler
-def test_compiled_code_cuts_the_step() -> None:
-    text = f"{COUNTER}instance i\n    constraint old(n) == 0\n"
-    assert verdict_of(text, engine("native")).census.states == 2

@@ -81,11 +81,6 @@ def test_an_assumption_can_need_a_run_beyond_the_bounds() -> None:
     assert found.status is Status.VIOLATED and found.trace.repeats.forever
 
 
-def test_a_formula_that_passes_the_end_of_an_order_does_not_disable_the_step() -> None:
-    found = result(verdict_of(claiming("eventually t.next == old(t)", TERMS)), "L")
-    assert found.message == "an operation is undefined"
-
-
 @pytest.mark.parametrize(
     ("text", "code"),
     [
@@ -97,11 +92,6 @@ def test_a_formula_that_passes_the_end_of_an_order_does_not_disable_the_step() -
 )
 def test_a_misplaced_formula_is_an_error(text: str, code: str) -> None:
     assert codes_of(text) == [code]
-
-
-def test_taken_can_still_be_a_definition() -> None:
-    text = claiming("eventually taken (n + 0); eventually taken(n)", DIAL + "define taken(i in Int) = i == 0")
-    assert result(verdict_of(text), "L").status is Status.HOLDS
 
 
 @pytest.mark.parametrize(

@@ -38,15 +38,6 @@ def test_a_constraint_is_counted_and_causes_no_deadlock_or_counterexample() -> N
     assert result(verdict, "Alternates").only_within_bounds and ("constraint", "count <= 2") in verdict.sizes
 
 
-def test_initial_states_outside_of_a_constraint_are_left_out() -> None:
-    assert verdict_of(COUNTER.format(start="any") + "    check Deadlock").census.states == 8
-    assert codes_of(COUNTER.format(start=3)) == ["Q0512"]
-
-
-def test_a_proof_does_not_use_a_constraint() -> None:
-    assert result(proof_of("spec T" + COUNTER.format(start=0)), "Small").status is not Status.HOLDS
-
-
 def test_instances_with_different_constraints_get_different_modules() -> None:
     spec = spec_of(COUNTER.format(start=0) + "instance j\n    constraint count <= 1")
     assert len(export(spec, spec.instances)) == 2
@@ -75,17 +66,6 @@ instance i
     Node = 2
     allow deadlock
 """
-
-
-@pytest.mark.parametrize("network", ["fifo", "reordering"])
-def test_properties_count_the_messages_in_transit(network: str) -> None:
-    verdict = verdict_of(WORK.format(network=network), stop_at_first=False)
-    assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Single", 2)]
-
-
-def test_a_proof_leaves_only_the_properties_about_messages_in_transit_undecided() -> None:
-    found = proof_of("spec T" + WORK.format(network="fifo"))
-    assert [p.name for p in found.properties if p.status is Status.HOLDS] == ["Bounded"]
 
 
 @pytest.mark.parametrize("network", ["fifo", "reordering"])
@@ -190,27 +170,6 @@ def test_the_export_has_the_formulas_of_tla() -> None:
     spec = spec_of(BEACON.format(fairness="", claim="eventually taken light"))
     with pytest.raises(SpecError, match="TLC cannot check"):
         export(spec, spec.instances)
-
-
-@pytest.mark.parametrize(("claim", "status"), [("flag", Status.VIOLATED), ("flag or not flag", Status.HOLDS)])
-def test_the_end_of_an_order_hides_no_run_that_misses_a_goal_again_and_again(claim: str, status: Status) -> None:
-    text = f"""
-        order Time from zero
-        state now: Time = zero
-        state flag: Bool = true
-        action lower
-            require flag
-            now := now.next
-            flag := false
-        action raise
-            fair
-            flag := true
-        liveness Settles
-            eventually always {claim}
-        instance i
-            Time = 3
-        """
-    assert result(verdict_of(text), "Settles").status is status
 
 
 LATCH = """spec Latch

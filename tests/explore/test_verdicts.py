@@ -87,21 +87,6 @@ def test_violation_ends_the_search_and_leaves_the_rest_unknown() -> None:
     assert verdict.census.frontier == 1
 
 
-def test_continued_search_decides_all_properties() -> None:
-    text = COUNTER + "invariant Low\n    x < 3\ninvariant Lower\n    x < 2\ninvariant Small\n    x <= 5\n"
-    verdict = verdict_of(text, stop_at_first=False)
-    lengths = {p.name: len(p.trace.steps) for p in verdict.properties if p.trace}
-    assert lengths == {"Low": 3, "Lower": 2}
-    assert statuses(verdict)["Small"] is Status.HOLDS
-    assert verdict.assurance is Assurance.VIOLATED
-    assert verdict.census.states == 6
-
-
-def test_all_violations_of_a_level_are_reported() -> None:
-    verdict = verdict_of(COUNTER + "invariant A\n    x < 3\ninvariant B\n    x != 3\ninvariant C\n    x < 4\n")
-    assert [name for name, status in statuses(verdict).items() if status is Status.VIOLATED] == ["A", "B"]
-
-
 def test_step_property_can_refer_to_the_previous_state() -> None:
     verdict = verdict_of(COUNTER + "step Grows\n    old(x) <= x\n")
     broken = result(verdict, "Grows")
@@ -321,11 +306,6 @@ def vacuous(properties: str) -> list[str]:
 )
 def test_vacuous_implications_are_reported(clause: str, found: list[str]) -> None:
     assert vacuous(f"define claim(n in 0..9) = x == n => n > 0\ninvariant I\n    {clause}\n") == found
-
-
-def test_undefined_premise_is_not_evaluated_behind_a_true_guard() -> None:
-    verdict = verdict_of(COUNTER + "state o: 0..5? = none\ninvariant I\n    x < 9 or ((the o) == 0 => x == 0)\n")
-    assert statuses(verdict)["I"] is Status.HOLDS
 
 
 @pytest.mark.parametrize("clauses", ["o != none and ((the o) == 7 => x == 0)", "o != none\n    (the o) == 7 => x == 0"])

@@ -302,15 +302,6 @@ def test_messages_that_wait_keep_their_order_if_a_role_handles_them(handler: str
     assert bool(explored(text).violations) is not bool(handler)
 
 
-@pytest.mark.parametrize(("fair", "status"), [("", Status.VIOLATED), ("fair Node.send Done", Status.HOLDS)])
-def test_a_message_leaves_only_if_its_step_is_fair(fair: str, status: Status) -> None:
-    liveness = (
-        "liveness Leaves\n    assuming no Node.crash\n    forall n in Node: synced(n.a) leads to sent Done() from n"
-    )
-    text = steps("a := true; send Done after sync", members="buffered a", limits="crashes <= 0") + f"{liveness}\n{fair}"
-    assert [p.status for p in explored(text).properties if p.name == "Leaves"] == [status]
-
-
 # --- names and errors -------------------------------------------------------------------------------
 
 

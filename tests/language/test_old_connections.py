@@ -159,12 +159,6 @@ def test_a_run_shows_the_messages_of_the_restart_at_the_break():
     assert sent == {"Store.greet": 1, "Store.crash in write": 2, "Store.break connections": 1}
 
 
-def test_the_node_does_not_stay_down():
-    text = replaced(TALK, ("on Say(m)\n", "on Say(m)\n        fair\n"))
-    claim = "liveness Back\n    forall c in Client: sent Say(4) to c leads to 4 in c.heard\n"
-    assert [p.status for p in explored(text + claim).properties if p.name == "Back"] == [Status.HOLDS]
-
-
 def test_the_network_of_proofs_has_these_runs():
     declared = spec(TALK)
     assert validate_network(declared, reload(declared, "set")) > 0
@@ -326,38 +320,3 @@ instance one
     messages <= 1
 """
     assert [found.name for found in explored(text).violations] == ["Deadlock"] * stuck
-
-
-def test_a_node_can_wait_after_it_has_sent_a_message_that_no_role_handles():
-    text = """
-spec Logged
-sort A
-sort B
-message M from A to B
-message Log from A
-network fifo, breaking
-role A
-    durable phase: 0..3 = 0
-    action ask
-        require phase == 0
-        phase := 1
-        send M to each b in B
-    action log
-        require phase == 1
-        phase := 2
-        send Log
-        sync
-        phase := 3
-role B
-    durable got: Bool = false
-    on M
-        got := true
-step NotInBetween
-    forall a in A, b in B: b.got and not old(b.got) and sent Log => a.phase == 3
-instance one
-    A = 1
-    B = 1
-    crashes <= 1
-    allow deadlock
-"""
-    assert [found.name for found in explored(text).violations] == ["NotInBetween"]

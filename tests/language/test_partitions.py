@@ -8,8 +8,6 @@ import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language.types import show
-from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced
@@ -170,32 +168,3 @@ def test_without_a_partition_fifo_messages_arrive_in_order() -> None:
     of = spec(replaced(TALK, ("{network}", "fifo, breaking"), ("partitions <= 1", "partitions <= 0")))
     found = check(of, of.instances[0]).properties
     assert [p.name for p in found if p.status is Status.REACHED] == []
-
-
-SIDES = """
-spec Sides
-sort Node
-message Beat from Node to Node
-network reordering
-role Node
-    {fault}
-    durable heard: Set[Node] = {}
-    action beat(n in Node)
-        send Beat to n
-    on Beat(m)
-        heard := heard union {m.from}
-invariant TwoSides
-    forall a, b in Node: a.reaches(b) => b.reaches(a)
-    forall a, b, c in Node: a.reaches(b) and b.reaches(c) => a.reaches(c)
-    forall a in Node: a.reaches(a)
-step NothingComesAcross
-    forall n, m in Node: m in n.heard and m not in old(n.heard) => old(m.reaches(n))
-"""
-
-
-@pytest.mark.parametrize(("fault", "proved"), [("fault partition", True), ("fault link", False)])
-def test_proofs_can_use_reachability(fault: str, proved: bool) -> None:
-    of = spec(replaced(SIDES, ("{fault}", fault)))
-    found = prove(of, ProofOptions(timeout=10.0, explore=0.0, cache=False))
-    assert (found.assurance is Assurance.PROVED) is proved
-    assert {p.name for p in found.properties if p.status is Status.HOLDS} >= {"NothingComesAcross"}

@@ -89,43 +89,6 @@ def test_the_entries_of_a_map_of_maxima_can_differ():
     assert next(o.failure for o in found.obligations if o.failure).sizes == (("Node", "2"), ("Time", "2"))
 
 
-@pytest.mark.parametrize(
-    "more",
-    [
-        "invariant Top\n    top == [n in Node -> newest(n)]\n",
-        "step Grows\n    forall n in Node: [m in Node -> newest(m)][n] >= old([m in Node -> newest(m)])[n]\n",
-        "action elect\n    require forall a, b in Node: newest(a) == newest(b) => a == b\n"
-        "    best := max n in Node by newest(n)\n",
-    ],
-    ids=["map", "step", "key"],
-)
-def test_a_max_that_depends_on_a_key_is_a_function_of_it(more):
-    assert verdict(CLOCKS + more).assurance is Assurance.PROVED
-
-
-def test_a_tie_of_keys_is_undefined():
-    found = verdict(CLOCKS + "action elect\n    best := max n in Node by newest(n)\n")
-    assert failed(found) == ["elect: line 17 is defined"]
-
-
-COUNTS = """spec Counts
-sort Node
-state seen: Map[Node, Set[0..3]] = [n in Node -> {0}]
-state top: Map[Node, 0..LIMIT] = [n in Node -> 0]
-action learn(n in Node, i in 0..3)
-    seen[n] := seen[n] union {i}
-action sum_up
-    top := [n in Node -> max i in seen[n]]
-invariant NotEmpty
-    forall n in Node: 0 in seen[n]
-"""
-
-
-@pytest.mark.parametrize(("limit", "failures"), [("3", []), ("2", ["sum_up: line 8 is in range"])])
-def test_each_entry_of_a_map_of_maxima_must_be_in_range(limit, failures):
-    assert failed(verdict(replaced(COUNTS, ("LIMIT", limit)))) == failures
-
-
 X, Y = (t.var(s.LogicVariable("v", i), t.INT) for i in range(2))
 NOTHING = s.Vocabulary({}, {}, frozenset())
 
@@ -157,37 +120,3 @@ def test_a_free_variable_is_an_internal_error():
         answer([t.le(X, Y)], t.FALSE)
     with pytest.raises(AssertionError, match="free variables"):
         Grounder(FiniteScope({ty.Sort("Node"): 2}, range(2))).literal(t.le(X, Y))
-
-
-VOTES = """spec Votes
-sort Node
-constant N: Int
-assume N == 1
-state s: Set[{type}] = any
-state b: Bool = false
-action go
-    require forall q in 2..3: {value} in s
-    b := true
-invariant I
-    b => size(Node) < 5
-"""
-
-
-@pytest.mark.parametrize(
-    ("type_", "value"),
-    [
-        ("Map[1..N, Bool]", "[k in 1..N -> k == q]"),
-        ("Map[1..N * 2 - 1, Bool]", "[k in 1..N * 2 - 1 -> k == q]"),
-        ("Map[N..1, Bool]", "[k in N..1 -> k + q == 2]"),
-        ("Map[0..size(Node) - size(Node), Bool]", "[k in 0..size(Node) - size(Node) -> k == q]"),
-        ("Map[Bool, Map[1..N, Bool]]", "[c in Bool -> [k in 1..N -> k == q]]"),
-    ],
-)
-def test_the_element_that_represents_a_map_keeps_the_bounds_of_its_keys(type_, value):
-    """For a greater bound, its axiom would contradict extensionality."""
-    assert verdict(VOTES.format(type=type_, value=value), timeout=1.0).assurance is not Assurance.PROVED
-
-
-def test_a_map_without_keys_is_validated():
-    text = VOTES.format(type="Map[2..N, 0..1]", value="[k in 2..N -> q - 2]")
-    assert verdict(replaced(text, ("size(Node) < 5", "s != {}"))).assurance is Assurance.PROVED

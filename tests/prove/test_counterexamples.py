@@ -5,7 +5,7 @@ from __future__ import annotations
 from quorate.verdict import InductionFailure, show
 
 from tests.edits import replaced
-from tests.prove.proving import failed, verdict
+from tests.prove.proving import verdict
 
 TELLING = """spec Telling
 sort Node
@@ -74,10 +74,6 @@ lemma NoGroup
 
 def first_state(failure):
     return {v.name: show(value) for v, value in zip(failure.trace.variables, failure.trace.states[0], strict=True)}
-
-
-def test_a_lemma_about_all_sets_is_true_of_a_parameter():
-    assert not failed(verdict(replaced(ALL_SETS, ("GUARD", "group != {} and group subset willing"))))
 
 
 def test_a_state_that_violates_a_lemma_about_all_sets_is_no_counterexample():

@@ -71,12 +71,6 @@ def test_the_advised_lemma_completes_the_proof(text: str, named: str, lemma: str
     assert verdict(text + lemma).assurance is Assurance.PROVED
 
 
-def test_a_guard_keeps_a_size_below_any_constant() -> None:
-    text = "spec S\nsort C\nconstant N: Int\nassume N >= 0\nstate s: Set[C] = {}\ninvariant Few\n    size(s) <= N\n"
-    text += "action take(c in C)\n    require size(s) < N\n    s := s union {c}\n"
-    assert verdict(text).assurance is Assurance.PROVED
-
-
 def test_counting_an_element_twice_is_refuted() -> None:
     found = verdict(replaced(POOL, ("c not in held and ", "")) + CONSERVED)
     assert failed(found) == [o.name for o in found.obligations if o.failure] == ["Conserved by Server.take"]

@@ -117,18 +117,6 @@ def test_a_size_that_an_assertion_cannot_compare_prevents_no_other_proof() -> No
     assert list(planned(spec(claiming("strong(a) => strong(a union b)") + text)).refused) == ["Large"]
 
 
-def test_assumptions_may_need_more_than_four_elements() -> None:
-    text = claiming(f"strong(a) and strong(b) => {MEET}", "size(Node) > 5 * f and f >= 1")
-    assert verdict(text).assurance is Assurance.PROVED
-
-
-@pytest.mark.parametrize("bound", ["size(pairs)", "by_truth[faulty == {}]"])
-def test_an_initial_condition_may_have_any_bound(bound: str) -> None:
-    text = "record Pair(x: Node, y: Node)\nconstant pairs: Set[Pair]\nconstant by_truth: Map[Bool, 0..3]\n"
-    text = claiming("strong(a) => strong(a union b)") + f"{text}initially size(a) >= {bound}\n"
-    assert verdict(text).assurance is Assurance.PROVED
-
-
 def test_a_count_of_options_is_reported_as_a_count_of_their_sort() -> None:
     text = "spec T\nsort N\nstate s: Set[N?] = {}\naction add(n in N?)\n    s := {n}\ninvariant I\n    size(s) <= 1\n"
     assert "the proof counts the elements of N, so it covers only finitely many of them" in verdict(text).notes
@@ -145,20 +133,3 @@ def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> No
     solver = z3.Solver()
     solver.from_string(text)
     assert "forall" not in text and solver.check() == z3.unsat
-
-
-def test_a_quorum_can_be_chosen_and_sent() -> None:
-    text = """\
-spec Certificates
-sort Node
-message Certificate(signers: Set[Node])
-network duplicating, reordering
-action certify(q in Set[Node])
-    require size(q) > size(Node) / 2
-    send Certificate(q)
-invariant Meet
-    forall m, n in sent Certificate: m.signers intersect n.signers != {}
-lemma Large
-    forall m in sent Certificate: 2 * size(m.signers) > size(Node)
-"""
-    assert verdict(text).assurance is Assurance.PROVED

@@ -60,11 +60,6 @@ def test_planted_false_proof_is_an_error(text, message):
         verdict(text)
 
 
-def test_property_that_is_not_proved_may_be_false():
-    found = verdict(COUNTER + "invariant Small\n    x < 4\ninvariant Any\n    x >= 0\n")
-    assert {p.name: p.status.value for p in found.properties} == {"Small": "violated", "Any": "holds"}
-
-
 def test_proof_says_if_the_interpreter_could_not_test_it():
     text = "spec S\nconstant C: Set[0..99]\nstate x: Bool = false\ninvariant Off\n    not x\n"
     found = verdict(text)

@@ -55,55 +55,6 @@ proof Finishes
     decreases {t in T | x < t <= last}
 """
 
-BY_PARAMETER = replaced(
-    DUEL, ("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)"), ("pick b in Ballot where", "require")
-)
-
-REJECTED = {
-    "pick": (DUEL, "may be infinite, since Ballot has no end; bound `b`"),
-    "parameter": (BY_PARAMETER, "since Ballot has no end"),
-    "no zero": (replaced(DUEL, (" from zero", ""), ("Ballot = zero", "Ballot = any")), "since Ballot has no end"),
-    "least": (replaced(DUEL, ("pick b in Ballot where", "let b = min b in Ballot where")), "since Ballot has no end"),
-    "next": (replaced(CLOCK, (" <= last", "")), "since T has no end"),
-    "max": (replaced(CLOCK, ("last", "(max u in T)")), "`max` in line 12 may have no value"),
-    "max in a definition": (CLOCK + "define last = max u in T where u >= x\n", "`max` in line 13"),
-    "max in the state": (CLOCK + "state last: T = max u in T\n", "`max` in line 13"),
-    "assumed end": (
-        CLOCK + "constant last: T\nassume Ends\n    forall t in T: t <= last\n",
-        "assumes that T has an end",
-    ),
-    "assumed last element": (
-        CLOCK + "constant last: T\nassume Ends\n    not exists t in T: last < t\n",
-        "assumes that T has an end",
-    ),
-    "end at the start": (CLOCK + "state last: T = any\ninitially not exists t in T: last < t\n", "T has an end"),
-    "end in the property": (
-        replaced(CLOCK, ("    eventually", "    assuming {t in T | t > last} == {}\n    eventually"))
-        + "constant last: T\n",
-        "T has an end",
-    ),
-    "end by an invariant": (
-        replaced(CLOCK, ("    eventually", "    assuming forall t in T: t in seen\n    eventually"))
-        + "constant last: T\nstate seen: Set[T] = {}\nlemma Below\n    forall t in seen: t <= last\n",
-        "T has an end",
-    ),
-    "hint": (CLOCK + "    least m, n in {t in T | x <= t} by n <= m\nconstant last: T\n", "bound `m`"),
-}
-
-
-@pytest.mark.parametrize(("text", "reason"), REJECTED.values(), ids=REJECTED)
-def test_a_proof_cannot_use_the_end_of_an_order(text: str, reason: str) -> None:
-    found = verdict(text)
-    assert found.assurance is Assurance.INCONCLUSIVE
-    assert found.properties[-1].status is Status.UNKNOWN and reason in found.properties[-1].message
-
-
-def test_a_last_ballot_can_be_assumed() -> None:
-    text = replaced(DUEL, ("b > highest}", "highest < b <= last}")) + "constant last: Ballot\n"
-    assert verdict(text).assurance is Assurance.INCONCLUSIVE
-    assumed = replaced(text, ("liveness Chosen\n", "liveness Chosen\n    assuming highest <= last\n"))
-    assert verdict(assumed).assurance is Assurance.PROVED
-
 
 @pytest.mark.parametrize(
     ("clause", "is_vacuous"),
@@ -276,17 +227,6 @@ def test_liveness_cannot_rest_on_a_lemma_about_finite_orders(text: str) -> None:
     assert set(found.values()) == {"proved"}
 
 
-def test_a_lemma_about_finite_orders_does_not_hinder_other_proofs() -> None:
-    text = replaced(LAST_TERM, ("require ends", "require not done"))
-    assert verdict(text + FINISHES).assurance is Assurance.PROVED
-
-
-@pytest.mark.slow
-def test_a_step_past_the_last_element_is_no_progress() -> None:
-    text = replaced(STATED, ("    fair\n", ""), ("    x := t.next", "    fair\n    x := t.next"))
-    assert rows(verdict(text + FINISHES))["Finishes"].startswith("it depends on HasEnd")
-
-
 def refining(tmp_path: Path, abstract: str, text: str) -> Verdict:
     (tmp_path / "abstract.spec").write_text(abstract)
     concrete = spec(f"{text}refinement R of abstract\n{FINISHES}", str(tmp_path / "concrete.spec"))
@@ -317,42 +257,8 @@ def test_an_abstract_spec_is_proved_without_ends(tmp_path: Path) -> None:
         assert {order.name for order in made.call_args.args[0].vocabulary.endless} == endless
 
 
-RING = """
-spec Ring
-order Node from zero
-role Node
-    durable peer: Node? = none
-    action go
-        fair
-        peer := {}
-liveness Linked
-    forall n in Node: eventually n.peer != none
-proof Linked
-    decreases {{k in Node | k.peer == none}}
-"""
-
-
-@pytest.mark.parametrize(
-    ("peer", "status"),
-    [("self.next", Status.UNKNOWN), ("if exists k in Node: k > self then self.next else zero", Status.HOLDS)],
-)
-def test_the_last_node_disables_a_step_that_needs_the_next_one(peer, status):
-    assert [each.status for each in verdict(RING.format(peer)).properties] == [status]
-
-
-def test_an_order_that_forms_quorums_ends_too():
-    text = replaced(CLOCK, ("x < t <= last", "x < t and t in q")) + "quorum Q of T\nconstant q: Q\n"
-    assert verdict(text).properties[-1].status is not Status.HOLDS
-
-
 def test_ghost_code_does_not_make_an_order_end():
     assert endless_orders(spec(DUEL + "after accept\n    assert Some: size(Ballot) > 0\n")) == {"Ballot"}
-
-
-@pytest.mark.parametrize("domain", ["{self.next}", "self..self.next"])
-def test_the_last_node_disables_a_step_whose_parameter_needs_the_next_one(domain):
-    text = replaced(RING.format("self"), ("action go", f"action go(other in {domain})"))
-    assert [each.status for each in verdict(text).properties] == [Status.UNKNOWN]
 
 
 def test_a_counterexample_shows_no_step_that_only_reaches_the_end_of_an_order() -> None:

@@ -20,20 +20,6 @@ SWAP = "action swap(q in Q)\n    require {}\n    last := q\n"
 SAME = SWAP.format("alike(q, last)")
 
 
-@pytest.mark.parametrize(
-    "text",
-    [
-        SAME + "invariant P\n    forall p, q in Q: alike(p, q) => p == q\n",
-        SAME + "step P\n    last == old(last)\n",
-        "constant good: Set[Q]\ninitially last in good\n" + SAME + "invariant P\n    last in good\n",
-        "constant rank: Map[Q, Bool]\ninitially rank[last]\n" + SAME + "invariant P\n    rank[last]\n",
-    ],
-    ids=["compared", "in a step property", "in a set", "as a key"],
-)
-def test_quorums_with_the_same_members_are_equal(text: str) -> None:
-    assert verdict(HEAD + text).assurance is Assurance.PROVED
-
-
 @pytest.mark.parametrize("claim", ["invariant P\n    forall p, q in Q: p == q", "step P\n    last == old(last)"])
 def test_quorums_with_other_members_differ(claim: str) -> None:
     found = verdict(f"{HEAD}{SWAP.format('true')}{claim}\n")

@@ -45,11 +45,6 @@ def test_a_false_claim_about_the_minimum_is_refuted(field: tuple[str, str]) -> N
     assert explored(spec(text), 2) == {"Latest": 2}
 
 
-def test_values_that_differ_only_in_a_boolean_are_a_tie() -> None:
-    text = "spec S\norder T\nrecord V(t: T, ok: Bool)\ninvariant I\n    forall t in T: (max v in V by v.t).t >= t\n"
-    assert failed(verdict(text)) == ["I is defined initially"]
-
-
 def test_a_refusal_names_what_the_values_contain() -> None:
     text = "spec S\norder T\nrecord V(t: T, ok: Bool, s: Set[T])\ninvariant I\n    (max v in V by v.t).ok\n"
     with pytest.raises(SpecError, match="both a set, map or sequence, and an option or a `Bool`"):

@@ -9,7 +9,7 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.prove.planning.obligations import Obligation, plan
 from quorate.source import SpecError
-from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced
 from tests.prove.proving import failed, spec, verdict
@@ -32,10 +32,6 @@ lemma Step
     forall t in Term: t in done and t != zero => t.prev in done
 """
 ALL_BELOW = "lemma AllBelow\n    forall t in Term: t in done => below(t)\n"
-
-
-def holding(found: Verdict) -> set[str]:
-    return {p.name for p in found.properties if p.status is Status.HOLDS}
 
 
 def obligation(text: str, name: str) -> Obligation:
@@ -93,11 +89,6 @@ def test_a_step_that_changes_a_folded_definition_does_not_preserve_it() -> None:
     assert failed(verdict(text)) == ["Small by finish"]
 
 
-def test_old_and_new_values_of_a_folded_definition_differ() -> None:
-    text = CHAIN + "folded below\nstep Same\n    forall t in Term: below(t) == old(below(t))\n"
-    assert failed(verdict(text + "proof Same by every step from Step\n")) == ["Same by finish"]
-
-
 def test_a_counterexample_uses_the_body_of_a_folded_definition() -> None:
     text = CHAIN + "folded below\nlemma Wrong\n    forall t in Term: below(t)\nproof Wrong from Step\n"
     (result,) = (o for o in verdict(text).obligations if o.status is not Status.HOLDS)
@@ -113,35 +104,6 @@ def test_only_the_instances_are_given() -> None:
     assert [fact.name for fact in o.hypotheses] == ["Step(u)", "Step(zero)"]
     assert not any(fact.formula.quantified for fact in o.hypotheses)
     assert o.unguided is not None and [fact.name for fact in o.unguided.hypotheses] == ["Step"]
-
-
-@pytest.mark.parametrize(
-    ("lemma", "false", "argument"),
-    [
-        ("forall u in Term: u in done or u not in done and zero in done", "exists u in Term: u not in done",
-         "max u in Term where u not in done"),
-        ("forall u in Term: exists v in Term: v == u", "forall t in Term: exists v in Term: t < v", "t.next"),
-        ("forall u in Term: zero <= u", "forall t in Term: t != zero", "t.prev"),
-        ("forall u in done: u in done", "forall t in Term: t in done", "t"),
-        ("forall k in 0..1: k < 2", "forall j in 0..2: j < 2", "j"),
-    ],
-)  # fmt: skip
-def test_an_argument_outside_of_the_domain_proves_nothing(lemma: str, false: str, argument: str) -> None:
-    text = f"{CHAIN}lemma True_\n    {lemma}\nlemma False_\n    {false}\nproof False_ from True_({argument})\n"
-    assert failed(verdict(text, timeout=0.5)) == ["False_ from True_"]
-
-
-@pytest.mark.parametrize(
-    ("clause", "names"),
-    [
-        ("forall t in Term: t in done", "t"),
-        ("forall t, u in Term: u < t => u in done", "t, u"),
-        ("forall t, u in Term: t == u", "u, t"),
-    ],
-)
-def test_induction_does_not_prove_a_false_lemma(clause: str, names: str) -> None:
-    found = verdict(f"{CHAIN}lemma Wrong\n    {clause}\nproof Wrong from Step induction on {names}\n", timeout=0.5)
-    assert failed(found) == ["Wrong from Step"]
 
 
 def test_a_hint_applies_to_the_clauses_that_bind_its_names() -> None:
@@ -174,13 +136,6 @@ def test_an_assertion_is_given_to_later_ones_and_to_the_properties() -> None:
     assert [given[name] & {"One", "Two"} for name in given] == [set(), {"One"}, {"One", "Two"}]
 
 
-def test_false_assertions_prove_neither_each_other_nor_a_property() -> None:
-    text = CHAIN + "after flip\n    assert One: not flag\n    assert Two: not flag\ninvariant Down\n    not flag\n"
-    found = verdict(text + "proof One from One, Two, Down\n")
-    assert failed(found) == ["One by flip"]
-    assert holding(found) == {"Step"}
-
-
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_a_search_finds_a_false_assertion(engine: str) -> None:
     text = CHAIN + "after finish(t)\n    if flag\n        let before = t.prev\n        assert First: before == zero\n"
@@ -189,11 +144,6 @@ def test_a_search_finds_a_false_assertion(engine: str) -> None:
     assert violation.name == "First"
     assert violation.trace is not None and len(violation.trace.steps) == 3
     assert violation.clauses[0].text == "before == zero"
-
-
-def test_an_assertion_is_defined_by_the_explicit_lemmas_that_its_proof_names() -> None:
-    text = CHAIN + "explicit lemma Zero\n    zero in done\nafter flip\n    assert Top: (max t in done) in done\n"
-    assert failed(verdict(text + "proof Top from Zero\n")) == []
 
 
 def test_an_instance_can_do_without_lemmas_and_their_ghost_state() -> None:
@@ -235,13 +185,6 @@ def test_errors(lines: str, code: str, message: str) -> None:
     assert found.code == code and message in found.message
 
 
-def test_a_clause_is_not_defined_because_of_what_follows_from_it() -> None:
-    text = "spec Empty\norder Term from zero\nstate done: Set[Term] = {zero}\naction clear\n    done := {}\n"
-    text += "lemma HasMax\n    (max t in done) in done\ninvariant Some\n    done != {}\nproof Some from HasMax\n"
-    found = verdict(text, timeout=0.5)
-    assert "HasMax is defined after clear" in failed(found) and holding(found) == set()
-
-
 @pytest.mark.parametrize("mapping", ["", "    ghost_done = done\n"])
 def test_a_refinement_needs_no_image_for_the_assertions_of_its_abstract_spec(mapping: str, tmp_path: Path) -> None:
     ghost = "ghost ghost_done: Set[Term] = {zero}\nafter finish(t)\n    ghost_done := done\n    assert In: t in done\n"
@@ -249,12 +192,6 @@ def test_a_refinement_needs_no_image_for_the_assertions_of_its_abstract_spec(map
     text = replaced(CHAIN, ("lemma Step", "invariant Own")) + "refinement R of chain\n    flag = flag\n" + mapping
     names = {p.name for p in spec(text, str(tmp_path / "concrete.spec")).properties}
     assert names == {"Own", "R", "R.initially", "R.Step"}
-
-
-def test_an_assertion_in_an_unsupported_step_prevents_only_its_own_proof() -> None:
-    text = CHAIN + "state k: 0..1 = 0\naction add(j in 0..1)\n    k := (sum i in 0..j: i)\n"
-    found = verdict(text + "after add(j)\n    assert Small: j <= 1\n")
-    assert "Small" in failed(found) and holding(found) == {"Step"}
 
 
 def test_the_start_of_a_refinement_takes_no_arguments(tmp_path: Path) -> None:

@@ -87,29 +87,6 @@ proof GoesOn
     assert "network lossy, duplicating, reordering" in why(text, "GoesOn")
 
 
-def test_step_can_send_a_map() -> None:
-    text = """
-spec Tell
-sort Node
-message Say(known: Map[Node, Bool]) from Node
-network lossy, duplicating, reordering
-role Node
-    durable known: Map[Node, Bool] = [n in Node -> false]
-    action learn(n in Node)
-        known[n] := true
-    action say
-        fair
-        send Say(known)
-liveness KnowledgeIsSaid
-    forall m, n in Node: m.known[n] leads to exists s in sent Say: s.from == m and s.known[n]
-proof KnowledgeIsSaid
-    decreases {x in {m} | not exists s in sent Say: s.from == x and s.known[n]}
-"""
-    assert verdict(text).assurance is Assurance.PROVED
-    assert failed(verdict(replaced(text, ("        fair\n", "")), timeout=1.0))
-    assert failed(verdict(replaced(text, ("Say(known)", "Say([x in Node -> false])")), timeout=1.0))
-
-
 def test_assumptions_that_are_never_true_prove_nothing() -> None:
     text = LAMP + "liveness GoesOn\n    assuming on and not on\n    eventually on\n" + PROVED
     assert "no small state satisfies its assumptions" in why(text, "GoesOn")

@@ -13,10 +13,10 @@ from quorate.prove.prove import planned
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import validate
 
+from tests.cases.headers import CASES
 from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 from tests.prove.random_rankings import Generator
-from tests.prove.test_liveness_soundness import FALSE
 
 STEPS = """
 spec Chores
@@ -179,5 +179,6 @@ def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
 
 @pytest.mark.slow
 def test_wrong_and_random_rankings_raise_no_alarm() -> None:
-    texts = [*(text for _, text in FALSE.values()), *(Generator(seed).spec(3) for seed in range(20))]
+    wrong = [path.read_text(encoding="utf-8") for path in sorted((CASES / "false_rankings").iterdir())]
+    texts = [*wrong, *(Generator(seed).spec(3) for seed in range(20))]
     assert all(validate(planned(spec(text)), work=60_000).states for text in texts)

@@ -110,48 +110,6 @@ lemma Numbered
     assert found.graph is not None and dict(found.graph.needs) == {"OneHolder": ("Numbered",), "Numbered": ()}
 
 
-def test_property_can_depend_on_messages_that_contain_maps() -> None:
-    """Maps in messages are represented by elements. Unlike greatest elements, these need no proof of existence."""
-    found = verdict("""
-spec Tables
-sort Node
-message Table(seen: Map[Node, Bool]) from Node
-network lossy, duplicating, reordering
-role Node
-    durable seen: Map[Node, Bool] = [n in Node -> n == self]
-    durable is_fine: Bool = true
-    action tell
-        send Table(seen)
-    on Table(m)
-        is_fine := m.seen[m.from]
-invariant SendersKnowThemselves
-    forall n in Node: n.is_fine
-lemma KnowsItself
-    forall n in Node: n.seen[n]
-    forall m in sent Table: m.seen[m.from]
-reachable Told
-    sent Table
-""")
-    assert found.assurance is Assurance.PROVED
-    assert {p.status for p in found.properties} == {Status.HOLDS}
-
-
-def test_reachable_counterexample_is_a_violation() -> None:
-    found = verdict("""
-spec Switch
-state on: Bool = false
-action turn
-    on := true
-invariant Off
-    not on
-reachable On
-    on
-""")
-    assert found.assurance is Assurance.VIOLATED
-    off = found.properties[0]
-    assert off.status is Status.VIOLATED and off.trace is not None and len(off.trace.steps) == 1
-
-
 def test_contradictory_assumptions_prove_nothing() -> None:
     found = verdict("""
 spec Vacuous
@@ -204,103 +162,6 @@ reachable On
     assert [name for name in ("switch_on", "impossible") if any(name in note for note in found.notes)] == ["impossible"]
 
 
-def test_definedness_of_operations_must_be_proved() -> None:
-    text = """
-spec Partial
-sort Node
-state last: Node? = none
-state seen: Set[Node] = {{}}
-action remember(n in Node)
-    last := n
-action use
-    {guard}
-    seen := seen union {{the last}}
-invariant Fine
-    last == none => last == none
-reachable Used
-    exists n in Node: n in seen
-"""
-    assert verdict(text.format(guard="require last != none")).assurance is Assurance.PROVED
-    broken = verdict(text.format(guard="skip"))
-    assert failed(broken) == ["use: line 10 is defined"]
-
-
-def test_every_sort_has_an_element() -> None:
-    assert (
-        verdict("""
-spec S
-sort Node
-state x: Bool = false
-action a
-    x := true
-invariant P
-    size(Node) > 0
-""").assurance
-        is Assurance.PROVED
-    )
-
-
-def test_step_property_relates_two_states() -> None:
-    text = """
-spec Terms
-order Term from zero
-state term: Term = zero
-action advance(t in Term)
-    require {relation}
-    term := t
-step Grows
-    old(term) <= term
-reachable Advanced
-    term != zero
-"""
-    assert verdict(text.format(relation="term < t")).assurance is Assurance.PROVED
-    assert failed(verdict(text.format(relation="t < term or term < t"))) == ["Grows by advance"]
-
-
-def test_proof_with_next_elements_and_sequences() -> None:
-    found = verdict("""
-spec Logs
-order Index from zero
-sort Value
-sort Node
-state log: Map[Node, Seq[Index, Value]] = [n in Node -> []]
-state chosen: Seq[Index, Value] = []
-action propose(v in Value)
-    chosen := append(chosen, v)
-action copy(n in Node)
-    require length(log[n]) < length(chosen)
-    log[n] := append(log[n], chosen[length(log[n]).next])
-lemma NotLonger
-    forall n in Node: length(log[n]) <= length(chosen)
-invariant Agree
-    forall n in Node, i in Index: zero < i <= length(log[n]) => log[n][i] == chosen[i]
-reachable Copied
-    exists n in Node: length(log[n]) != zero
-""")
-    assert failed(found) == []
-    assert found.assurance is Assurance.PROVED
-
-
-def test_order_may_have_a_last_element() -> None:
-    """An assumption about a last element does not contradict the axioms about next elements."""
-    found = verdict("""
-spec Ends
-order Index from zero
-constant last: Index
-assume forall i in Index: i <= last
-state x: Index = zero
-action step
-    x := x.next
-invariant Stays
-    x == zero
-step Grows
-    old(x) < x
-reachable Moved
-    x != zero
-""")
-    assert failed(found) == ["Stays by step"]
-
-
 def test_proofs_use_a_monotonic_message_set() -> None:
     found = verdict(
         replaced(
@@ -328,20 +189,6 @@ reachable Got
     )
     assert failed(found) == []
     assert any("set of all sent messages" in note for note in found.notes)
-
-
-@pytest.mark.parametrize(
-    ("code", "text"),
-    [
-        ("Q0901", "spec S\nstate x: Bool = false\naction a\n    x := true\n"),
-        ("Q0902", "spec S\nsort N\nstate x: Set[N] = {}\naction a(n in N)\n    x := x union {n}\n"
-         "invariant A\n    (sum n in x: 1) <= size(N)\n"),
-    ],
-)  # fmt: skip
-def test_spec_without_obligations_raises_an_error(code: str, text: str) -> None:
-    with pytest.raises(SpecError) as error:
-        verdict(text)
-    assert [d.code for d in error.value.diagnostics] == [code]
 
 
 def test_seconds_of_an_obligation_exclude_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -573,26 +420,6 @@ def test_solver_ends_when_its_parent_is_killed() -> None:
 
 # A hard problem: 42 is a sum of three cubes, but the smallest solution has numbers of 17 digits.
 _HARD = [["a", "(exists ((x Int) (y Int) (z Int)) (= 42 (+ (* x x x) (* y y y) (* z z z))))"]]
-
-
-STEP_PROOFS = """spec Steps
-state a: Bool = false
-state b: Bool = false
-action go
-    b := a
-lemma A
-    not a
-lemma B
-    not b
-"""
-
-
-def test_step_proof_uses_the_named_properties() -> None:
-    assert failed(verdict(STEP_PROOFS + "proof B by go from A\n")) == []
-
-
-def test_step_proof_uses_no_other_properties() -> None:
-    assert failed(verdict(STEP_PROOFS + "proof B by go from B\n")) == ["B by go"]
 
 
 def test_a_lemma_is_unused_only_in_the_spec_that_declares_it(tmp_path: Path) -> None:

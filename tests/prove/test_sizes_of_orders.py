@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from quorate.verdict import Assurance, Status
+from quorate.verdict import Assurance
 
-from tests.edits import replaced
 from tests.prove.proving import verdict
 
 JOURNAL = """
@@ -26,34 +25,6 @@ proof Served
 liveness Served
     waiting leads to not waiting
 """
-
-
-def assuming(condition: str) -> str:
-    return replaced(JOURNAL, ("liveness Served\n", f"liveness Served\n    assuming {condition}\n"))
-
-
-ENDS = {
-    "equal": JOURNAL + "assume size(Index) == Capacity + 1",
-    "negated": JOURNAL + "assume not (size(Index) > 3)",
-    "both sides": JOURNAL + "assume size(Index) >= 2 * size(Index) - 3",
-    "definition": JOURNAL + "define room = size(Index)\nassume 2 <= room and room <= 3",
-    "type": JOURNAL + "constant spare: size(Index)..3",
-    "initially": JOURNAL + "state k: 0..3 = any\ninitially k == size(Index)",
-    "assuming": assuming("size(Index) <= 3"),
-    "state": assuming("small") + "state small: Bool = size(Index) <= 3",
-    "step": assuming("small") + "state small: Bool = false\naction look\n    small := size(Index) <= 3",
-    "set": JOURNAL + "assume size({i in Index | true}) <= 3",
-    "set and constant": JOURNAL + "assume size({i in Index | i > zero}) == Capacity",
-    "large set": JOURNAL + "initially size({i in Index | i > zero}) <= 20",
-    "subset": JOURNAL + "assume size({i in Index | i > zero}) <= 2",
-    "constant set": JOURNAL + "constant every: Set[Index]\nassume every == Index and size(every) <= 3",
-}
-
-
-@pytest.mark.parametrize("text", ENDS.values(), ids=ENDS)
-def test_liveness_is_not_proved_if_a_size_gives_the_order_an_end(text: str) -> None:
-    (served,) = verdict(text + "\n").properties
-    assert served.status is Status.UNKNOWN and "an end" in served.message
 
 
 @pytest.mark.parametrize("line", ["", "assume size(Index) >= 2 and Capacity < size(Index)\n"])

@@ -5,7 +5,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here, without_cross_check
-from tests.prove.proving import failed, spec, verdict
+from tests.prove.proving import spec
 
 COUNTER = """spec Counter
 state x: 0..100 = 0
@@ -19,22 +19,6 @@ action up
 def solvers():
     with solving_here(), without_cross_check():
         yield
-
-
-@pytest.mark.slow
-def test_an_unnamed_terminal_is_not_a_premise():
-    text = """define d = x >= 0
-folded d
-lemma terminal
-    d
-terminal
-    d and x * 3 != 231
-invariant Bad
-    x * 3 != 231
-proof Bad from terminal
-"""
-    found = verdict(COUNTER + text)
-    assert found.assurance is not Assurance.PROVED and failed(found)
 
 
 @pytest.mark.parametrize("keyword", ["terminal", "assume"])

@@ -1,0 +1,24 @@
+# A max that depends on a key is a function of it. Variant: key.
+#
+# command: prove
+# assurance: proved
+# status NotEmpty: holds
+
+spec Clocks
+sort Node
+order Time from zero
+state told: Set[Map[Node, Time]] = {}
+state seen: Map[Node, Set[Time]] = [n in Node -> {zero}]
+state top: Map[Node, Time] = [n in Node -> zero]
+state best: Node? = none
+define newest(n in Node) = max t in seen[n]
+action learn(n in Node, t in Time)
+    seen[n] := seen[n] union {t}
+    top[n] := max(top[n], t)
+action announce
+    told := told union {[n in Node -> newest(n)]}
+lemma NotEmpty
+    forall n in Node: zero in seen[n]
+action elect
+    require forall a, b in Node: newest(a) == newest(b) => a == b
+    best := max n in Node by newest(n)

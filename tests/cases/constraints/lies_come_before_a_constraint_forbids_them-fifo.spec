@@ -1,0 +1,27 @@
+# Lies come before a constraint forbids them. Variant: fifo.
+#
+# command: check
+
+spec T
+
+sort A
+message M from A to D
+role A
+    fault byzantine where true
+single role D
+    durable closed: Bool = false
+    durable got: 0..2 = 0
+    action close
+        closed := true
+    on M
+        require closed and got < 2
+        got := got + 1
+instance i
+    A = 1
+    messages <= 2
+    allow deadlock
+    constraint old(D.closed) => D.got > old(D.got)
+    expect violated Few after 5 steps
+network fifo
+invariant Few
+    D.got < 2

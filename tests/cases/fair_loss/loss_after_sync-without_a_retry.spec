@@ -1,0 +1,33 @@
+# A message that waits for a sync is lost and repeated like others. Variant: without a retry.
+#
+# command: check
+
+spec Retry
+sort Node
+message Ask from Node to Node
+message Answer from Node to Node
+network fair lossy, duplicating, reordering
+role Node
+    durable asked: Bool = false
+    durable served: Bool = false
+    durable answered: Bool = false
+    buffered served
+    action ask
+        fair
+        require not answered
+        asked := true
+        send Ask to self
+    on Ask(m)
+        require not served
+        served := true
+        send Answer to m.from after sync
+    on Answer
+        answered := true
+liveness Answered
+    forall n in Node: eventually n.answered
+instance one
+    Node = 1
+    allow deadlock
+    crashes <= 0
+    expect violated Answered
+fair Node.send Answer

@@ -1,0 +1,30 @@
+# A computed value can be outside the range of its type. This false spec was once proved. Variant: parameter of a
+# procedure.
+#
+# command: check
+# assurance: violated
+# status NotSeen: violated
+# steps NotSeen: 1
+# command: prove --timeout 0.5
+# assurance: not proved
+# status NotSeen: not holds
+# fails: NotSeen by a
+
+spec Unsound
+sort Node
+order Place from zero
+state seen: Bool = false
+
+procedure p(x in 0..1)
+    seen := x > 1
+action a
+    p(2)
+
+invariant NotSeen
+    not seen
+
+instance small
+    Node = 2
+    Place = 2
+
+    allow deadlock

@@ -1,0 +1,30 @@
+# A computed value can be outside the range of its type. This false spec was once proved. Variant: pick.
+# The domain of a `pick` contains an integer outside the range of its element type.
+#
+# command: check
+# assurance: violated
+# status NotSeen: violated
+# steps NotSeen: 1
+# command: prove --timeout 0.5
+# assurance: not proved
+# status NotSeen: not holds
+# fails: NotSeen by a
+
+spec Unsound
+sort Node
+order Place from zero
+state seen: Bool = false
+
+state s: Set[0..1] = {}
+action a
+    pick k in s union {2}
+    seen := k == 2
+
+invariant NotSeen
+    not seen
+
+instance small
+    Node = 2
+    Place = 2
+
+    allow deadlock

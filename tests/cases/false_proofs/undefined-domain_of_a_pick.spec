@@ -1,0 +1,29 @@
+# A spec with an undefined operation is not proved. Variant: domain of a pick.
+# The domain of a `pick` or parameter is evaluated, even if it is empty for every value of `o`.
+#
+# command: check
+# assurance: violated
+# status Fine: unknown
+# status Undefined: violated
+# steps Undefined: 0
+# command: prove --timeout 0.5
+# assurance: not proved
+# status Fine: holds
+# fails: a: `pick n in the o minus the o` is defined
+
+spec Unsound
+sort Node
+order Place from zero
+
+state o: Set[Node]? = none
+action a
+    pick n in the o minus the o
+    skip
+invariant Fine
+    true
+
+instance small
+    Node = 2
+    Place = 2
+
+    allow deadlock

@@ -1,0 +1,42 @@
+# A false liveness property is not proved, although its proof is plausible: a weakly fair lock can starve a process.
+#
+# command: prove --timeout 2
+# assurance: inconclusive
+# status MutualExclusion: holds
+# status EveryoneEnters: unknown
+# fails: set 2 does not grow by arrive
+
+spec SpinLock
+
+sort Process
+
+enum Phase = outside, waiting, inside
+
+state phase: Map[Process, Phase] = [p in Process -> outside]
+
+define is_free = forall p in Process: phase[p] != inside
+
+action arrive(p in Process)
+    require phase[p] == outside
+    phase[p] := waiting
+
+action enter(p in Process)
+    fair
+    require phase[p] == waiting and is_free
+    phase[p] := inside
+
+action leave(p in Process)
+    fair
+    require phase[p] == inside
+    phase[p] := outside
+
+invariant MutualExclusion
+    forall p, q in Process: phase[p] == inside and phase[q] == inside => p == q
+
+reachable OthersWait
+    exists p in Process: phase[p] == inside and forall q in Process: p == q or phase[q] == waiting
+
+liveness EveryoneEnters
+    forall p in Process: phase[p] == waiting leads to phase[p] == inside
+proof EveryoneEnters
+    decreases {q in Process | phase[q] == inside}, {q in Process | phase[q] == waiting}

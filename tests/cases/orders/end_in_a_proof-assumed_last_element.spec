@@ -1,0 +1,21 @@
+# A proof cannot use the end of an order. Variant: assumed last element.
+#
+# command: prove
+# assurance: inconclusive
+# status Finishes: unknown
+# says Finishes: assumes that T has an end
+
+spec Clock
+order T from zero
+state x: T = zero
+state done: Bool = false
+action tick
+    fair
+    x := x.next
+liveness Finishes
+    eventually done
+proof Finishes
+    decreases {t in T | x < t <= last}
+constant last: T
+assume Ends
+    not exists t in T: last < t

@@ -1,0 +1,18 @@
+# A proof cannot use the end of an order. Variant: max.
+#
+# command: prove
+# assurance: inconclusive
+# status Finishes: unknown
+# says Finishes: `max` in `decreases {t in T | x < t <= (max u in T)}` may have no value
+
+spec Clock
+order T from zero
+state x: T = zero
+state done: Bool = false
+action tick
+    fair
+    x := x.next
+liveness Finishes
+    eventually done
+proof Finishes
+    decreases {t in T | x < t <= (max u in T)}

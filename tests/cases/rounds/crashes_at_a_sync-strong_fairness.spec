@@ -1,0 +1,27 @@
+# Crashes at a sync are fair if they disable a weakly fair step. Variant: strong fairness.
+#
+# command: check
+# status L: holds
+
+spec T
+
+sort Node
+network reordering
+message Note from Node to Node
+role Node
+    volatile ready: Bool = false
+    durable done: Bool = false
+    action finish
+        strongly fair
+        require ready
+        sync
+        done := true
+    on Note
+        skip
+action prepare(n in Node)
+    fair
+    n.ready := true
+liveness L
+    forall n in Node: eventually n.done
+instance one
+    Node = 1
