@@ -7,8 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from mutants import is_proved
-from projects import BROKEN, good
 from quorate.ci.job_events import Crash, Finished, Interrupted, Overrun
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
@@ -21,6 +19,10 @@ from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.support.digests import digest
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
+
+from tests.ci.projects import BROKEN, good
+from tests.edits import replaced
+from tests.mutants import is_proved
 
 ROOT = Path(__file__).parents[2]
 
@@ -180,8 +182,8 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
     import quorate.ci.pool as module
 
     monkeypatch.setattr(module, "_GRACE", -1.5)
-    text = good(9).replace("0..9", "0..99999").replace("expect states 10", "")
-    (job,) = jobs(here, text.replace("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000"))
+    text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
+    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000")))
     slow = replace(job, limits=replace(job.limits, timeout=2.0))
     events = [event for event in Pool([slow], 1).events() if isinstance(event, Finished)]
     assert isinstance(events[-1].answer, Overrun)
@@ -190,8 +192,8 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
 @pytest.mark.slow
 def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The job was not in the list of running jobs yet, so it used to continue until its time limit."""
-    text = good(9).replace("0..9", "0..99999").replace("expect states 10", "")
-    (job,) = jobs(here, text.replace("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000"))
+    text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
+    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000")))
     pool = Pool([job], 1)
     monkeypatch.setattr(pool, "context", _Interrupting(pool))
     events = [event for event in pool.events() if isinstance(event, Finished)]

@@ -11,11 +11,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from processes import interruptible
 from quorate.ci.job_events import Advanced
 from quorate.cli import run
 from quorate.native.build import find_compiler
 from quorate.native.walks.walker import Shrinking
+
+from tests.edits import replaced
+from tests.processes import interruptible
 
 pytestmark = pytest.mark.slow
 
@@ -62,7 +64,7 @@ instance one
 FILES = {
     "endless/endless.spec": ENDLESS,
     "lamp.spec": LAMP,
-    "safe.spec": LAMP.replace("liveness Shines\n    eventually on\n", ""),
+    "safe.spec": replaced(LAMP, ("liveness Shines\n    eventually on\n", "")),
     "lamp.ndjson": '{"action": "press"}\n' * 3,
     "history.ndjson": "".join(
         json.dumps({"process": 0, "type": type_, "f": "write", "value": 1}) + "\n" for type_ in ("invoke", "ok")

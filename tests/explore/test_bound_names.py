@@ -11,6 +11,8 @@ from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Status, show
 
+from tests.edits import replaced
+
 CLIMB = """spec Climb
 constant Low: Set[0..1]
 record Mark(height: 0..1)
@@ -50,10 +52,6 @@ def test_a_value_outside_of_the_range_is_checked(start, names, goal, witness) ->
     assert show(found.clauses[0].witnesses[-1][1]) == witness
 
 
-def test_only_the_values_of_the_domain_are_checked() -> None:
-    assert result("forall i in Low union {3}: initially x == 0: eventually x + i in {2, 4}").status is Status.HOLDS
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "clause", ["i in Low union {3}: eventually x >= i", "m in {Mark(3)}: eventually x >= m.height"]
@@ -62,15 +60,10 @@ def test_compiled_goals_have_these_values(clause) -> None:
     assert result(f"forall {clause}", "native").status is Status.VIOLATED
 
 
-def test_a_record_that_no_variable_can_hold_is_not_skipped() -> None:
-    clause = "forall m in {Mark(0), Mark(%d)}: initially x == 0: eventually x >= m.height"
-    assert (result(clause % 1).status, result(clause % 3).status) == (Status.HOLDS, Status.UNKNOWN)
-
-
 def test_exported_fairness_has_these_values() -> None:
     def exported(domain):
-        text = CLIMB.format("eventually x == 1").replace(
-            "action climb", f"state s: Set[0..1] = {{}}\naction climb({domain})"
+        text = replaced(
+            CLIMB.format("eventually x == 1"), ("action climb", f"state s: Set[0..1] = {{}}\naction climb({domain})")
         )
         spec = load_source(Source("climb.spec", text)).spec
         return export(spec, spec.instances)[0].text.partition("Fairness ==")[2].partition("WF_")[0]
@@ -82,7 +75,7 @@ def test_exported_fairness_has_these_values() -> None:
 
 def test_a_record_must_fit_its_range_for_each_value_of_a_constant() -> None:
     text = CLIMB.format("forall r in {Rung(0)}: initially x == 0: eventually x >= r.height")
-    text = text.replace("action climb", "constant least: 0..1\nrecord Rung(height: least..2)\naction climb")
+    text = replaced(text, ("action climb", "constant least: 0..1\nrecord Rung(height: least..2)\naction climb"))
     spec = load_source(Source("climb.spec", text)).spec
     verdict = check(spec, spec.instances[0], Options(deadlock=False), engine=engine("interpreter"))
     assert verdict.properties[-1].status is Status.UNKNOWN

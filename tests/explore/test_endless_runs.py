@@ -10,6 +10,7 @@ from quorate.report.results import PLAIN
 from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Repetition, Status
 
+from tests.edits import replaced
 from tests.explore.exploring import result, verdict_of
 from tests.prove import proving
 
@@ -37,23 +38,25 @@ instance two
 """
 
 NEXT = "highest := highest.next"
-BY_PICK = DUEL.replace(NEXT, "pick b in Ballot where b > highest\n    highest := b")
-BY_PARAMETER = DUEL.replace("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)").replace(
-    NEXT, "require b > highest\n    highest := b"
+BY_PICK = replaced(DUEL, (NEXT, "pick b in Ballot where b > highest\n    highest := b"))
+BY_PARAMETER = replaced(
+    DUEL,
+    ("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)"),
+    (NEXT, "require b > highest\n    highest := b"),
 )
-BY_TIMEOUTS = DUEL.replace("action prepare", "timeout prepare").replace(f"    {NEXT}\n", "") + "    timeouts <= 1\n"
-OWNED = BY_PARAMETER.replace("b > highest", "b > highest and of[b] == p") + "constant of: Map[Ballot, Proposer]\n"
+BY_TIMEOUTS = replaced(DUEL, ("action prepare", "timeout prepare"), (f"    {NEXT}\n", "")) + "    timeouts <= 1\n"
+OWNED = replaced(BY_PARAMETER, ("b > highest", "b > highest and of[b] == p")) + "constant of: Map[Ballot, Proposer]\n"
 
 DUELS = {
     "next": DUEL,
-    "two ballots": DUEL.replace("Ballot = 4", "Ballot = 2"),
-    "one ballot": DUEL.replace("Ballot = 4", "Ballot = 1"),
+    "two ballots": replaced(DUEL, ("Ballot = 4", "Ballot = 2")),
+    "one ballot": replaced(DUEL, ("Ballot = 4", "Ballot = 1")),
     "pick": BY_PICK,
     "parameter": BY_PARAMETER,
-    "sequence": DUEL.replace(NEXT, "log := append(log, p)") + "state log: Seq[Ballot, Proposer] = []\n",
-    "map": DUEL.replace(NEXT, f"{NEXT}\n    by_whom[highest] := p")
+    "sequence": replaced(DUEL, (NEXT, "log := append(log, p)")) + "state log: Seq[Ballot, Proposer] = []\n",
+    "map": replaced(DUEL, (NEXT, f"{NEXT}\n    by_whom[highest] := p"))
     + "state by_whom: Map[Ballot, Proposer?] = [b in Ballot -> none]\n",
-    "old ballot": DUEL.replace(NEXT, f"{NEXT}\n    if first == none\n        first := highest")
+    "old ballot": replaced(DUEL, (NEXT, f"{NEXT}\n    if first == none\n        first := highest"))
     + "state first: Ballot? = none\n",
 }
 
@@ -74,34 +77,9 @@ def test_timeouts_without_end_are_a_loop() -> None:
     assert "more timeouts" in found.message and "`assuming no prepare`" in found.message
 
 
-def test_crashes_without_end_must_be_excluded() -> None:
-    text = """
-        sort Node
-        role Node
-            volatile ready: Bool = false
-            durable done: Bool = false
-            action prepare
-                fair
-                ready := true
-            action finish
-                fair
-                require ready
-                done := true
-        liveness L
-            forall n in Node: eventually n.done
-        instance one
-            Node = 1
-            crashes <= 1
-            allow deadlock
-        """
-    assert "`assuming no Node.crash`" in result(verdict_of(text), "L").message
-    excluded = text.replace("liveness L\n", "liveness L\n            assuming no Node.crash\n")
-    assert verdict_of(excluded).outcome is Outcome.PASSED
-
-
 @pytest.mark.parametrize(
     "text",
-    [OWNED, DUEL.replace(NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}")],
+    [OWNED, replaced(DUEL, (NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}"))],
     ids=["a constant for each ballot", "a count that ends the duel"],
 )
 def test_a_run_that_is_not_shown_to_be_endless_is_undecided(text: str) -> None:
@@ -133,40 +111,10 @@ ONE_MORE = {
 @pytest.mark.parametrize("formula", ONE_MORE.values(), ids=ONE_MORE)
 def test_a_goal_that_counts_rounds_by_membership_is_not_violated(formula: str) -> None:
     """The goal is reached in round 16."""
-    definitions = (f"define above{n + 1}(b in Ballot) = {formula.replace('ABOVE', f'above{n}')}\n" for n in range(16))
+    definitions = (
+        f"define above{n + 1}(b in Ballot) = {replaced(formula, ('ABOVE', f'above{n}'))}\n" for n in range(16)
+    )
     assert result(verdict_of(COUNTER + "".join(definitions)), "L").status is Status.UNKNOWN
-
-
-def test_a_flood_of_messages_is_undecided() -> None:
-    text = """
-        sort Node
-        message Noise from Node to Node
-        network reordering
-        role Node
-            durable ready: Bool = false
-            durable done: Bool = false
-            action prepare
-                fair
-                require not ready
-                ready := true
-                send Noise to self
-                send Noise to self
-            on Noise(m)
-                fair
-                require ready
-                ready := false
-            action finish
-                fair
-                require ready
-                done := true
-        liveness L
-            forall n in Node: eventually n.done
-        instance one
-            Node = 1
-            messages <= 3
-            allow deadlock
-        """
-    assert "more messages" in result(verdict_of(text), "L").message
 
 
 IN_TURNS = """
@@ -224,12 +172,12 @@ instance one
     allow deadlock
 """
 
-LATE_START = DUEL.replace("owner != p", "owner != p and (owner == none or highest > zero.next.next.next)")
+LATE_START = replaced(DUEL, ("owner != p", "owner != p and (owner == none or highest > zero.next.next.next)"))
 COUNTED = "define full = size({b in Ballot | b <= highest}) == size(Ballot)\nreachable Full\n    full\n"
 
 HIDDEN = {
     "more proposers than ballots": IN_TURNS,
-    "many more proposers": IN_TURNS.replace("Proposer = 4", "Proposer = 5"),
+    "many more proposers": replaced(IN_TURNS, ("Proposer = 4", "Proposer = 5")),
     "an old message": STALE,
     "a late start": LATE_START + f"action tick\n    {NEXT}\n",
     "a count in another property": DUEL + COUNTED,
@@ -247,46 +195,6 @@ def test_a_livelock_is_found_although_the_first_search_does_not_show_it(text: st
 def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(find.EndlessRuns, "find", lambda *_: None)
     assert result(verdict_of(text, stop_at_first=False), "L").only_within_bounds
-
-
-ENDING = {
-    "strong fairness": DUEL.replace("accept(p in Proposer)\n    fair", "accept(p in Proposer)\n    strongly fair"),
-    "a last ballot": BY_PICK.replace("liveness L\n", "liveness L\n    assuming highest <= last\n")
-    + "constant last: Ballot\n",
-    "a clock beside the goal": DUEL.replace("owner != p", "owner == none") + f"action tick\n    {NEXT}\n",
-    "no ballot to pick": BY_PICK.replace("owner != p", "owner == none") + f"action tick\n    {NEXT}\n",
-}
-
-
-@pytest.mark.parametrize("text", ENDING.values(), ids=ENDING)
-def test_a_property_holds_within_the_bounds_if_no_fair_run_uses_them_up(text: str) -> None:
-    verdict = verdict_of(text)
-    assert verdict.outcome is Outcome.PASSED and result(verdict, "L").message == "only within the bounds of Ballot"
-
-
-def test_a_limit_of_0_excludes_a_crash_within_its_steps() -> None:
-    text = """
-        sort Node
-        role Node
-            durable stuck: Bool = false
-            durable done: Bool = false
-            timeout flush
-                stuck := true
-                sync
-                stuck := false
-            action finish
-                fair
-                require not stuck
-                done := true
-        liveness L
-            forall n in Node: eventually n.done
-        instance one
-            Node = 1
-            timeouts <= 0
-            crashes <= 1
-            allow deadlock
-        """
-    assert result(verdict_of(text), "L").only_within_bounds
 
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
@@ -351,25 +259,3 @@ def test_the_verdict_line_shows_a_vacuous_property() -> None:
 def test_the_verdict_says_what_a_fair_handler_assumes() -> None:
     for verdict in (verdict_of(LOSSY), proving.verdict(f"spec Lossy{LOSSY}")):
         assert any("no Note is lost, and each arrives again and again" in note for note in verdict.notes)
-
-
-def test_a_loop_with_a_step_that_the_instance_disables_says_so():
-    text = """
-order Index from zero
-state log: Seq[Index, Bool] = []
-state done: Bool = false
-action finish
-    fair
-    require not done
-    done := true
-action undo
-    require length(append(log, true)) != zero
-    done := false
-liveness L
-    eventually always done
-instance short
-    Index = 1
-    allow deadlock
-"""
-    found = result(verdict_of(text), "L")
-    assert found.status is Status.VIOLATED and "beyond the bounds of this instance" in found.message

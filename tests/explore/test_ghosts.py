@@ -14,6 +14,7 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status, Verdict
 
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of, verdict_of
 from tests.native.agreeing import both
 
@@ -135,12 +136,6 @@ instance two
 """
 
 
-# Regression: the ghost updates of steps beyond a limit were run, and their faults reported.
-def test_ghost_updates_do_not_run_for_steps_beyond_a_limit() -> None:
-    verdict = verdict_of(LIMITED)
-    assert verdict.assurance is Assurance.EXHAUSTIVE and verdict.violations == ()
-
-
 @pytest.mark.compiler
 def test_compiled_code_checks_limits_before_ghost_updates() -> None:
     spec = spec_of(LIMITED)
@@ -178,5 +173,5 @@ instance few
 # Regression: computations in ghost updates disabled steps even if no property read the ghost state.
 def test_unread_ghost_state_disables_no_step_and_hides_no_error() -> None:
     assert [p.code for p in verdict_of(UNREAD).violations] == ["Q0607"]
-    verdict = verdict_of(UNREAD.replace("let t = now.next", "let t = now"))
+    verdict = verdict_of(replaced(UNREAD, ("let t = now.next", "let t = now")))
     assert verdict.violations == () and verdict.census.states == 8

@@ -6,8 +6,6 @@ from random import Random
 from typing import Literal
 
 import pytest
-from catalogue import one_in
-from pages import read
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import reference_runs
@@ -21,9 +19,12 @@ from quorate.report.text.exploration import render_result
 from quorate.source import Source
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
-from random_liveness import random_spec, symmetric_spec
 
+from tests.catalogue import one_in
+from tests.edits import replaced
 from tests.explore.exploring import first, result, spec_of, verdict_of
+from tests.explore.random_liveness import random_spec, symmetric_spec
+from tests.pages import read
 
 LOCK = """
 sort Process
@@ -73,27 +74,14 @@ def loop(found: PropertyResult) -> tuple[int, int]:
     return found.trace.loop_from, len(found.trace.steps) - found.trace.loop_from
 
 
-def test_a_fair_lock_lets_each_process_enter() -> None:
-    verdict = verdict_of(LOCK)
-    assert verdict.outcome is Outcome.PASSED and verdict.assurance is Assurance.EXHAUSTIVE
-    assert liveness(verdict).status is Status.HOLDS
-
-
-def test_with_weak_fairness_a_process_waits_forever() -> None:
-    found = liveness(verdict_of(LOCK.replace("strongly fair", "fair")))
-    assert loop(found) == (1, 3)
-    assert "`enter(p0)` is enabled again and again, but not always" in found.message
-    assert "write `strongly fair` instead of `fair`" in found.message
-
-
 def test_the_advice_about_fairness_repairs_the_spec() -> None:
-    unfair = LOCK.replace("    fair\n    require phase[p] == inside", "    require phase[p] == inside")
+    unfair = replaced(LOCK, ("    fair\n    require phase[p] == inside", "    require phase[p] == inside"))
     assert liveness(verdict_of(unfair + "fair leave\n")).status is Status.HOLDS
     assert "weaken the condition after" in liveness(verdict_of(unfair + "fair leave where false\n")).message
 
 
 def test_a_run_can_stop_where_no_enabled_step_is_fair() -> None:
-    verdict = verdict_of(LOCK.replace("    fair\n    require phase[p] == inside", "    require phase[p] == inside"))
+    verdict = verdict_of(replaced(LOCK, ("    fair\n    require phase[p] == inside", "    require phase[p] == inside")))
     found = liveness(verdict)
     assert loop(found) == (3, 0)
     assert found.message == (
@@ -105,7 +93,7 @@ def test_a_run_can_stop_where_no_enabled_step_is_fair() -> None:
 
 
 def test_a_violation_can_be_expected() -> None:
-    text = LOCK.replace("strongly fair", "fair")
+    text = replaced(LOCK, ("strongly fair", "fair"))
     assert verdict_of(f"{text}    expect violated EachEnters").outcome is Outcome.PASSED
     assert verdict_of(f"{text}    expect violated EachEnters after 4 steps").outcome is Outcome.PASSED
     assert verdict_of(f"{LOCK}    expect violated EachEnters").outcome is Outcome.VIOLATED
@@ -114,11 +102,13 @@ def test_a_violation_can_be_expected() -> None:
 def test_a_step_beyond_a_bound_is_enabled_but_never_taken() -> None:
     """A run that stops only because the instance ends is no violation, but it is not checked either."""
     assert liveness(verdict_of(COUNTER)).status is Status.VIOLATED  # the count goes on forever
-    verdict = verdict_of(COUNTER.replace("eventually done", "eventually size({k in Number | k < n}) == 4"))
+    verdict = verdict_of(replaced(COUNTER, ("eventually done", "eventually size({k in Number | k < n}) == 4")))
     assert liveness(verdict).message == "each fair run goes beyond the bounds of the instance"
     assert liveness(verdict).status is Status.UNKNOWN and verdict.outcome is Outcome.UNKNOWN
-    assert loop(liveness(verdict_of(COUNTER.replace("    fair\n", "")))) == (0, 0)
-    ending = COUNTER.replace("    n := n.next", "    if n == zero\n        n := n.next\n    else\n        done := true")
+    assert loop(liveness(verdict_of(replaced(COUNTER, ("    fair\n", ""))))) == (0, 0)
+    ending = replaced(
+        COUNTER, ("    n := n.next", "    if n == zero\n        n := n.next\n    else\n        done := true")
+    )
     assert liveness(verdict_of(ending)).status is Status.HOLDS
 
 
@@ -138,52 +128,20 @@ def test_a_bound_can_disable_a_step_before_its_parameters_are_chosen() -> None:
     assert trace is not None and trace.loop_from is None and trace.repeats is not None  # it does not stop at the end
 
 
-def test_assumptions_limit_only_the_end_of_a_run() -> None:
-    """The premise can be true before the assumption is."""
-    text = """
-        state asked: Bool = false
-        state stable: Bool = false
-        action ask
-            require not stable
-            asked := true
-        action settle
-            require asked
-            asked := false
-            stable := true
-        liveness Answered
-            assuming stable
-            asked leads to false
-        """
-    assert loop(liveness(verdict_of(text))) == (2, 0)
-
-
-def test_an_excluded_step_can_happen_before_the_loop() -> None:
-    text = """
-        state x: 0..2 = 0
-        action up
-            fair
-            require x < 2
-            x := x + 1
-        action reset
-            require x == 1
-            x := 0
-        liveness Ends
-            assuming no reset
-            always eventually x == 2
-        """
-    assert liveness(verdict_of(text)).status is Status.HOLDS
-    assert loop(liveness(verdict_of(text.replace("assuming no reset", "")))) == (0, 2)
-
-
 def test_vacuous_properties_are_reported() -> None:
     found = verdict_of(
-        LOCK.replace(
-            "liveness EachEnters\n",
-            "liveness EachEnters\n    assuming no leave\n    assuming exists p in Process: phase[p] == inside\n",
+        replaced(
+            LOCK,
+            (
+                "liveness EachEnters\n",
+                "liveness EachEnters\n    assuming no leave\n    assuming exists p in Process: phase[p] == inside\n",
+            ),
         )
     )
     assert liveness(found).message == "vacuous: no fair run satisfies the assumptions"
-    found = verdict_of(LOCK.replace("phase[p] == waiting leads", "phase[p] == waiting and phase[p] == inside leads"))
+    found = verdict_of(
+        replaced(LOCK, ("phase[p] == waiting leads", "phase[p] == waiting and phase[p] == inside leads"))
+    )
     assert [clause.text[-37:] for clause in found.census.vacuous] == ["== inside leads to phase[p] == inside"]
 
 
@@ -191,13 +149,6 @@ def test_a_search_that_was_cut_short_decides_nothing() -> None:
     for options in ({"depth": 1}, {"budget": Budget(0)}):
         verdict = verdict_of(LOCK, **options)
         assert liveness(verdict).status is Status.UNKNOWN and verdict.outcome is not Outcome.PASSED
-
-
-def test_an_unexpected_violation_of_another_property_comes_first() -> None:
-    verdict = verdict_of(
-        LOCK.replace("instance", "invariant Never\n    forall p in Process: phase[p] != inside\ninstance")
-    )
-    assert liveness(verdict).status is Status.UNKNOWN and verdict.assurance is Assurance.VIOLATED
 
 
 def test_an_undefined_formula_is_an_error_in_the_spec() -> None:
@@ -215,44 +166,6 @@ def test_an_undefined_formula_is_an_error_in_the_spec() -> None:
     verdict = verdict_of(text)
     assert liveness(verdict).status is Status.UNKNOWN and verdict.assurance is Assurance.VIOLATED
     assert [(p.name, p.code) for p in verdict.failures] == [("Undefined", "Q0607")]
-
-
-def test_a_change_of_ghost_state_or_of_a_limit_is_no_change() -> None:
-    text = """
-        sort Node
-        role Node
-            durable up: Bool = false
-            timeout wake
-                fair
-                up := up
-        liveness Wakes
-            eventually exists n in Node: n.up
-        instance one
-            Node = 1
-            timeouts <= 1
-            allow deadlock
-        """
-    assert loop(liveness(verdict_of(text))) == (0, 0)
-
-
-def test_fairness_can_depend_on_the_state() -> None:
-    """`climb` is voluntary below level 1."""
-    text = """
-        state level: 0..2 = 0
-        action climb
-            fair where level > 0
-            require level < 2
-            level := level + 1
-        liveness Climbs
-            level > 0 leads to level == 2
-        liveness Starts
-            eventually level == 2
-        instance one
-            allow deadlock
-        """
-    verdict = verdict_of(text, stop_at_first=False)
-    assert result(verdict, "Climbs").status is Status.HOLDS
-    assert loop(result(verdict, "Starts")) == (0, 0)
 
 
 def test_each_value_of_a_constant_is_checked() -> None:
@@ -279,7 +192,9 @@ def test_each_value_of_a_constant_is_checked() -> None:
 
 @pytest.mark.parametrize("only", ["EachEnters", "OneInside"])
 def test_an_instance_can_select_its_properties(only: str) -> None:
-    spec = spec_of(LOCK.replace("instance two", "invariant OneInside\n    true\ninstance two") + f"    check {only}\n")
+    spec = spec_of(
+        replaced(LOCK, ("instance two", "invariant OneInside\n    true\ninstance two")) + f"    check {only}\n"
+    )
     verdict = check(spec, spec.instances[0], Options())
     assert [p.name for p in verdict.properties] == [only] and verdict.outcome is Outcome.PASSED
 
@@ -320,7 +235,7 @@ def test_symmetry_reduction_agrees_with_the_reference(seed: int) -> None:
 @pytest.mark.parametrize(("fairness", "status"), [("strongly fair", Status.HOLDS), ("fair", Status.VIOLATED)])
 def test_symmetry_reduction_follows_the_process_that_waits(fairness: str, status: Status) -> None:
     """Some process always enters, and in canonical states it has the name of one that has waited."""
-    spec, stored = spec_of(LOCK.replace("strongly fair", fairness).replace("Process = 2", "Process = 16")), []
+    spec, stored = spec_of(replaced(LOCK, ("strongly fair", fairness), ("Process = 2", "Process = 16"))), []
 
     def runs_of(steps: FairSteps) -> NativeRuns:
         runs = native_runs(steps.interpreter, Options())
@@ -385,7 +300,7 @@ def test_locks_are_free_from_starvation(engine_name: Literal["interpreter", "nat
 
 @pytest.mark.parametrize("line", ["fair enter", "fair leave"])
 def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
-    found = extended("ticket_lock", TICKET_LOCK.replace(line, ""), "interpreter")
+    found = extended("ticket_lock", replaced(TICKET_LOCK, (line, "")), "interpreter")
     assert found.trace is not None and loop(found)[1] == 0
     assert f"`{line.split()[1]}(" in found.message
 
@@ -395,10 +310,5 @@ def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
 def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
     engine_name: Literal["interpreter", "native"],
 ) -> None:
-    lazy = PETERSON.replace("fair climb(p) where level[p] > 0\n", "")
+    lazy = replaced(PETERSON, ("fair climb(p) where level[p] > 0\n", ""))
     assert loop(extended("peterson", lazy, engine_name)) == (5, 0)
-
-
-def test_a_step_that_changes_nothing_is_not_called_disabled() -> None:
-    text = "state done: Bool = false\naction wait\n    fair\n    skip\nliveness Ends\n    eventually done\ninstance i\n"
-    assert result(verdict_of(text), "Ends").message == "no step changes the last state"

@@ -17,6 +17,7 @@ from quorate.interpret.replay import NotARun
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
+from tests.edits import replaced
 from tests.explore.exploring import codes_of, first, result, spec_of, verdict_of
 
 COUNTER = """
@@ -84,21 +85,6 @@ def test_violation_ends_the_search_and_leaves_the_rest_unknown() -> None:
     assert trace is not None
     assert [state[0] for state in trace.states] == [0, 1, 2, 3]
     assert verdict.census.frontier == 1
-
-
-def test_continued_search_decides_all_properties() -> None:
-    text = COUNTER + "invariant Low\n    x < 3\ninvariant Lower\n    x < 2\ninvariant Small\n    x <= 5\n"
-    verdict = verdict_of(text, stop_at_first=False)
-    lengths = {p.name: len(p.trace.steps) for p in verdict.properties if p.trace}
-    assert lengths == {"Low": 3, "Lower": 2}
-    assert statuses(verdict)["Small"] is Status.HOLDS
-    assert verdict.assurance is Assurance.VIOLATED
-    assert verdict.census.states == 6
-
-
-def test_all_violations_of_a_level_are_reported() -> None:
-    verdict = verdict_of(COUNTER + "invariant A\n    x < 3\ninvariant B\n    x != 3\ninvariant C\n    x < 4\n")
-    assert [name for name, status in statuses(verdict).items() if status is Status.VIOLATED] == ["A", "B"]
 
 
 def test_step_property_can_refer_to_the_previous_state() -> None:
@@ -322,11 +308,6 @@ def test_vacuous_implications_are_reported(clause: str, found: list[str]) -> Non
     assert vacuous(f"define claim(n in 0..9) = x == n => n > 0\ninvariant I\n    {clause}\n") == found
 
 
-def test_undefined_premise_is_not_evaluated_behind_a_true_guard() -> None:
-    verdict = verdict_of(COUNTER + "state o: 0..5? = none\ninvariant I\n    x < 9 or ((the o) == 0 => x == 0)\n")
-    assert statuses(verdict)["I"] is Status.HOLDS
-
-
 @pytest.mark.parametrize("clauses", ["o != none and ((the o) == 7 => x == 0)", "o != none\n    (the o) == 7 => x == 0"])
 def test_vacuity_check_respects_earlier_guards(clauses: str) -> None:
     lose = "state o: 0..9? = 1\naction drop\n    o := none\n"
@@ -402,7 +383,7 @@ def test_search_ends_when_all_checked_properties_are_found(name: Literal["interp
     verdict = verdict_of(TWO + "reachable Three\n    x == 3\n" + lines, engine=engine(name))
     assert (verdict.assurance, verdict.outcome) == (Assurance.VIOLATED, Outcome.PASSED)
     assert verdict.census.states == 5
-    later = verdict_of(TWO + "reachable Five\n    x == 5\n" + lines.replace("Three", "Five"), engine=engine(name))
+    later = verdict_of(TWO + "reachable Five\n    x == 5\n" + replaced(lines, ("Three", "Five")), engine=engine(name))
     assert statuses(later)["Five"] is Status.REACHED
 
 

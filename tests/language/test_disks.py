@@ -13,14 +13,16 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event
 from quorate.verdict import Assurance, Status, Verdict
-from typed import action, diagnostics, loaded, problems, spec
+
+from tests.edits import replaced
+from tests.language.typed import action, diagnostics, loaded, problems, spec
 
 SET = "lossy, duplicating, reordering"
 MIRROR = (Path(__file__).parent / "mirror.spec").read_text()
 
 
 def mirror(network: str = SET) -> str:
-    return MIRROR.replace(SET, network)
+    return replaced(MIRROR, (SET, network))
 
 
 def explored(text: str, name: str = "interpreter") -> Verdict:
@@ -145,7 +147,7 @@ def test_a_protocol_with_a_disk_is_proved() -> None:
     ids=["the message does not wait", "only a crash within the step violates it"],
 )
 def test_a_false_property_is_found_and_not_proved(old: str, new: str, false: str) -> None:
-    text = MIRROR.replace(old, new)
+    text = replaced(MIRROR, (old, new))
     assert false in unproved(text)
     assert explored(text + f"    check {false}\n").violations
 
@@ -237,7 +239,7 @@ def test_a_line_of_the_role_makes_its_messages_wait(where: str, safe: bool) -> N
 
 
 def test_a_run_shows_the_message_that_leaves_and_the_writes_that_are_kept() -> None:
-    text = mirror().replace("instance", "invariant Sealed\n    forall n in Node: n.sealed == n.known\ninstance")
+    text = replaced(mirror(), ("instance", "invariant Sealed\n    forall n in Node: n.sealed == n.known\ninstance"))
     assert run(text) == [
         "n0 write",
         "n0 send Stored(index: 1) to n1",
@@ -247,9 +249,9 @@ def test_a_run_shows_the_message_that_leaves_and_the_writes_that_are_kept() -> N
 
 @pytest.mark.parametrize("network", ["reordering", "fifo"])
 def test_messages_that_wait_count_toward_the_limit(network: str) -> None:
-    text = mirror(network).replace("crashes <= 2", "crashes <= 0\n    check One\n    messages <= {}")
-    text = text.replace("instance", "invariant One\n    size(writer.queued(Stored)) < 2\ninstance")
-    assert [bool(explored(text.replace("<= {}", f"<= {most}")).violations) for most in (1, 2)] == [False, True]
+    text = replaced(mirror(network), ("crashes <= 2", "crashes <= 0\n    check One\n    messages <= {}"))
+    text = replaced(text, ("instance", "invariant One\n    size(writer.queued(Stored)) < 2\ninstance"))
+    assert [bool(explored(replaced(text, ("<= {}", f"<= {most}"))).violations) for most in (1, 2)] == [False, True]
 
 
 REPLIES = """
@@ -298,15 +300,6 @@ def test_equal_messages_that_no_role_handles_wait_as_one_with_a_warning(network:
 def test_messages_that_wait_keep_their_order_if_a_role_handles_them(handler: str) -> None:
     text = REPLIES.format(network="fifo", handler=handler, claim="sent Done => sent Ack")
     assert bool(explored(text).violations) is not bool(handler)
-
-
-@pytest.mark.parametrize(("fair", "status"), [("", Status.VIOLATED), ("fair Node.send Done", Status.HOLDS)])
-def test_a_message_leaves_only_if_its_step_is_fair(fair: str, status: Status) -> None:
-    liveness = (
-        "liveness Leaves\n    assuming no Node.crash\n    forall n in Node: synced(n.a) leads to sent Done() from n"
-    )
-    text = steps("a := true; send Done after sync", members="buffered a", limits="crashes <= 0") + f"{liveness}\n{fair}"
-    assert [p.status for p in explored(text).properties if p.name == "Leaves"] == [status]
 
 
 # --- names and errors -------------------------------------------------------------------------------

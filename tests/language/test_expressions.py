@@ -7,13 +7,15 @@ from pathlib import Path
 
 import pytest
 import quorate
-from catalogue import loaded, one_in
-from pages import BLOCKS
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.traverse import children
 from quorate.language.types import erased
-from typed import all_uids, clauses, parts, shown, spec
+
+from tests.catalogue import loaded, one_in
+from tests.edits import replaced
+from tests.language.typed import all_uids, clauses, parts, shown, spec
+from tests.pages import BLOCKS
 
 ROOT = Path(__file__).parent.parent.parent
 SPECS = {str(path.relative_to(ROOT)): path.read_text("utf-8") for path in sorted((ROOT / "specs").rglob("*.spec"))}
@@ -47,7 +49,7 @@ invariant I
 
 def typed(clause: str) -> str:
     """Return the body of the clause, in which `n`, `v` and `q` are bound."""
-    (found,) = clauses(spec(STATE.replace("{clause}", clause)), "I")
+    (found,) = clauses(spec(replaced(STATE, ("{clause}", clause))), "I")
     return found.removeprefix("(forall n in Node, v in Value, q in Quorum: ").removesuffix(")")
 
 
@@ -137,7 +139,7 @@ def test_expressions(clause: str, expected: str | None) -> None:
 
 
 def test_expressions_have_types_without_ranges() -> None:
-    of = spec(STATE.replace("{clause}", "count + start == 3 and numbers[1] == 2 and votes[n] == none"))
+    of = spec(replaced(STATE, ("{clause}", "count + start == 3 and numbers[1] == 2 and votes[n] == none")))
     todo = [*parts(of).expressions]
     while todo:
         expr = todo.pop()

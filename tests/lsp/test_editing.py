@@ -5,12 +5,14 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from catalogue import ROOT
 from quorate.language.syntax.parser import parse, read_source
 from quorate.lsp.completion import Completion, completions
 from quorate.lsp.edited_syntax import errors_near_edit, excerpt
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source, edited
+
+from tests.catalogue import ROOT
+from tests.edits import replaced
 
 SPEC = """spec Votes
 sort Node
@@ -39,7 +41,7 @@ BODY = " " * 8
 def completed(text: str) -> list[Completion]:
     """The completions at `$` in a text that follows the spec."""
     before = (SPEC + text).partition("$")[0].split("\n")
-    workspace = Workspace({"a": SPEC + text.replace("$", "")})
+    workspace = Workspace({"a": SPEC + replaced(text, ("$", ""))})
     return completions(workspace, workspace.read("a"), len(before), len(before[-1]) + 1)
 
 
@@ -111,7 +113,7 @@ def test_completions_have_types() -> None:
     ],
 )
 def test_a_fix_restores_the_text(right: str, wrong: str) -> None:
-    index = Workspace({"a": SPEC.replace(right, wrong)}).index("a")
+    index = Workspace({"a": replaced(SPEC, (right, wrong))}).index("a")
     (fix,) = (fix for diagnostic in index.diagnostics for fix in diagnostic.fixes)
     assert edited(index.source, fix.edits).text == SPEC
 

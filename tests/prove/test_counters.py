@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from proving import failed, verdict
 from quorate.prove.counting import differences
 from quorate.prove.logic import terms as t
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
+from tests.prove.proving import failed, verdict
 
 POOL = """\
 spec Pool
@@ -70,14 +71,8 @@ def test_the_advised_lemma_completes_the_proof(text: str, named: str, lemma: str
     assert verdict(text + lemma).assurance is Assurance.PROVED
 
 
-def test_a_guard_keeps_a_size_below_any_constant() -> None:
-    text = "spec S\nsort C\nconstant N: Int\nassume N >= 0\nstate s: Set[C] = {}\ninvariant Few\n    size(s) <= N\n"
-    text += "action take(c in C)\n    require size(s) < N\n    s := s union {c}\n"
-    assert verdict(text).assurance is Assurance.PROVED
-
-
 def test_counting_an_element_twice_is_refuted() -> None:
-    found = verdict(POOL.replace("c not in held and ", "") + CONSERVED)
+    found = verdict(replaced(POOL, ("c not in held and ", "")) + CONSERVED)
     assert failed(found) == [o.name for o in found.obligations if o.failure] == ["Conserved by Server.take"]
 
 

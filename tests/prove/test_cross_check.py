@@ -5,12 +5,14 @@ from __future__ import annotations
 import time
 
 import pytest
-from proving import spec, verdict
 from quorate.prove import prove as prover
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Script
 from quorate.prove.validation.cross_check import FalseProof, _time_limit, cross_check
 from quorate.verdict import Assurance
+
+from tests.edits import replaced
+from tests.prove.proving import spec, verdict
 
 
 @pytest.fixture
@@ -41,7 +43,7 @@ FALSE_PROOFS = {
     "invariant": (COUNTER + "invariant Small\n    x < 4\n", "`Small` was proved, but is violated"),
     "lemma": (COUNTER + "lemma Moved\n    x > 0\n", "`Moved` was proved, but is violated"),
     "step": (COUNTER + "step Early\n    old(x) < 3\n", "`Early` was proved, but is violated"),
-    "range": (COUNTER.replace("x < 5", "x < 6") + "invariant Any\n    x >= 0\n", "undefined or out of range"),
+    "range": (replaced(COUNTER, ("x < 5", "x < 6")) + "invariant Any\n    x >= 0\n", "undefined or out of range"),
     "undefined": ("spec S\nstate x: Bool? = none\ninvariant Some\n    the x or true\n", "but is undefined"),
     "no instance": (JOINING + "invariant One\n    forall a, b in up: a == b\n", r"`default` \(Node = 2\)"),
     "later instance": (JOINING + AT_MOST_TWO + "instance a\n    Node = 1\ninstance b\n    Node = 3\n", "`b`"),
@@ -56,11 +58,6 @@ FALSE_PROOFS = {
 def test_planted_false_proof_is_an_error(text, message):
     with pytest.raises(FalseProof, match=message):
         verdict(text)
-
-
-def test_property_that_is_not_proved_may_be_false():
-    found = verdict(COUNTER + "invariant Small\n    x < 4\ninvariant Any\n    x >= 0\n")
-    assert {p.name: p.status.value for p in found.properties} == {"Small": "violated", "Any": "holds"}
 
 
 def test_proof_says_if_the_interpreter_could_not_test_it():

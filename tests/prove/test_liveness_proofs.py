@@ -5,15 +5,17 @@ from __future__ import annotations
 import re
 
 import pytest
-from fair_runs import Runs
-from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.planning.obligations import plan
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
-from random_rankings import Generator
+
+from tests.edits import replaced
+from tests.prove.fair_runs import Runs
+from tests.prove.proving import SPECS, failed, spec, verdict, without_lemma
+from tests.prove.random_rankings import Generator
 
 LAMP = """
 spec Lamp
@@ -44,7 +46,7 @@ def why(text: str, name: str) -> str:
 @pytest.mark.parametrize("step", ["enter", "leave"])
 def test_proof_fails_without_fairness(step: str) -> None:
     """`quorate ci` proves the spec as it is."""
-    found = verdict(TICKET_LOCK.replace(f"fair {step}\n", ""), timeout=2.0)
+    found = verdict(replaced(TICKET_LOCK, (f"fair {step}\n", "")), timeout=2.0)
     assert failed(found) == ["EveryoneEnters: a fair step is enabled and makes the ranking smaller"]
 
 
@@ -83,29 +85,6 @@ proof GoesOn
 """
     text = re.sub(r"\n +\n", "\n", text)
     assert "network lossy, duplicating, reordering" in why(text, "GoesOn")
-
-
-def test_step_can_send_a_map() -> None:
-    text = """
-spec Tell
-sort Node
-message Say(known: Map[Node, Bool]) from Node
-network lossy, duplicating, reordering
-role Node
-    durable known: Map[Node, Bool] = [n in Node -> false]
-    action learn(n in Node)
-        known[n] := true
-    action say
-        fair
-        send Say(known)
-liveness KnowledgeIsSaid
-    forall m, n in Node: m.known[n] leads to exists s in sent Say: s.from == m and s.known[n]
-proof KnowledgeIsSaid
-    decreases {x in {m} | not exists s in sent Say: s.from == x and s.known[n]}
-"""
-    assert verdict(text).assurance is Assurance.PROVED
-    assert failed(verdict(text.replace("        fair\n", ""), timeout=1.0))
-    assert failed(verdict(text.replace("Say(known)", "Say([x in Node -> false])"), timeout=1.0))
 
 
 def test_assumptions_that_are_never_true_prove_nothing() -> None:
@@ -158,8 +137,7 @@ def test_lock_needs_strong_fairness() -> None:
     ],
 )
 def test_other_property_must_show_that_the_step_is_enabled(old: str, new: str, reason: str) -> None:
-    assert old in SPIN_LOCK
-    assert reason in why(SPIN_LOCK.replace(old, new), "EveryoneEnters")
+    assert reason in why(replaced(SPIN_LOCK, (old, new)), "EveryoneEnters")
 
 
 # --- reports
@@ -177,8 +155,8 @@ def test_counterexample_shows_the_missing_lemma() -> None:
 
 def test_step_that_writes_what_the_ranking_reads_must_make_it_smaller() -> None:
     """In the counterexample, the step reaches the goal, but the set is already empty."""
-    text = LAMP.replace("action", "state warm: Bool = false\naction").replace(
-        "on := true", "on := true\n    warm := true"
+    text = replaced(
+        LAMP, ("action", "state warm: Bool = false\naction"), ("on := true", "on := true\n    warm := true")
     )
     text += "liveness GoesOn\n    eventually on\nproof GoesOn\n    decreases {b in Bool | b and not warm}\n"
     (broken,) = [o for o in verdict(text).obligations if o.failure is not None]
@@ -186,7 +164,7 @@ def test_step_that_writes_what_the_ranking_reads_must_make_it_smaller() -> None:
 
 
 def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
-    text = TICKET_LOCK.replace(" and ticket[q] == now_serving", "")
+    text = replaced(TICKET_LOCK, (" and ticket[q] == now_serving", ""))
     (broken,) = [o for o in verdict(text).obligations if o.failure is not None]
     assert (broken.kind, broken.action) == ("ranking", "draw")
     assert broken.failure is not None

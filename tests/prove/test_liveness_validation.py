@@ -13,9 +13,10 @@ from quorate.prove.prove import planned
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import validate
 
+from tests.cases.headers import CASES
+from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 from tests.prove.random_rankings import Generator
-from tests.prove.test_liveness_soundness import FALSE
 
 STEPS = """
 spec Chores
@@ -62,7 +63,7 @@ proof Rests
     by strong rest(n) from Wakes
     decreases awake
 """
-PARTIAL = STABLE.replace("always calm", "always turn[max n in todo by turn[n]] == zero")
+PARTIAL = replaced(STABLE, ("always calm", "always turn[max n in todo by turn[n]] == zero"))
 COUNTED = """
 spec Counted
 record Job(size: 0..3, rest: 0..3?)
@@ -77,7 +78,7 @@ liveness Done
 proof Done
     decreases {n in 0..x | n > 0}, jobs
 """
-ONE_STEP = WEAK.replace("    strongly fair\n", "")
+ONE_STEP = replaced(WEAK, ("    strongly fair\n", ""))
 
 
 def instead(owner, name, change):
@@ -178,5 +179,6 @@ def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
 
 @pytest.mark.slow
 def test_wrong_and_random_rankings_raise_no_alarm() -> None:
-    texts = [*(text for _, text in FALSE.values()), *(Generator(seed).spec(3) for seed in range(20))]
+    wrong = [path.read_text(encoding="utf-8") for path in sorted((CASES / "false_rankings").iterdir())]
+    texts = [*wrong, *(Generator(seed).spec(3) for seed in range(20))]
     assert all(validate(planned(spec(text)), work=60_000).states for text in texts)
