@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
+from quorate.language.canonical import canonical_form
 from quorate.language.load import Loaded, extended, load_source
 from quorate.language.load import load as load_file
 from quorate.source import Diagnostic, Source, SpecError
@@ -61,7 +62,12 @@ class Spec:
 
     name: str
     warnings: tuple[Diagnostic, ...]
-    typed: ir.Spec = field(repr=False)
+    typed: ir.Spec = field(repr=False, compare=False)
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, Spec):
+            return NotImplemented
+        return self.warnings == other.warnings and canonical_form(self.typed) == canonical_form(other.typed)
 
     @property
     def instances(self) -> tuple[str, ...]:

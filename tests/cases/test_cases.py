@@ -32,7 +32,7 @@ MOST_STATES = 2_000
 LEAST_DEPTH = 4
 """The steps of bounded model checking, unless the case expects a longer run."""
 
-UNSUPPORTED = {"Q0901", "Q0902"}
+UNSUPPORTED = {"Q0417", "Q0901", "Q0902"}
 """The errors with which the prover and bounded model checking refuse a spec."""
 
 

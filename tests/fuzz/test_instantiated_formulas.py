@@ -10,6 +10,7 @@ from quorate.language.load import load_source
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import universal_clauses
 from quorate.prove.logic.symbols import LogicVariable, Stored, Uninterpreted
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.prove import planned
 from quorate.prove.solver.finite_scope import FiniteCheck
 from quorate.prove.solver.grounding import FiniteScope
@@ -55,7 +56,7 @@ def refuted(seed):
         with solving_here(), closing(FiniteCheck(FiniteScope({ORDER: 1 + number % 3}, ()), 1.0)) as check:
             for f in (formula(random, 4) for _ in range(10)):
                 true.append(f if check.model([check.grounder.literal(t.and_(f, *true))]) else t.not_(f))
-        script = writer.script([("fact", f) for f in true], t.FALSE)
+        script = writer.script([Assumption("fact", f) for f in true], t.FALSE)
         if refute(vars(script) | {"unlikely": (), "seed": 0, "steps": 200_000}, z3.main_ctx())["answer"] == "unsat":
             return script.text
     return None

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import os
 import re
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate.language.canonical import canonical_form
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import TYPES, VALUES, words
@@ -40,8 +40,7 @@ def identifiers(index: Index) -> list[Span]:
 def typed_form(index: Index) -> list[str]:
     """The typed form without positions, and without the suffix of renamed names."""
     assert index.spec is not None, index.diagnostics
-    text = repr(replace(index.spec, source=None, bases=()))
-    return re.sub(r"Span\([^()]*\)|_renamed\d*", "", text).split(", ")
+    return [re.sub(r"_renamed\d*", "", repr(each)) for each in canonical_form(index.spec)]
 
 
 def declared(index: Index) -> list[Span]:

@@ -149,7 +149,7 @@ SKIPPED = """
 @pytest.mark.slow
 @pytest.mark.parametrize("explore", [native.explore, reduced.explore], ids=["plain", "reduced"])
 def test_an_undefined_argument_that_compiled_code_skips_is_found(explore, monkeypatch):
-    monkeypatch.setattr(control_paths._Lowering, "_after", lambda _, __, body: body, raising=False)
+    monkeypatch.setattr(control_paths.build, "after", lambda _, body: body)
     with pytest.raises(EnginesDiffer, match="a step is undefined"):
         explore(replace(question(SKIPPED), deadlock=False), OPTIONS)
 

@@ -107,7 +107,7 @@ invariant NeverFails
 
 def _unused_argument(parameters: str, guard: str) -> Planted:
     spec = replaced(HANDOVER, ("PARAMETERS", parameters), ("GUARD", guard))
-    return fault(spec, _Lowering._after, "if not tests:", "if True:")
+    return fault(spec, _Lowering._opened, "build.after(partial,", "build.after([],")
 
 
 _ONE_KEY = "expr.binder.uid, self.signature.arbitrary(expr.binder.type))"

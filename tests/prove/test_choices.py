@@ -8,6 +8,7 @@ from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import choice
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.prove import planned
 from quorate.prove.solver.grounding import FiniteScope, Grounder
 from quorate.prove.solver.smtlib import Style, Writer
@@ -43,7 +44,7 @@ invariant Claim
 def test_the_mentions_of_a_max_are_one_term_and_need_no_condition_about_ties():
     plan = planned(spec(replaced(MARKS, ("CLAIM", "forall n in Node: latest(n, seen[n]) == seen[n]"))))
     (kept,) = (o for o in plan.obligations if o.kind == "kept" and o.action == "look")
-    script = Writer(plan.vocabulary, Style()).script([(f.name, f.formula) for f in kept.facts], kept.goal)
+    script = Writer(plan.vocabulary, Style()).script(kept.facts, kept.goal)
     assert len(re.findall(r"declare-fun \|choice \w+ 0\|", script.declarations)) == 1
     assert "|fact " not in script.declarations
     assert all(o.decided for o in plan.obligations if o.kind == "defined")
@@ -96,7 +97,7 @@ NOTHING = s.Vocabulary({}, {}, frozenset())
 def answer(facts, goal):
     solver = z3.Solver()
     solver.set("rlimit", 300_000)
-    solver.from_string(Writer(NOTHING, Style(marks=False)).script([("fact", f) for f in facts], goal).text)
+    solver.from_string(Writer(NOTHING, Style(marks=False)).script([Assumption("fact", f) for f in facts], goal).text)
     return solver.check()
 
 

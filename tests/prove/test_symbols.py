@@ -10,6 +10,7 @@ import z3
 from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
 from quorate.prove.logic import terms as t
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.verdict import Assurance
@@ -80,7 +81,7 @@ def test_different_sorts_and_symbols_have_different_names_that_no_solver_uses() 
 
 def answer(vocabulary, style, facts, goal):
     solver = z3.Solver()
-    solver.from_string(Writer(vocabulary, style).script(facts, goal).text)
+    solver.from_string(Writer(vocabulary, style).script([Assumption(*each) for each in facts], goal).text)
     return solver.check()
 
 

@@ -120,6 +120,27 @@ def test_imports_have_one_direction() -> None:
         assert top not in ("tests", "models"), f"{label(path)} imports {name}"
 
 
+SINGLE_PASSES = {
+    "with_limits": {"explore/liveness/check.py", "explore/liveness/confirmation.py", "export/tla.py"},
+    "with_fair_copies": {"export/temporal.py", "prove/liveness/vacuity.py"},
+    "without_outcomes": {"prove/liveness/vacuity.py"},
+    "with_only_cut_steps": {"interpret/interpreter.py"},
+    "with_sent_for_flying": {"conform/match/successors.py"},
+}
+"""Passes that come before or after a pipeline, with their users. Any module may select `claims`."""
+
+
+def test_only_the_pipelines_choose_the_order_of_passes() -> None:
+    files = (path for path in (CHECKER / "language/passes").rglob("*.py") if path.stem not in ("pipelines", "claims"))
+    functions = ((path, node) for path in files for node in tree(path).body if isinstance(node, ast.FunctionDef))
+    passes = {f"{module_name(path)}.{f.name}" for path, f in functions if ast.unparse(f.returns).startswith("ir.Spec")}
+    users: dict[str, set[str]] = {}
+    for path in (each for each in MODULES if package(each) != "language" and "passes" in each.read_text("utf-8")):
+        for name in passes.intersection(imported(path)):
+            users.setdefault(name.rpartition(".")[2], set()).add(path.relative_to(CHECKER).as_posix())
+    assert users == SINGLE_PASSES
+
+
 def module_name(path: Path) -> str:
     return ".".join(path.relative_to(CHECKER.parent).with_suffix("").parts).removesuffix(".__init__")
 

@@ -12,6 +12,7 @@ from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
+from quorate.explore.interpreted.declared import replay_declared, sample_declared
 from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.interpreted.reference import INTERPRETER
@@ -73,8 +74,10 @@ def check(
         answer = with_hidden_findings(question, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
             question = replace(question, deadlock=False)
+        sample_declared(spec, question, answer, has_all_errors=not remarks)
         found = _liveness_results(spec, decl, engine, answer, options, progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
+        replay_declared(spec, verdict.properties)
         advice = tuple(terminal_advice(question.interpreter, answer, verdict))
         if question.marked is not None:
             verdict = replace(verdict, coverage=coverage_of(spec, question.marked, answer))

@@ -11,6 +11,7 @@ from dataclasses import replace
 from quorate.explore.answer import DEADLOCK, Answer, End
 from quorate.explore.check import Extent, extent, to_verdict
 from quorate.explore.engine import Unavailable
+from quorate.explore.interpreted.declared import replay_declared
 from quorate.explore.interpreted.history_errors import unchecked_history
 from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults
@@ -91,6 +92,7 @@ def hunted(
         except Unavailable as reason:
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options, results)
+        replay_declared(spec, verdict.properties)
     notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     verdict = replace(verdict, notes=(*notes, *terminal_advice(question.interpreter, answer, verdict)))
     if liveness:

@@ -72,20 +72,25 @@ def partial_state(spec: ir.Spec, known: Columns, n: int) -> State:
     return (*(known[v.name][n] if v.name in known else None for v in spec.variables), 0)
 
 
+def with_known(spec: ir.Spec, known: Columns, state: State, n: int) -> State:
+    """The state with the known values of state `n` of a run."""
+    values = (known[v.name][n] if v.name in known else value for v, value in zip(spec.variables, state, strict=False))
+    return (*values, state[-1])
+
+
+def first_states(interpreter: Interpreter, known: Columns) -> Iterator[State]:
+    """Some states that have the first values of a run, and initial values for the other variables."""
+    spec = interpreter.spec
+    if all(v.name in known or v.initial is not None for v in spec.variables):
+        return iter([with_known(spec, known, interpreter.initial_values(0), 0)])
+    return (each for each in islice(interpreter.initial(), _MOST_STARTS) if each == with_known(spec, known, each, 0))
+
+
 def whole_states(interpreter: Interpreter, known: Columns, steps: Sequence[Step]) -> Iterator[State]:
     """The states of a run from an initial state, as far as the variables that are not known can be computed."""
-    spec = interpreter.spec
-    places = {i: known[v.name] for i, v in enumerate(spec.variables) if v.name in known}
-
-    def with_known(state: State, n: int) -> State:
-        return tuple(places[i][n] if i in places else value for i, value in enumerate(state))
-
-    if all(v.name in known or v.initial is not None for v in spec.variables):
-        candidates = iter([with_known(interpreter.initial_values(0), 0)])
-    else:
-        candidates = islice(interpreter.initial(), _MOST_STARTS)
+    spec, candidates = interpreter.spec, first_states(interpreter, known)
     for n in range(len(steps) + 1):
-        if (state := next((each for each in candidates if each == with_known(each, n)), None)) is None:
+        if (state := next((each for each in candidates if each == with_known(spec, known, each, n)), None)) is None:
             return
         yield state
         if n < len(steps):

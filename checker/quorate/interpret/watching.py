@@ -19,9 +19,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.load import as_written, expressions_about, extended
-from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
-from quorate.language.passes.one_crash import without_old_connections
+from quorate.language.passes.pipelines import for_watching
 from quorate.language.traverse import subterms
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
@@ -124,10 +122,8 @@ def _values(
     missing = Analysis(spec).reads(expr) & {v.name for v in spec.variables if v.name not in known}
     states: Iterator[State]
     if missing and origin.from_start:
-        # The update of other ghost state may be undefined.
-        spec = replace(without_liveness(without_assertions(spec, _asserted(spec, missing))), properties=())
-        spec = without_old_connections(spec, replace(instance.decl, limits=tuple(origin.limits.items())))
-        interpreter = Interpreter(replace(instance, spec=without_history(spec, (expr,), HistoryErrors.OF_SENDS)))
+        decl = replace(instance.decl, limits=tuple(origin.limits.items()))
+        interpreter = Interpreter(replace(instance, spec=for_watching(spec, decl, expr)))
         states = whole_states(interpreter, known, trace.steps)
     else:
         interpreter = Interpreter(replace(instance, spec=replace(spec, actions=())))
@@ -140,7 +136,3 @@ def _values(
             yield to_value(interpreter.domains(state), expr.type, interpreter.evaluate(expr, state))
         except EvaluationError as error:
             yield _Missing(error.message)
-
-
-def _asserted(spec: ir.Spec, variables: frozenset[str]) -> list[str]:
-    return [p.name for p in spec.properties if p.asserted in variables]

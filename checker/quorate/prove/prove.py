@@ -308,7 +308,7 @@ def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) 
     groups += [(f"{i} {step.path.action}", step.guards) for i, step in enumerate(obligations.transitions)]
     groups += [(f"assumptions of {name}", facts) for name, facts in obligations.assumed]
     groups += [(f"change of {name}", facts) for name, ways in image_changes(obligations) for facts in ways]
-    facts = [(f"{group}: {fact.name}", fact.formula) for group, among in groups for fact in among]
+    facts = [replace(fact, name=f"{group}: {fact.name}") for group, among in groups for fact in among]
     key = seal("premises", Writer(obligations.vocabulary, Style()).script(facts, t.FALSE).text)
     if cache.get(key) is not None:
         return Vacuity()

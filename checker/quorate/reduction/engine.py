@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from quorate.explore.answer import ERROR, Answer, End, Found
 from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, ReducedProgress, Unavailable
-from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress, Progress
 from quorate.interpret.runs import Run
@@ -116,7 +115,6 @@ def _solve(
     on_steps = {ERROR, *(subject for subject, goal in enumerate(problem.goals) if goal.kind == "step")}
     if answer.unconfirmed & on_steps and lenient is not wider:  # it has more steps that change nothing
         answer = attempt(wider)
-    _test_rewritings(problem, answer)
     for settle in (_short_search, _short_hunt):
         if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
             question = replace(problem, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
@@ -125,15 +123,6 @@ def _solve(
                 return replace(plain, seconds=clock.seconds, notes=(_DECIDED_PLAINLY, *plain.notes))
             answer = _settled(answer, plain)
     return replace(answer, seconds=clock.seconds)
-
-
-def _test_rewritings(problem: Problem, answer: ReducedAnswer) -> None:
-    """Raise EnginesDiffer if a random run of the declared problem shows something that the search did not."""
-    found = answer.unconfirmed | {each.subject for each in answer.found}
-    if answer.end is End.COMPLETE and ERROR not in found:
-        sample = SampledSteps(problem, found, LEAST_WORK_UNITS // 4)
-        with sample.exploring():
-            sample.random_runs([])
 
 
 def _short_search(question: Problem, options: Options, progress: OnProgress) -> Answer:

@@ -29,9 +29,8 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes import fair_loss, observers
-from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.limits import with_limits
-from quorate.language.passes.pipelines import for_fair_runs
+from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.language.passes.recurrences import as_stated
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.frozen import frozen
@@ -115,7 +114,7 @@ def unsupported(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, .
 
 def graphs_of(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[ir.Spec], list[PropertyResult]]:
     """The spec of the fair runs, the specs that have its clauses between them, and results for the other clauses."""
-    unlimited = without_outcomes(with_fair_copies(for_fair_runs(spec, decl)))
+    unlimited = for_fair_graphs(spec, decl)
     observable, refused = _observable(unlimited, decl)
     return unlimited, list(observers.split_liveness(observable)), refused
 

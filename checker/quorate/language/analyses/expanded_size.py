@@ -19,6 +19,9 @@ from quorate.source import Diagnostic, Span
 MOST_OPERATIONS = 50_000
 """For a definition, a clause or a step after expansion. The largest step in `specs/` has 2,400."""
 
+MOST_IN_FORMULAS = 1_000_000
+"""The same if each `LetIn` is expanded too. Only the prover does this, because its formulas have no such names."""
+
 MOST_PATHS = 5_000
 """Paths through the branches of a step."""
 
@@ -39,9 +42,9 @@ Known: TypeAlias = Mapping[int | str, int]
 """The expanded size of the values of bound names (by uid) and of assigned variables."""
 
 
-def too_large(spec: ir.Spec) -> tuple[Diagnostic, ...]:
+def too_large(spec: ir.Spec, *, in_formulas: bool = False) -> tuple[Diagnostic, ...]:
     """An error for each declaration that is too large, but not for declarations that use it."""
-    sizes = _Sizes(spec)
+    sizes = _Sizes(spec, in_formulas)
     sizes.measure()
     return tuple(sizes.problems)
 
@@ -53,8 +56,9 @@ class _TooLarge(Exception):
 class _Sizes:
     """Computes the size of each declaration. One that is too large is reported, and counts as small in others."""
 
-    def __init__(self, spec: ir.Spec) -> None:
-        self.spec = spec
+    def __init__(self, spec: ir.Spec, in_formulas: bool) -> None:
+        self.spec, self.in_formulas = spec, in_formulas
+        self.most = MOST_IN_FORMULAS if in_formulas else MOST_OPERATIONS
         self.problems: list[Diagnostic] = []
         self.declared = {d.name: d for d in spec.definitions}
         self.procedures = {p.name: p for p in spec.procedures}
@@ -81,14 +85,14 @@ class _Sizes:
             self.body(action.qualified, (*action.body, *action.ghost_updates), action.span)
         for property_ in self.spec.properties:
             for clause in property_.clauses:
-                if self.uses(clause).total() > MOST_OPERATIONS:
+                if self.uses(clause).total() > self.most:
                     self.report(f"this clause of `{property_.name}`", clause.span)
         for formula in formulas(self.spec):
-            if self.uses(formula).total() > MOST_OPERATIONS:
+            if self.uses(formula).total() > self.most:
                 self.report("this formula", formula.span)
 
     def report(self, what: str, span: Span) -> None:
-        message = f"{what} expands to more than {MOST_OPERATIONS:,} operations"
+        message = f"{what} expands to more than {self.most:,} operations{' in a proof' * self.in_formulas}"
         hint = "definitions and names that use others more than once grow exponentially: use each only once"
         self.problems.append(Diagnostic("Q0417", message, span, hint))
 
@@ -99,7 +103,7 @@ class _Sizes:
         if name not in self.definitions:
             found = self.declared[name]
             uses = self.uses(found.body)
-            if uses.total() > MOST_OPERATIONS:
+            if uses.total() > self.most:
                 self.report(f"`{name}`", found.span)
                 uses = _ONE
             self.definitions[name] = uses
@@ -118,12 +122,9 @@ class _Sizes:
             case ir.Read(name=name):
                 return Counter({name: 1})
             case ir.Call(name=name, arguments=arguments):
-                given = zip(self.declared[name].parameters, map(self.uses, arguments), strict=True)
-                uses = self.definition(name) + _ONE
-                for parameter, argument in given:
-                    times = uses.pop(parameter.uid, 0)
-                    uses.update({key: times * count for key, count in argument.items()})
-                return uses
+                return self.expanded(self.definition(name), zip(self.declared[name].parameters, arguments, strict=True))
+            case ir.LetIn(binder, value, body) if self.in_formulas and binder.uid in self.uses(body):
+                return self.expanded(self.uses(body), [(binder, value)])
             case _:
                 if isinstance(expr, ir.SetLiteral | ir.SetOf) and self.sets(expr.type) == MOST_SETS + 1:
                     self.too_nested(expr.span)
@@ -132,9 +133,21 @@ class _Sizes:
                     uses.update(self.uses(part))
                 return uses
 
+    def expanded(self, body: Uses, values: Iterable[tuple[ir.Binder, ir.Expr]]) -> Uses:
+        uses = body + _ONE
+        for name, value in values:
+            times = uses.pop(name.uid, 0)
+            uses.update({key: times * count for key, count in self.uses(value).items()})
+        return uses
+
+    def checked(self, operations: int) -> int:
+        if operations > self.most:
+            raise _TooLarge
+        return operations
+
     def written_out(self, expr: ir.Expr, known: Known) -> int:
         """The number of operations after expansion of these names and variables. Raises _TooLarge."""
-        return _checked(sum(count * known.get(key, 1) for key, count in self.uses(expr).items()))
+        return self.checked(sum(count * known.get(key, 1) for key, count in self.uses(expr).items()))
 
     def as_is(self, expr: ir.Expr, known: Known) -> int:
         """The number of operations without expansion. Raises _TooLarge if it is too large after expansion."""
@@ -163,7 +176,7 @@ class _Sizes:
         operations, paths = 0, 1
         for statement in statements:
             more, ways = self.statement(statement, known)
-            operations, paths = _checked(operations + more), paths * ways
+            operations, paths = self.checked(operations + more), paths * ways
         return operations, paths
 
     def statement(self, statement: ir.Statement, known: dict[int | str, int]) -> tuple[int, int]:
@@ -189,7 +202,7 @@ class _Sizes:
                 for inner in (otherwise, *(body for _, body in branches)):
                     own = dict(before)
                     more, ways = self.block(inner, own)
-                    operations, paths = _checked(operations + more), paths + ways
+                    operations, paths = self.checked(operations + more), paths + ways
                     known.update({key: max(size, known.get(key, 1)) for key, size in own.items()})
                 return operations, paths
             case _:
@@ -221,12 +234,6 @@ class _Sizes:
                 count = 1
             self.fields[name] = count
         return self.fields[name]
-
-
-def _checked(operations: int) -> int:
-    if operations > MOST_OPERATIONS:
-        raise _TooLarge
-    return operations
 
 
 def _records(type_: t.Type) -> Iterator[str]:

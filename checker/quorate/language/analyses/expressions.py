@@ -5,8 +5,9 @@ Results are conservative. Nothing is evaluated, so they hold for instances of ev
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -16,39 +17,23 @@ from quorate.language.traverse import bottom_up, children, free, freshened, reac
 _ALWAYS_DEFINED = groups.TOTAL | groups.CONTROL | groups.SENT | groups.IN_TRANSIT
 
 
-class Analysis:
-    """Analyses of the expressions of one spec. Caches results for its definitions."""
+class Totality:
+    """Finds the expressions that are always defined, so that they can be copied, moved or left out.
 
-    def __init__(self, spec: ir.Spec) -> None:
-        self.spec = spec
-        self.definitions = {definition.name: definition for definition in spec.definitions}
-        self.variables = frozenset(variable.name for variable in spec.variables)
-        self._reads: dict[str, frozenset[str]] = {}
+    It needs no finished spec: `body_of` looks up a definition, and `has_range` is like the function of this name.
+    """
+
+    def __init__(self, body_of: Callable[[str], ir.Expr], has_range: Callable[[ty.Type], bool]) -> None:
+        self._body_of, self._has_range = body_of, has_range
         self._total: dict[str, bool] = {}
         self._defined: dict[int, ir.Expr] = {}  # total expressions by identity, since control paths share their parts
 
-    def reads(self, expr: ir.Expr) -> frozenset[str]:
-        """The state variables, without constants, on which the value may depend, directly or through definitions."""
-        found: set[str] = set()
-        for part in subterms(expr):
-            if isinstance(part, ir.Read):
-                found.add(part.name)
-            elif isinstance(part, ir.Call):
-                found |= self.definition_reads(part.name)
-        return self.variables & found
-
-    def definition_reads(self, name: str) -> frozenset[str]:
-        """The state variables that a definition's body reads."""
-        if name not in self._reads:
-            self._reads[name] = self.reads(self.definitions[name].body)
-        return self._reads[name]
-
-    def total(self, expr: ir.Expr) -> bool:
-        """Whether the expression is always defined: it contains no partial operation, directly or through definitions.
+    def total(self, *exprs: ir.Expr | None) -> bool:
+        """Whether none of the expressions has a partial operation, directly or through definitions.
 
         A lookup in a map counts as partial if its keys contain integers, since a key may be out of range.
         """
-        todo, seen = [expr], {}
+        todo, seen = [expr for expr in exprs if expr is not None], {}
         while todo:
             here = todo.pop()
             if id(here) not in self._defined and id(here) not in seen:
@@ -67,13 +52,43 @@ class Analysis:
             case ir.Divide(right=divisor):
                 return isinstance(divisor, ir.Const) and divisor.value > 0
             case ir.At() | ir.WithAt():
-                return isinstance(expr.operand.type, ty.Map) and not has_range(expr.operand.type.key, self.spec)
+                return isinstance(expr.operand.type, ty.Map) and not self._has_range(expr.operand.type.key)
             case ir.Call():
                 if expr.name not in self._total:
-                    self._total[expr.name] = self.total(self.definitions[expr.name].body)
+                    self._total[expr.name] = self.total(self._body_of(expr.name))
                 return self._total[expr.name]
             case _:
                 return _ALWAYS_DEFINED.has_root(expr)
+
+
+class Analysis(Totality):
+    """Analyses of the expressions of one spec. Caches results for its definitions."""
+
+    def __init__(self, spec: ir.Spec) -> None:
+        self.spec = spec
+        self.definitions = {definition.name: definition for definition in spec.definitions}
+        self.variables = frozenset(variable.name for variable in spec.variables)
+        self._reads: dict[str, frozenset[str]] = {}
+        super().__init__(self.body_of, partial(has_range, spec=spec))
+
+    def body_of(self, definition: str) -> ir.Expr:
+        return self.definitions[definition].body
+
+    def reads(self, expr: ir.Expr) -> frozenset[str]:
+        """The state variables, without constants, on which the value may depend, directly or through definitions."""
+        found: set[str] = set()
+        for part in subterms(expr):
+            if isinstance(part, ir.Read):
+                found.add(part.name)
+            elif isinstance(part, ir.Call):
+                found |= self.definition_reads(part.name)
+        return self.variables & found
+
+    def definition_reads(self, name: str) -> frozenset[str]:
+        """The state variables that a definition's body reads."""
+        if name not in self._reads:
+            self._reads[name] = self.reads(self.definitions[name].body)
+        return self._reads[name]
 
     def unfolded(self, call: ir.Call) -> ir.Expr:
         """The body of the definition with these arguments, and new uids for bound names."""

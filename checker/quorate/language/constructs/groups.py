@@ -150,7 +150,8 @@ IN_TRANSIT = (
 ROUNDS = named(ir.Network, "synchronous") | named(ir.VariableDecl, kind="moved")
 """A synchronous network."""
 
-FAULTS = named(ir.VariableDecl, kind="fault cut") | named(ir.ActionDecl, kind="crash stop lie partition heal")
+FAULTS = named(ir.VariableDecl, kind="fault cut")
+FAULTS |= named(ir.ActionDecl, "one_at_a_time", kind="crash stop lie partition heal")
 """Faults of nodes and links."""
 
 DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.ActionDecl, "interrupts needs_two_crashes")

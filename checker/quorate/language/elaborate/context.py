@@ -8,10 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
+from functools import cached_property
 from typing import Literal, NoReturn, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.expressions import Totality
 from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
@@ -262,7 +264,7 @@ class Symbols:
     # kinds of messages that some formula mentions with `sent`
     remembered: frozenset[str] = frozenset()
     # kinds of messages for which one lie at a time is enough: only handlers see them, and nothing else sends a lie
-    single_lies: frozenset[str] = frozenset()
+    only_handled: frozenset[str] = frozenset()
     # whether a constraint or a liveness property has `old`, and so may forbid that a step happens later
     orders_steps: bool = False
     # kinds of messages that some role handles
@@ -293,6 +295,17 @@ class Symbols:
         found = self._qualified(qualified)
         assert isinstance(found, Definition) and found.decl is not None
         return found.decl
+
+    @cached_property
+    def total(self) -> Callable[..., bool]:
+        """See `Totality.total`."""
+        return Totality(lambda name: self.definition(name).body, self.has_integers).total
+
+    def has_integers(self, type_: t.Type) -> bool:
+        """Whether the type contains a range."""
+        if isinstance(type_, t.Record):
+            return any(self.has_integers(field) for _, field in self.records[type_.name].fields)
+        return isinstance(type_, t.Range) or any(map(self.has_integers, t.component_types(type_)))
 
     def reads(self, expr: ir.Expr) -> set[str]:
         """The variables and constants that an expression reads, directly or through definitions."""

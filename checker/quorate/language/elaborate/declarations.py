@@ -346,12 +346,12 @@ class Declarations:
         symbols.handled = frozenset(h.message.text for h in handlers)
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.remembered = frozenset(tree.message.text for tree in trees if not tree.flying)
-        symbols.single_lies = self._single_lies()
+        symbols.only_handled = self._only_handled()
         of_runs = s.walk((*self._of(s.InstanceItem), *self._of(s.LivenessItem)))
         symbols.orders_steps = any(isinstance(tree, s.Apply) and tree.name.text == "old" for tree in of_runs)
         enter_networks(self.expressions, [*self._of(s.NetworkItem)], for_proofs=self.force_set)
 
-    def _single_lies(self) -> frozenset[str]:
+    def _only_handled(self) -> frozenset[str]:
         """The kinds of messages that the spec only handles, and sends from the node that takes the step."""
         if any(is_after_any(self.symbols, item) for item in self._of(s.AfterItem)):  # it observes each lie
             return frozenset()

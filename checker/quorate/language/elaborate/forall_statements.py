@@ -19,7 +19,6 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.iteration import has_order
 from quorate.language.elaborate.formulas.operators import as_set
 from quorate.language.elaborate.system import messages
-from quorate.language.elaborate.totality import has_every_key, has_integers, total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import bottom_up, free, freshened, subterms
@@ -54,8 +53,8 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
             value = assignment_targets.rebuilt(replace(target, steps=target.steps[step : step + 1]), value)
             later = [replace(b, type=types[b.uid], domain=None) for i, b in keys.items() if i > step]
             value = _if_chosen(ex, later, tests, target.steps[step], value)
-    may_have_no_keys = any(has_integers(ex.symbols, type_) for type_ in types.values())
-    may_skip_a_domain = may_have_no_keys and not total(ex.symbols, *(binder.domain for binder in binders))
+    may_have_no_keys = any(ex.symbols.has_integers(type_) for type_ in types.values())
+    may_skip_a_domain = may_have_no_keys and not ex.symbols.total(*(binder.domain for binder in binders))
     if may_skip_a_domain or any(_may_be_no_key(ex, binder, types[binder.uid]) for binder in binders):
         exists = build.compare(build.at(whole, key), "==", build.at(whole, key))  # undefined for a wrong key
         checked = ir.Quantified("forall", binders, where, exists, type=t.Bool(), span=tree.span)
@@ -76,7 +75,9 @@ def _if_chosen(
     if isinstance(key, str):
         is_total = not isinstance(whole, ir.Unwrap)
     else:
-        is_total = has_every_key(ex.symbols, whole.type) and total(ex.symbols, key)
+        is_total = (
+            isinstance(whole.type, t.Map) and not ex.symbols.has_integers(whole.type.key) and ex.symbols.total(key)
+        )
     if is_total:
         return changed
     chosen = build.quantified("exists", later, build.all_of(tests) if tests else build.truth(True, span))
@@ -118,7 +119,7 @@ def _inside(binder: ir.Binder, keys: t.Type) -> list[ir.Expr]:
 
 def _may_be_no_key(ex: Expressions, binder: ir.Binder, keys: t.Type) -> bool:
     """Whether a choice can have an integer outside of the range of the keys."""
-    return bool(_inside(binder, keys)) and has_integers(ex.symbols, keys)
+    return bool(_inside(binder, keys)) and ex.symbols.has_integers(keys)
 
 
 # --- messages ---------------------------------------------------------------------------------------
@@ -149,7 +150,7 @@ def _where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tupl
     """
     match one:
         case ir.Send(value=ir.Binary() as more, messages=ir.SetOf((receiver,)) as new) if (
-            where is not None and receiver.domain is not None and not total(ex.symbols, where, receiver.domain)
+            where is not None and receiver.domain is not None and not ex.symbols.total(where, receiver.domain)
         ):
             some = as_set(ex, receiver.domain)
             assert isinstance(some.type, t.Set)

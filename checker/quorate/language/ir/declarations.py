@@ -98,7 +98,7 @@ class Network:
     * `breaking`: a crash empties all queues to and from the node.
     * `synchronous`: nodes proceed in rounds. A message is lost only if its sender stops in the round.
     * `abstract`: the network allows more behaviours than the declared one.
-    * `fair`: a message that is sent again and again is not lost each time. Only liveness properties depend on it.
+    * `fair`: a message that is sent again and again is not lost each time. Only liveness and `taken` depend on it.
     """
 
     kind: Literal["set", "bag", "fifo", "round"]
@@ -223,6 +223,7 @@ class ActionDecl(Declared, HasOrigin):
     in `interrupts`. An `action` with a `message` sends one that has waited for a sync, which is its last parameter.
 
     `needs_two_crashes` marks a step `break connections` that an instance with at most one crash can do without.
+    `one_at_a_time` marks a lie in rounds or queues if only handlers use its kind, and those that share its queues.
     """
 
     kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal"]
@@ -234,6 +235,7 @@ class ActionDecl(Declared, HasOrigin):
     fairness: Fairness | None = None
     interrupts: str | None = None
     needs_two_crashes: bool = False
+    one_at_a_time: bool = False
 
     @property
     def handles(self) -> bool:

@@ -31,6 +31,7 @@ class Origin(enum.Enum):
     UNSYNCED = enum.auto()
     HAS_OLD_CONNECTIONS = enum.auto()
     NO_OLD_CONNECTIONS = enum.auto()
+    BYZANTINE = enum.auto()
     NEW_LIE = enum.auto()
     EVALUATION = enum.auto()  # a bound that is always true, and only evaluates its condition
 

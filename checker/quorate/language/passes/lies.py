@@ -1,45 +1,73 @@
 """The reduction that delays a lie until an equal one has left the network, and the cases in which it is safe.
 
-A Byzantine node can send any message at any time, so a bag or a queue could grow forever. The guard `NEW_LIE` prevents
-this. Take a run with a lie that the guard forbids. Send this lie only when the equal one is gone, and in a queue, delay
-the later lies with it. The receivers get the same messages in the same order, so only the times of the lies differ.
+A Byzantine node can send any message at any time, so a bag or a queue could grow forever. A guard prevents this. Take a
+run with a lie that the guard forbids. Send this lie only when the equal one is gone, and in a queue, delay the later
+lies with it. The receivers get the same messages in the same order, so only the times of the lies differ. A lie that
+is sent `one_at_a_time` even waits for all others: it can as well be sent when it is next to arrive.
 
 The guard therefore loses no behaviour if the spec uses the lies only in the ways that `_can_wait` lists. Otherwise it
-is removed. If nothing else limits the messages, it becomes a bound, and the agenda has the runs beyond it.
+is left out. If nothing else limits the messages, it is added as a bound, and the agenda has the runs beyond it.
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import takewhile
 
 from quorate.bounds import EQUAL_LIES
 from quorate.language import ir
+from quorate.language import types as t
 from quorate.language.analyses.liveness import formulas, watched_steps
+from quorate.language.ir import build
 from quorate.language.passes.constraints import on_steps
 from quorate.language.passes.history import influential
 from quorate.language.passes.limits import may_start_with_messages
-from quorate.language.traverse import reached, written
+from quorate.language.traverse import everything, freshened, reached, substitute, subterms, written
 
 _ABOUT_STATES = ("invariant", "lemma", "reachable", "terminal")
 
 
-def with_observable_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
-    """The spec in which the guard of each lie is kept if it hides nothing, and is otherwise removed or made a bound."""
-    carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind != "set"}
+def with_waiting_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec in which each lie has the guard if that hides nothing, or else the bound if it needs one."""
+    carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind in ("bag", "fifo")}
     lies = [a for a in spec.actions if a.kind == "lie" and a.message in carried]
     watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
-    may_forbid_delay = bool(on_steps(decl.constraints)) or any(step.action is None for step in watched)
+    if not lies or on_steps(decl.constraints) or any(step.action is None for step in watched):
+        return spec  # such formulas may forbid a delay
 
-    def adapted(lie: ir.ActionDecl) -> ir.ActionDecl:
-        if not may_forbid_delay and _can_wait(spec, decl, [each for each in lies if _share_store(spec, each, lie)]):
-            return lie
-        return repeatable(lie) if may_forbid_delay or "messages" in dict(decl.limits) else _bounded(lie)
+    def waiting(lie: ir.ActionDecl) -> ir.ActionDecl:
+        guard: ir.Statement = ir.Require(is_due := _is_due(spec, lie), lie.span, origin=ir.Origin.NEW_LIE)
+        if not _can_wait(spec, decl, [each for each in lies if written(spec, each) & written(spec, lie)]):
+            if "messages" in dict(decl.limits):
+                return lie
+            guard = ir.Within(is_due, EQUAL_LIES, lie.span, origin=ir.Origin.NEW_LIE)
+        guards = tuple(takewhile(lambda statement: isinstance(statement, ir.Require), lie.body))
+        return replace(lie, body=(*guards, guard, *lie.body[len(guards) :]))
 
-    return replace(spec, actions=tuple(adapted(a) if a in lies else a for a in spec.actions)) if lies else spec
+    return replace(spec, actions=tuple(waiting(a) if a in lies else a for a in spec.actions))
+
+
+def _is_due(spec: ir.Spec, lie: ir.ActionDecl) -> ir.Expr:
+    """The condition that no message is in transit for which the lie waits."""
+    span, kind = lie.span, next(decl for decl in spec.messages if decl.name == lie.message)
+    put = next(part for part in everything(lie.body) if isinstance(part, ir.BagWith | ir.Enqueue))
+    if isinstance(put, ir.Enqueue):
+        assert isinstance(put.message, ir.Construct)
+        channels = next(part for part in subterms(put.queue) if isinstance(part, ir.Read))
+        equal = ir.InTransit(channels, put.message.fields, type=t.Bag(put.message.type), span=span)
+        length = ir.QueueLength(put.queue if lie.one_at_a_time else equal, type=t.Int(), span=span)
+        return build.compare(length, "==", ir.Const(0, type=t.Int(), span=span))
+    flying = ir.BagItems(put.bag, type=t.Set(put.message.type), span=span)
+    if not lie.one_at_a_time:
+        return build.not_(build.compare(put.message, "in", flying))
+    other = ir.Binder("m", put.message.type, flying, span)
+    lies = next(s.condition for s in lie.body if isinstance(s, ir.Require) and s.origin is ir.Origin.BYZANTINE)
+    is_lie = substitute(freshened(lies), {lie.parameters[0].uid: build.sender(kind, build.use(other))})
+    return build.not_(build.quantified("exists", [other], is_lie))
 
 
 def repeatable(lie: ir.ActionDecl) -> ir.ActionDecl:
-    """The action without the guard that waits for other lies."""
+    """The action without the guard that its message is new."""
     guard = waiting_guard(lie)
     return replace(lie, body=tuple(each for each in lie.body if each is not guard))
 
@@ -50,19 +78,8 @@ def waiting_guard(action: ir.ActionDecl) -> ir.Require | ir.Within | None:
 
 
 def has_bound(spec: ir.Spec) -> bool:
-    """Whether a result of `with_observable_lies` has the bound `EQUAL_LIES`."""
+    """Whether a result of `with_waiting_lies` has the bound `EQUAL_LIES`."""
     return any(isinstance(waiting_guard(action), ir.Within) for action in spec.actions)
-
-
-def _bounded(lie: ir.ActionDecl) -> ir.ActionDecl:
-    if (guard := waiting_guard(lie)) is None:
-        return lie
-    bound = ir.Within(guard.condition, EQUAL_LIES, guard.span, origin=guard.origin)
-    return replace(lie, body=tuple(bound if each is guard else each for each in lie.body))
-
-
-def _share_store(spec: ir.Spec, one: ir.ActionDecl, other: ir.ActionDecl) -> bool:
-    return bool(written(spec, one) & written(spec, other))
 
 
 def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -> bool:

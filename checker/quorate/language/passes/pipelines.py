@@ -4,7 +4,7 @@ The result is a spec again, so all engines share these passes. Three kinds of wo
 
 * `load` makes maps with large key types sparse (`sparse_maps/`).
 * A proof loads the spec again on the set of all sent messages, with total maps (`for_proof`, `peeks`).
-* The check of liveness splits the result of `for_fair_runs` by its clauses (`fair_copies`, `observers`, `recurrences`).
+* The check of liveness splits the result of `for_fair_graphs` by its clauses (`observers`, `recurrences`).
   The limits come last, because the search for livelocks beyond them needs each part without them.
 """
 
@@ -15,11 +15,13 @@ from functools import partial
 from typing import TypeAlias
 
 from quorate.language import ir
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.claims import select_claims, without_liveness, without_safety
 from quorate.language.passes.constraints import with_constraints
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.fair_loss import with_arrivals, with_losses
-from quorate.language.passes.history import HistoryErrors, without_history
-from quorate.language.passes.lies import with_observable_lies
+from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
+from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.one_crash import without_old_connections
 from quorate.language.passes.round_ends import with_round_ends
@@ -32,10 +34,9 @@ def for_instance(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = H
     """The spec with the properties and bounds of the instance, and without state that does not affect them."""
     return apply_passes(
         spec,
-        partial(select_claims, decl=decl),
-        partial(without_old_connections, decl=decl),
+        *_with(decl, select_claims, without_old_connections),
         partial(without_unread_history, decl=decl, errors=errors),
-        *_bounds(decl),
+        *_with(decl, with_waiting_lies, with_constraints, with_limits),
     )
 
 
@@ -51,7 +52,7 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
         without_safety,
         partial(select_claims, decl=decl),
         partial(without_unread_history, decl=decl, errors=HistoryErrors.OF_SENDS, fair_runs=True),
-        partial(with_observable_lies, decl=decl),
+        partial(with_waiting_lies, decl=decl),
         with_round_ends,
         partial(with_losses, decl=decl),
         with_arrivals,
@@ -59,9 +60,19 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     )
 
 
+def as_declared(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The reference for `for_safety`: the spec with the properties and bounds of the instance, and no reduction."""
+    return apply_passes(spec, without_liveness, *_with(decl, select_claims, with_constraints, with_limits))
+
+
+def for_fair_graphs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """`for_fair_runs` as a search needs it: each action has at most one fairness condition, about one state."""
+    return apply_passes(for_fair_runs(spec, decl), with_fair_copies, without_outcomes)
+
+
 def for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec with the bounds of the instance, and with all of its properties and variables."""
-    return apply_passes(spec, *_bounds(decl))
+    return apply_passes(spec, *_with(decl, with_waiting_lies, with_constraints, with_limits))
 
 
 def for_traces(spec: ir.Spec) -> ir.Spec:
@@ -69,8 +80,18 @@ def for_traces(spec: ir.Spec) -> ir.Spec:
     return apply_passes(spec, without_safety, without_liveness, partial(without_history, errors=HistoryErrors.OF_SENDS))
 
 
-def _bounds(decl: ir.InstanceDecl) -> list[Pass]:
-    return [partial(each, decl=decl) for each in (with_observable_lies, with_constraints, with_limits)]
+def for_watching(spec: ir.Spec, decl: ir.InstanceDecl, expr: ir.Expr) -> ir.Spec:
+    """The spec that computes an expression along a run. It has no other ghost state, whose updates may be undefined."""
+    read = Analysis(spec).reads(expr)
+    asserting = partial(without_assertions, but=[p.name for p in spec.properties if p.asserted in read])
+    needed = partial(without_history, constraints=(expr,), errors=HistoryErrors.OF_SENDS)
+    return apply_passes(
+        spec, asserting, without_safety, without_liveness, *_with(decl, without_old_connections), needed
+    )
+
+
+def _with(decl: ir.InstanceDecl, *passes: Callable[..., ir.Spec]) -> list[Pass]:
+    return [partial(each, decl=decl) for each in passes]
 
 
 def apply_passes(spec: ir.Spec, *passes: Pass) -> ir.Spec:

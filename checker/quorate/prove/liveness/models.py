@@ -64,5 +64,5 @@ def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
 
 def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess, seconds: float) -> SolverAnswer:
     style, limit = Style("naturals", marks=False, witnesses=False), steps(seconds)
-    script = Writer(plan.vocabulary, style).script([(f.name, f.formula) for f in facts], t.FALSE)
+    script = Writer(plan.vocabulary, style).script(facts, t.FALSE)
     return child.ask(ENCODINGS["default solver"].request(script, limit, fresh=True), patience(limit))

@@ -195,6 +195,7 @@ class Fact(NamedTuple):
 
     name: str
     occurrence: int = 1
+    is_guard: bool = False
 
 
 @frozen

@@ -42,3 +42,4 @@ class Assumption:
     source: str = ""
     basis: Basis = Basis.GIVEN
     clause: int = 0
+    is_guard: bool = False

@@ -153,11 +153,11 @@ class _Taking:
                 self.assigned(variable, value, span, is_ghost)
 
     def guard(self, condition: ir.Expr) -> None:
-        self.fact("guard", self.e.truth(condition, self.env))
+        self.fact("guard", self.e.truth(condition, self.env), is_guard=True)
 
-    def fact(self, name: str, formula: Term) -> None:
+    def fact(self, name: str, formula: Term, *, is_guard: bool = False) -> None:
         self.named[name] += 1
-        self.facts.append(Assumption(f"{name} {self.named[name]}", formula))
+        self.facts.append(Assumption(f"{name} {self.named[name]}", formula, is_guard=is_guard))
 
     def must_be_defined(self, expr: ir.Expr, span: Span, is_ghost: bool = False) -> None:
         """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""

@@ -42,6 +42,6 @@ def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
 
 
 def _follows(child: SolverProcess, plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
-    script = Writer(plan.vocabulary, _ENCODING.style).script([(f.name, f.formula) for f in facts], goal)
+    script = Writer(plan.vocabulary, _ENCODING.style).script(facts, goal)
     limit = steps(_SECONDS)
     return child.ask(_ENCODING.request(script, limit), patience(limit))["answer"] == "unsat"

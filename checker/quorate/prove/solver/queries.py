@@ -105,15 +105,15 @@ class QueryWriter:
                 assert_never(selection)
         return [*o.givens, *(f for f in o.hypotheses if f.name in names or f.source == o.about)]
 
-    def script(self, o: Obligation, facts: Iterable[Assumption], query: Query) -> Script:
+    def script(self, o: Obligation, facts: Sequence[Assumption], query: Query) -> Script:
         encoding = ENCODINGS[query.encoding]
         with self.profile.phase("text for solvers"):
-            return self.writers[encoding.style].script([(f.name, f.formula) for f in facts], o.goal, encoding.split)
+            return self.writers[encoding.style].script(facts, o.goal, encoding.split)
 
-    def statement(self, facts: Iterable[Assumption], goal: Term) -> str:
+    def statement(self, facts: Sequence[Assumption], goal: Term) -> str:
         """Some facts and a goal as text, without declarations."""
         with self.profile.phase("text for solvers"):
-            return self.writers[Style("free")].formulas([(f.name, f.formula) for f in facts], goal)
+            return self.writers[Style("free")].formulas(facts, goal)
 
 
 @dataclass

@@ -32,6 +32,7 @@ from quorate.prove.logic.symbols import (
     show_sort,
 )
 from quorate.prove.logic.terms import Name, Symbol, Term
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.support.frozen import frozen
 
@@ -87,20 +88,20 @@ class Writer:
         self.style = style
         self.pieces: dict[tuple[Origin, Term], _Piece] = {}
 
-    def script(self, facts: Sequence[tuple[str, Term]], goal: Term, splits: bool = False) -> Script:
+    def script(self, facts: Sequence[Assumption], goal: Term, splits: bool = False) -> Script:
         """The script for the facts and the negated goal. It only has case splits if `splits` is set."""
         if self.style.sizes:
-            counts = counted([goal, *(formula for _, formula in facts)])
-            facts = [*facts, *(("sizes of sets", law) for law in laws(counts, self.vocabulary))]
+            counts = counted([goal, *(fact.formula for fact in facts)])
+            facts = [*facts, *(Assumption("sizes of sets", law) for law in laws(counts, self.vocabulary))]
         pieces = self.pieces_of(facts, goal)
         if same := [*choices.congruences(chosen for piece in pieces for chosen in piece.firsts)]:
-            facts = [*facts, *(("choices from equal sets", formula) for formula in same)]
+            facts = [*facts, *(Assumption("choices from equal sets", formula) for formula in same)]
             pieces = self.pieces_of(facts, goal)
         text = _Text(self.vocabulary, self.style)
         for piece in pieces:
             text.symbols |= piece.symbols
             text.sorts |= piece.sorts
-        sources = (*(source for source, _ in facts), "goal")
+        sources = (*(fact.name for fact in facts), "goal")
         lines = [(source, line) for source, piece in zip(sources, pieces, strict=True) for line in piece.lines]
         terms = sorted({x: shown for piece in pieces for x, shown in piece.terms.items()}.items(), key=lambda x: x[1])
         if self.style.marks:
@@ -112,13 +113,13 @@ class Writer:
         axioms = text.axioms()
         return Script(text.declarations(), tuple(axioms + lines), cases)
 
-    def formulas(self, facts: Sequence[tuple[str, Term]], goal: Term) -> str:
+    def formulas(self, facts: Sequence[Assumption], goal: Term) -> str:
         """The text of the facts and the negated goal, without declarations and axioms."""
         return "\n".join([line for piece in self.pieces_of(facts, goal) for line in piece.lines])
 
-    def pieces_of(self, facts: Sequence[tuple[str, Term]], goal: Term) -> list[_Piece]:
-        formulas = [*(formula for _, formula in facts), t.not_(goal)]
-        origins: list[Origin] = [*_numbered(source for source, _ in facts), NegatedGoal()]
+    def pieces_of(self, facts: Sequence[Assumption], goal: Term) -> list[_Piece]:
+        formulas = [*(fact.formula for fact in facts), t.not_(goal)]
+        origins: list[Origin] = [*_numbered(facts), NegatedGoal()]
         return [self.piece(*item) for item in zip(origins, formulas, strict=True)]
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
@@ -451,7 +452,7 @@ def _variables(sorts: Iterable[Sort]) -> tuple[Term, ...]:
 
 def _is_short(origin: Origin, f: Term) -> bool:
     """Whether this is a universal formula of a guard or the goal with at most two variables."""
-    return f.op == "forall" and len(f.bound) <= 2 and (not isinstance(origin, Fact) or origin.name.startswith("guard "))
+    return f.op == "forall" and len(f.bound) <= 2 and (not isinstance(origin, Fact) or origin.is_guard)
 
 
 def _trigger(f: Term) -> Sequence[Term]:
@@ -467,12 +468,12 @@ def _trigger(f: Term) -> Sequence[Term]:
     return [p for p in premises if p.op == "app" and len(p.args) > 1 and set(p.args) == variables][:1]
 
 
-def _numbered(names: Iterable[str]) -> Iterator[Fact]:
-    """A different origin for each name, so that facts with the same name have different witnesses."""
+def _numbered(facts: Iterable[Assumption]) -> Iterator[Fact]:
+    """A different origin for each fact, so that facts with the same name have different witnesses."""
     seen: dict[str, int] = {}
-    for each in names:
-        seen[each] = seen.get(each, 0) + 1
-        yield Fact(each, seen[each])
+    for each in facts:
+        seen[each.name] = seen.get(each.name, 0) + 1
+        yield Fact(each.name, seen[each.name], each.is_guard)
 
 
 def _covered(quantifier: Term, body: Term) -> set[Name]:

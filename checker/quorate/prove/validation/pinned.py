@@ -25,6 +25,7 @@ from quorate.prove.logic.symbols import (
     instance_sorts,
 )
 from quorate.prove.logic.terms import Term
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver import budget
 from quorate.prove.solver.process.requests import Prove
@@ -49,17 +50,17 @@ class PinnedSolver:
 
     def excludes(self, formula: Term) -> bool:
         """Whether the solver shows that the formula is false in the interpretation."""
-        objects = [*self.plan.evaluator.signature.extensionality()]
+        objects = [Assumption(*each) for each in self.plan.evaluator.signature.extensionality()]
         return self.proves(objects, t.not_(formula), _SEARCH.style)
 
-    def proves(self, facts: Sequence[tuple[str, Term]], goal: Term, style: Style) -> bool:
+    def proves(self, facts: Sequence[Assumption], goal: Term, style: Style) -> bool:
         """Whether the solver proves the goal from the facts and the pins, with a little work."""
         meter, limit = self.interpretation.meter, budget.steps(_SECONDS)
         meter.spend(_OVERHEAD)
         writer = self._writers.get(style) or self._writers.setdefault(style, Writer(self.plan.vocabulary, style))
         script = writer.script(facts, goal)
         pins = _Pins(self.interpretation, script, style, self.plan)
-        formulas = [choices.with_axioms(f) for f in (goal, *(formula for _, formula in facts))]
+        formulas = [choices.with_axioms(f) for f in (goal, *(fact.formula for fact in facts))]
         request = Prove(
             op="prove",
             declarations="\n".join([script.declarations, *pins.declarations()]),

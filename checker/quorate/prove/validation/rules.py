@@ -281,7 +281,7 @@ class Rules:
         if self._asked[id(about)].bit_count() == 1:
             with self.meter.at_most(_SCRIPT):
                 encoding = self.chance.choice([*ENCODINGS])
-                if self.formulas.solver.proves([(f.name, f.formula) for f in facts], goal, ENCODINGS[encoding].style):
+                if self.formulas.solver.proves([*facts], goal, ENCODINGS[encoding].style):
                     raise self._alarm(f"in the encoding `{encoding}`, the solver {what}")
 
     # --- alarms

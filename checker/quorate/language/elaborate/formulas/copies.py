@@ -8,7 +8,6 @@ from itertools import islice
 from quorate.language import ir
 from quorate.language.analyses.expanded_size import MOST_OPERATIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, subterms
 
@@ -41,4 +40,4 @@ def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
 
 def after(ex: Expressions, earlier: Iterable[ir.Expr], value: ir.Expr) -> ir.Expr:
     """The value, once the `earlier` operands are evaluated. For a typed form that has them in a later place."""
-    return build.after([copied(ex, each) for each in earlier if not total(ex.symbols, each)], value)
+    return build.after([copied(ex, each) for each in earlier if not ex.symbols.total(each)], value)

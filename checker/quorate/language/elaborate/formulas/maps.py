@@ -16,7 +16,6 @@ from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.coercions import fits, value_of
 from quorate.language.elaborate.formulas.copies import after, shared
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.totality import has_integers
 from quorate.language.ir import build
 from quorate.language.traverse import freshened
 from quorate.source import Span
@@ -61,7 +60,7 @@ def over_set(ex: Expressions, binder: ir.Binder, body: ir.Expr, wanted: t.Type |
     inside = build.compare(local(key, key.span), "in", binder.domain)
     value = ir.If(inside, body, _absent(ex, wanted, span), type=body.type, span=span)
     found = ir.MapOf(key, value, type=wanted, span=span)
-    if not has_integers(ex.symbols, wanted.key):
+    if not ex.symbols.has_integers(wanted.key):
         return found
     lookup = _at(empty(ex, wanted, span), binder)  # undefined for an element that is not a key
     return after(ex, [build.quantified("forall", [binder], build.evaluated(lookup))], found)

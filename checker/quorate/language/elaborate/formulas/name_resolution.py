@@ -31,7 +31,6 @@ from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.rounds import Rounds
-from quorate.language.elaborate.totality import total
 from quorate.language.elaborate.type_trees import type_of
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
@@ -478,7 +477,7 @@ def reaches(ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprT
         ex.report.error("Q0301", message, other.span, "use an element of a sort that has a `role`")
     scope.reads.mark("state", span)
     scope.reads.mark("links", span)
-    if not total(ex.symbols, other):  # the test of a link takes the receiver first
+    if not ex.symbols.total(other):  # the test of a link takes the receiver first
         other = after(ex, [node], other)
     found = Links(ex.symbols).reaches(node, other, span)
     if found is None:

@@ -16,7 +16,6 @@ from quorate.language.elaborate.formulas.coercions import brief, conversion, fit
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.positions import items, positions
 from quorate.language.elaborate.formulas.sequence_bounds import alike, resized, widened
-from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
@@ -254,7 +253,7 @@ def comparison(ex: Expressions, tree: s.Comparison, scope: Scope) -> ir.Expr:
         raise Failed
     if tree.is_range and isinstance(first := links[0], ir.Binary):
         low, item = first.left, first.right
-        if not total(ex.symbols, low) and not total(ex.symbols, item):  # their order matters
+        if not ex.symbols.total(low) and not ex.symbols.total(item):  # their order matters
             links[0] = replace(first, operator=">=", left=item, right=low)
     return links[0] if len(links) == 1 else ir.And(type=t.Bool(), span=tree.span, items=tuple(links))
 

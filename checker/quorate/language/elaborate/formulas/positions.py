@@ -7,7 +7,6 @@ from quorate.language import types as t
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.copies import copied
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 
 
@@ -30,7 +29,7 @@ def between(ex: Expressions, low: ir.Expr, operator: ir.BinaryOperator, high: ir
     binder = ir.Binder("element", high.type, None, span)
     above = ir.Binary(operator, low, build.use(binder), type=t.Bool(), span=span)
     below = ir.Binary("<=", build.use(binder), high, type=t.Bool(), span=span)
-    may_skip_high = operator == "<" and not total(ex.symbols, high)  # if no element is above `low`
+    may_skip_high = operator == "<" and not ex.symbols.total(high)  # if no element is above `low`
     return build.where(binder, build.all_of([below, above] if may_skip_high else [above, below]))
 
 

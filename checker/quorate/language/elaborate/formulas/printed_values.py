@@ -16,7 +16,6 @@ from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
-from quorate.language.elaborate.totality import has_integers
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
@@ -61,7 +60,7 @@ def _require_distinct(ex: Expressions, tree: s.MapDisplay) -> None:
 def _with_valid_keys(ex: Expressions, whole: ir.Expr, keys: Sequence[ir.Expr]) -> ir.Expr:
     """The map, which is undefined if a key has an integer outside of its range."""
     assert isinstance(whole.type, t.Map)
-    if not has_integers(ex.symbols, whole.type.key):
+    if not ex.symbols.has_integers(whole.type.key):
         return whole
     key = ir.Binder("key", keys[0].type, _set_of(keys), whole.span)
     lookup = build.at(freshened(whole), build.use(key))

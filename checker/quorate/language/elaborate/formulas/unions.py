@@ -12,7 +12,6 @@ from quorate.language.elaborate.formulas import members
 from quorate.language.elaborate.formulas.coercions import lifted, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -46,7 +45,7 @@ def construct(ex: Expressions, case: EnumValue, values: Sequence[ir.Expr], span:
     union = declared(ex, case.type)
     assert union is not None
     given = {name: value for (name, _), value in zip(union.cases[case.position], values, strict=True)}
-    partial = [name for name, value in given.items() if not total(ex.symbols, value)]
+    partial = [name for name, value in given.items() if not ex.symbols.total(value)]
     in_order = partial == [name for name, _ in union.fields if name in partial]
     early = [] if in_order else [given[name] for name in partial[:-1]]
     fields = [after(ex, early, ir.Const(case.position, type=union.fields[0][1], span=span))]

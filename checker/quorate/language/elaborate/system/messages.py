@@ -17,7 +17,6 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system.network import Each, Networking
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
-from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.passes.peeks import peeks_at_repeated_lies
 from quorate.language.syntax import tree as s
@@ -156,7 +155,7 @@ def _some(
     ex: Expressions, decl: ir.MessageDecl, messages: ir.Expr, fields: tuple[ir.Expr | None, ...], span: Span
 ) -> ir.Expr:
     """The condition that one of the messages has these fields. They are evaluated even if there is no message."""
-    partial = [build.evaluated(freshened(value)) for value in fields if value and not total(ex.symbols, value)]
+    partial = [build.evaluated(freshened(value)) for value in fields if value and not ex.symbols.total(value)]
     one = ir.Binder("message", t.Message(decl.name), messages, span)
     tests = [
         build.compare(ir.FieldOf(type=value_of(type_), span=span, operand=build.use(one), field=name), "==", value)

@@ -12,7 +12,6 @@ from quorate.language.elaborate.context import RESERVED, Failed, Reads, Scope
 from quorate.language.elaborate.formulas.binders import bind_all, local
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.steps import Steps, full_name
-from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
@@ -40,7 +39,7 @@ class StepPatterns:
                 where, part = self._selection(pattern, same, scope, "`taken`")
                 if part is not None and not is_about_steps(part):
                     part = build.old(part)
-                guards = () if part is None and total(symbols, where) else map(freshened, conditions)
+                guards = () if part is None and symbols.total(where) else map(freshened, conditions)
                 found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where]), part))
         return tuple(found)
 

@@ -1,0 +1,81 @@
+"""Tests of the passes: runs and answers are compared with the spec as it is declared, which has no reductions.
+
+All engines share the passes, so comparing engines cannot show a wrong one. The work is counted, as in `sample`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+
+from quorate.explore.answer import ERROR, Answer, End
+from quorate.explore.engine import ReducedAnswer
+from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
+from quorate.explore.problem import Problem
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.metered import MeteredInterpreter
+from quorate.interpret.replay import NotARun
+from quorate.interpret.restored_runs import columns, first_states, instance_of, with_known
+from quorate.language import ir
+from quorate.language.passes.lies import has_bound
+from quorate.language.passes.pipelines import as_declared
+from quorate.source import SpecError
+from quorate.support.work import Meter, TooCostly
+from quorate.verdict import PropertyResult, Trace
+
+_WORK = LEAST_WORK_UNITS // 4
+_MOST_TWINS = 16  # states that differ only in variables that a run leaves out
+
+
+def sample_declared(spec: ir.Spec, question: Problem, answer: Answer, *, has_all_errors: bool) -> None:
+    """Raise EnginesDiffer if a random run of the declared spec shows something that a complete search did not."""
+    found = {each.subject for each in answer.found}.union(
+        answer.unconfirmed if isinstance(answer, ReducedAnswer) else ()
+    )
+    if answer.end is not End.COMPLETE or ERROR in found or (answer.view is not None and answer.view.doubt):
+        return
+    found.update(i for i, goal in enumerate(question.goals) if goal.kind == "probe")
+    searched, decl = question.interpreter, question.interpreter.instance.decl
+    with suppress(SpecError):  # a variable that the search leaves out can be too large
+        declared = searched if has_bound(searched.spec) else Interpreter(instantiate(as_declared(spec, decl), decl))
+        sample = SampledSteps(
+            replace(question, interpreter=declared), found if has_all_errors else {*found, ERROR}, _WORK
+        )
+        with sample.exploring():
+            sample.random_runs([])
+
+
+def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
+    """Raise NotARun unless the declared spec, without any bounds, has the runs of these results."""
+    meter, interpreters = Meter(0), dict[str, MeteredInterpreter]()
+    for result in results:
+        if result.trace is not None and (origin := result.trace.origin) is not None and origin.from_start:
+            meter.limit = meter.spent + _WORK
+            with suppress(TooCostly, SpecError, RecursionError):
+                if (key := repr(origin)) not in interpreters:
+                    interpreters[key] = MeteredInterpreter(Interpreter(instance_of(spec, origin)), meter)
+                _replay(interpreters[key], result.trace, is_deadlock=result.kind == "deadlock")
+
+
+def _replay(interpreter: MeteredInterpreter, trace: Trace, *, is_deadlock: bool) -> None:
+    """A step can leave the declared state as it is: in fair runs, it may change only what is in transit."""
+    spec, known = interpreter.spec, columns(interpreter.instance, trace)
+    if trace.goes_on:  # a lie that was lost is sent again, with its ghost updates
+        known = {v.name: known[v.name] for v in spec.variables if v.name in known and v.kind != "ghost"}
+    states = [*islice(first_states(interpreter, known), _MOST_TWINS)]
+    if states and not any(map(interpreter.is_initial, states)):
+        raise NotARun("the reported run does not begin in an initial state of the declared spec")
+    for number, step in enumerate(trace.steps, start=1):
+        actions = [i for i, action in enumerate(spec.actions) if action.qualified == step.action]
+        expansions = [interpreter.expand_action(action, state) for state in states for action in actions]
+        if not states or any(each.has_error for each in expansions):
+            return  # an error in ghost state that the run leaves out is not a part of its claim
+        after = dict.fromkeys([*(state for each in expansions for _, state in each.steps), *states])
+        states = [*islice((each for each in after if each == with_known(spec, known, each, number)), _MOST_TWINS)]
+        if not states:
+            raise NotARun(f"the declared spec does not have step {number} of the reported run")
+    if is_deadlock and states and not any(map(interpreter.is_stuck, states)):
+        raise NotARun("the reported state is not a deadlock of the declared spec")
