@@ -5,9 +5,9 @@
 * New words are soft keywords, so that they remain usable as names (`syntax/soft_keywords.py`).
 * Extensions are combined before names are resolved. `extends` and `replace` are applied to syntax trees. So a variant
   of a protocol is explored, proved and shown like any other spec, and its declarations still refer to their own files.
-* The elaborator moves or copies only total operands (`elaborate/totality.py`). The others are evaluated where the text
-  has them, on every network. In a loop, an undefined element wins over a bound, so the order of elements hides no
-  error.
+* The elaborator moves or copies only total operands (`analyses.expressions.Totality`). The others are evaluated
+  where the text has them, on every network. In a loop, an undefined element wins over a bound, so the order of
+  elements hides no error.
 * Few operations on values reach the engines. Sums, filters and sends to bags are folds. An enum with fields is a record
   with a case and optional fields. An assignment to many nodes is a map. A recursion is one expression inside its
   definition, so definitions have no cycles. A fold needs an ordered domain unless the order cannot matter, which keeps
