@@ -122,7 +122,7 @@ FAULTS = {
         (ActionSteps.under, "if is_ghost", "if False"),
         (_Taking.must_be_defined, "if is_ghost", "if False"),
     ),
-    "lie_again": fault("induction_agrees", 538, (Networking.is_absent, "if (self._forgets(decl) or", "if (False or")),
+    "lie_again": fault("induction_agrees", 538, (Networking.is_new, "or self._forgets(decl)", "")),
     "literal_beyond_window": fault(
         "bounded_runs_agree", 37, (_Names.bind, "if domain is None else self.within(domain, env)", "")
     ),

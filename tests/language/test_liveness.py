@@ -232,7 +232,7 @@ replace action leave(p in Process)
 fair leave
 """
     base = Source("lock.spec", LOCK.lstrip())
-    monkeypatch.setattr("typed.read", lambda _: base)
+    monkeypatch.setattr("tests.language.typed.read", lambda _: base)
     other = spec(text)
     assert clauses(other, "Often") == [("", "(phase[first] == Phase#2)")]
     assert [p.name for p in other.liveness] == ["IsFree", "EachEnters", "Often"] and not other.rankings

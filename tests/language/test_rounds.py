@@ -7,6 +7,8 @@ import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.problem import Options
+from quorate.interpret.instance import default_instance
+from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
@@ -58,12 +60,16 @@ def test_correct_nodes_do_not_wait_for_byzantine_ones() -> None:
 
 
 def test_one_byzantine_message_is_in_transit_at_a_time() -> None:
-    assert body(spec(liars()), "Node.lie Word")[:3] == [
+    def waiting(text):
+        of = spec(text)
+        return with_waiting_lies(of, default_instance(of))
+
+    assert body(waiting(liars()), "Node.lie Word")[:3] == [
         "require (self in faulty)",
         "require (forall n in Node: (moved Node[n] or (n in faulty)))",
         "require Not((exists m in BagItems(flying Word): (m.from in faulty)))",
     ]
-    remembered = spec(liars(asks="invariant I\n    forall n in Node: sent Word from n => n in faulty"))
+    remembered = waiting(liars(asks="invariant I\n    forall n in Node: sent Word from n => n in faulty"))
     assert body(remembered, "Node.lie Word")[2] == "require Not((Word(value, self, to) in BagItems(flying Word)))"
 
 

@@ -80,7 +80,7 @@ def compared(text, **options):
     return validate_network(declared, for_proof(declared), **options)
 
 
-_TOTAL = "if total(self.symbols, sender, receiver) or"
+_TOTAL = "if self.symbols.total(sender, receiver) or"
 _PATTERN = messages._some, "[*partial, found]", "[found]"
 FALSE_PROOFS = {
     "a queue needs a sender without receivers": fault(
@@ -116,9 +116,9 @@ FAULTS = {
         "step of `Node.lie M` is missing",
         fault(
             ping("reordering", "    fault byzantine where self in liars\nconstant liars: Set[Node]\n"),
-            Networking.is_absent,
-            "if (self._forgets(decl) or",
-            "if (False or",
+            Networking.is_new,
+            "or self._forgets(decl)",
+            "",
         ),
     ),
     "a property differs": (

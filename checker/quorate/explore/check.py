@@ -58,6 +58,7 @@ def check(
     """
     options = options or Options()
     with shallow(spec):
+        agenda = instance_agenda(spec, decl, deadlock=options.deadlock)
         check_ghost_start(spec, decl)
         (interpreter, remarks), whole = (
             interpreter_of(without_liveness(spec), decl, options),
@@ -74,7 +75,7 @@ def check(
         answer = with_hidden_findings(question, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
             question = replace(question, deadlock=False)
-        sample_declared(spec, question, answer, has_all_errors=not remarks)
+        sample_declared(spec, question, answer, agenda, has_all_errors=not remarks)
         found = _liveness_results(spec, decl, engine, answer, options, progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
         replay_declared(spec, verdict.properties)
@@ -86,9 +87,9 @@ def check(
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
     if remarks or (wanted.deadlock and not question.deadlock and _has_partial_terminal(spec)):
         verdict = replace(verdict, error_free=None)
-    verdict = replace(verdict, agenda=instance_agenda(spec, decl, deadlock=options.deadlock))
     remarks = (*remarks, *_without_symmetry(spec, question), *advice)
-    return replace(verdict, notes=(*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes))
+    remarks = (*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes)
+    return replace(verdict, agenda=agenda, notes=remarks)
 
 
 def _has_partial_terminal(spec: ir.Spec) -> bool:

@@ -1,11 +1,13 @@
 """Tests of the passes: runs and answers are compared with the spec as it is declared, which has no reductions.
 
 All engines share the passes, so comparing engines cannot show a wrong one. The work is counted, as in `sample`.
+The sample shares the passes that select claims and add bounds, and tests no liveness. Maps are sparse on both sides.
+Only the random comparison of the tests covers these.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
@@ -20,30 +22,34 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import NotARun
 from quorate.interpret.restored_runs import columns, first_states, instance_of, with_known
 from quorate.language import ir
-from quorate.language.passes.lies import has_bound
 from quorate.language.passes.pipelines import as_declared
 from quorate.source import SpecError
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import PropertyResult, Trace
+from quorate.verdict.agenda import NO_ERRORS, REPEATED_LIES, Item
 
 _WORK = LEAST_WORK_UNITS // 4
 _MOST_TWINS = 16  # states that differ only in variables that a run leaves out
 
 
-def sample_declared(spec: ir.Spec, question: Problem, answer: Answer, *, has_all_errors: bool) -> None:
-    """Raise EnginesDiffer if a random run of the declared spec shows something that a complete search did not."""
-    found = {each.subject for each in answer.found}.union(
-        answer.unconfirmed if isinstance(answer, ReducedAnswer) else ()
-    )
+def sample_declared(
+    spec: ir.Spec, question: Problem, answer: Answer, agenda: Collection[Item], *, has_all_errors: bool
+) -> None:
+    """Raise EnginesDiffer if a random run of the declared spec shows something that a complete search did not.
+
+    If the verdict leaves repeated lies open, the runs are those of the question. They still test the reduced search.
+    """
+    found = {each.subject for each in answer.found}
+    found.update(answer.unconfirmed if isinstance(answer, ReducedAnswer) else ())
     if answer.end is not End.COMPLETE or ERROR in found or (answer.view is not None and answer.view.doubt):
         return
     found.update(i for i, goal in enumerate(question.goals) if goal.kind == "probe")
-    searched, decl = question.interpreter, question.interpreter.instance.decl
     with suppress(SpecError):  # a variable that the search leaves out can be too large
-        declared = searched if has_bound(searched.spec) else Interpreter(instantiate(as_declared(spec, decl), decl))
-        sample = SampledSteps(
-            replace(question, interpreter=declared), found if has_all_errors else {*found, ERROR}, _WORK
-        )
+        if REPEATED_LIES not in agenda:
+            decl = question.interpreter.instance.decl
+            question = replace(question, interpreter=Interpreter(instantiate(as_declared(spec, decl), decl)))
+            found.update(() if has_all_errors and NO_ERRORS in agenda else (ERROR,))
+        sample = SampledSteps(question, found, _WORK)
         with sample.exploring():
             sample.random_runs([])
 
