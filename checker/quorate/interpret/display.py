@@ -145,10 +145,8 @@ def _from_collection(domains: Domains, type_: ty.Type, shown: ShownValue) -> Val
         case ty.Seq(_, item), SeqValue(items):
             return tuple(from_value(domains, item, x) for x in items)
         case ty.Bag(item), BagValue(pairs):
-            key_of = domains.key(item) or (lambda v: v)
-            return tuple(
-                sorted(((from_value(domains, item, x), n) for x, n in pairs), key=lambda pair: key_of(pair[0]))
-            )
+            counts, key_of = ((from_value(domains, item, x), n) for x, n in pairs), domains.sort_key(item)
+            return tuple(sorted(counts, key=lambda pair: key_of(pair[0])))
         case ty.Queue(kinds), SeqValue(items):
             names = [x.name for x in items if isinstance(x, RecordValue) and x.name in kinds]
             if len(names) != len(items):

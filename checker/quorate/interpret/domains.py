@@ -199,7 +199,7 @@ class Domains:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return None
             case ty.Option(item):
-                inner = self._key(item)
+                inner = self.sort_key(item)
                 return lambda v: () if v is None else (inner(v),)
             case ty.Record() | ty.Message():
                 keys = [self.key(item) for _, item in self.fields(type_)]
@@ -208,25 +208,25 @@ class Domains:
                 each = [k or _same for k in keys]
                 return lambda v: tuple([k(x) for k, x in zip(each, v, strict=True)])
             case ty.Map(_, value):
-                inner = self._key(value)
+                inner = self.sort_key(value)
                 return lambda v: tuple([inner(x) for x in v])
             case ty.Set(item):
                 # Greatest elements first: this orders sets like the binary numbers whose bits are their elements.
-                inner = self._key(item)
+                inner = self.sort_key(item)
                 return lambda v: sorted(map(inner, v), reverse=True)
             case ty.Seq(_, item):
-                inner = self._key(item)
+                inner = self.sort_key(item)
                 return lambda v: (len(v), tuple([inner(x) for x in v]))
             case ty.Bag(item):
-                inner = self._key(item)
+                inner = self.sort_key(item)
                 return lambda v: tuple([(inner(x), n) for x, n in v])
             case ty.Queue(kinds):
-                inners = {kind: self._key(ty.Message(kind)) for kind in kinds}
+                inners = {kind: self.sort_key(ty.Message(kind)) for kind in kinds}
                 return lambda v: tuple([(kind, inners[kind](x)) for kind, x in v])
             case _:
                 assert_never(type_)
 
-    def _key(self, type_: ty.Type) -> Callable[[Value], Any]:
+    def sort_key(self, type_: ty.Type) -> Callable[[Value], Any]:
         return self.key(type_) or _same
 
     def ordered(self, item: ty.Type) -> Callable[[Collection[Value]], tuple[Value, ...]]:

@@ -174,8 +174,7 @@ class InitialPredicate:
         spec = self.analysis.spec
         if isinstance(type_, ty.Map):
             return [type_.value] * len(self.domains.values(type_.key, spec.initially[0].span))
-        unions = (record.name for record in spec.records if isinstance(record, ir.UnionDecl))
-        if isinstance(type_, ty.Record) and type_.name not in unions:
+        if isinstance(type_, ty.Record) and not ty.union(spec, type_):
             return [field for _, field in self.domains.fields(type_)]
         return None
 

@@ -18,7 +18,7 @@ from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.traverse import everything, reached
 from quorate.source import Diagnostic, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen_by_identity
 from quorate.verdict import SetValue, show
@@ -256,7 +256,6 @@ class _Worlds:
         self, spec: ir.Spec, decl: ir.InstanceDecl, sizes: Mapping[str, int], given: Mapping[str, Given]
     ) -> None:
         self.spec, self.decl, self.sizes, self.given = spec, decl, sizes, given
-        self.definitions = {d.name: d for d in spec.definitions}
         self.names = frozenset(c.name for c in spec.constants)
         # The partial interpretation that the search is extending.
         self.values: dict[str, Value] = {}
@@ -318,17 +317,14 @@ class _Worlds:
     def _mentions(self, roots: Iterable[object]) -> frozenset[str]:
         """The constants that parts of the spec depend on, directly or through types and definitions."""
         found: set[str] = set()
-        called: set[str] = set()
-        todo = list(roots)
+        records: set[str] = set()
+        todo: list[object] = [tuple(roots)]
         while todo:
-            for part in everything(todo.pop()):
+            for part in reached(self.spec, todo.pop()):
                 if isinstance(part, ir.Read) and part.name in self.names:
                     found.add(part.name)
-                elif isinstance(part, ir.Call) and part.name not in called:
-                    called.add(part.name)
-                    todo.append(self.definitions[part.name])
-                elif isinstance(part, ty.Record | ty.Message) and f"type {part.name}" not in called:
-                    called.add(f"type {part.name}")
+                elif isinstance(part, ty.Record | ty.Message) and part.name not in records:
+                    records.add(part.name)
                     todo.append(ty.fields(self.spec, part))
         return frozenset(found)
 

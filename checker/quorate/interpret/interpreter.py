@@ -114,12 +114,8 @@ class Interpreter:
         return states if len(states) <= most else None
 
     def initial_solutions(self, world: int) -> Solutions:
-        """See `Machine.solutions`."""
+        """The initial states of a world, with None for the `free_variables`. Raises SpecError."""
         return self._machines[world].solutions(world)
-
-    def initial_patterns(self, world: int) -> list[State]:
-        """All `initial_solutions`. Raises SpecError."""
-        return self.initial_solutions(world).listed
 
     def some_patterns(self, count: int, chance: random.Random) -> list[State]:
         """The `Solutions.some` of each world that has initial states."""
@@ -127,7 +123,7 @@ class Interpreter:
         return [each for some in worlds if some and all(self.machine(some[0]).pools(some[0])) for each in some]
 
     def initial_values(self, world: int) -> State:
-        """See `Machine.given`."""
+        """The declared initial values in a world, and None for `any`. Raises SpecError if one is undefined."""
         return self._machines[world].given(world)
 
     def some_initial(self, count: int, chance: random.Random) -> list[State]:
@@ -346,6 +342,12 @@ class Machine:
             return Expansion(steps, only_faults=only_faults)
         cut = frozenset(stop.bound for _, stop in stops if isinstance(stop, CutOff))
         return Expansion(steps, cut, any(isinstance(stop, EvaluationError) for _, stop in stops), only_faults)
+
+    def expand_action(self, action: int, state: State) -> Expansion:
+        outcomes: list[_Out] = []
+        self._actions[action](state, {OLD: state}, lambda _, outcome, __: outcomes.append(outcome))
+        steps = [(action, tuple(each)) for each in outcomes if isinstance(each, list)]
+        return Expansion(steps, has_error=any(isinstance(each, EvaluationError) for each in outcomes))
 
     def labelled(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
         found: list[Taken | CutStep | FailedStep] = []

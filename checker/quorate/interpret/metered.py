@@ -8,8 +8,7 @@ from typing import Any
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluate import OLD, Evaluator
-from quorate.interpret.evaluation_errors import CutOff, EvaluationError
+from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.execute import Executor
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, Machine, State, reads
@@ -38,21 +37,11 @@ class MeteredInterpreter(Interpreter):
 
     def _compiled(self, domains: Domains) -> Machine:
         evaluator = _MeteredEvaluator(domains, reads(self.instance), self.meter)
-        return _Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
+        return Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
 
     def expand_action(self, action: int, state: State) -> Expansion:
         """The steps of one action, without the bounds that disable others."""
-        machine = self.machine(state)
-        assert isinstance(machine, _Machine)
-        return machine.expand_action(action, state)
-
-
-class _Machine(Machine):
-    def expand_action(self, action: int, state: State) -> Expansion:
-        outcomes: list[list[Value] | CutOff | EvaluationError] = []
-        self._actions[action](state, {OLD: state}, lambda _, outcome, __: outcomes.append(outcome))
-        steps = [(action, tuple(each)) for each in outcomes if isinstance(each, list)]
-        return Expansion(steps, has_error=any(isinstance(each, EvaluationError) for each in outcomes))
+        return self.machine(state).expand_action(action, state)
 
 
 class _MeteredEvaluator(Evaluator):

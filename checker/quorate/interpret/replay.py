@@ -33,28 +33,22 @@ def trace_from_states(
     clauses: Sequence[ir.Expr] = (),
     *,
     from_anywhere: bool = False,
-    loop_from: int | None = None,
-    excluded: Collection[int] = (),
     may_leave: bool = False,
 ) -> Trace:
     """The trace of a run given by its states. If several steps connect two states, the trace has the first.
 
-    The trace also has the constants, and the quorums that the steps and `clauses` use. `loop_from` is as in `Trace`;
-    the steps of the loop are not of the actions `excluded`. With `may_leave`, the last state can violate a constraint.
-
+    The trace also has the constants, and the quorums that the steps and `clauses` use. With `may_leave`, the last
+    state can violate a constraint.
     Raises NotARun if no step connects two states, or if the first state is not initial (unless `from_anywhere`).
     """
     last = (interpreter, interpreter.beyond) if may_leave and interpreter.beyond is not None else (interpreter,)
     first = last if len(states) == 1 else (interpreter,)
     if not from_anywhere and not any(each.is_initial(states[0]) for each in first):
         raise NotARun("the first state is not an initial state")
-    if loop_from is not None and states[loop_from] != states[-1]:
-        raise NotARun("the loop does not return to its first state")
     taken = []
     for n, (before, after) in enumerate(pairwise(states), start=1):
-        no = excluded if loop_from is not None and n > loop_from else ()
-        taken.append(step_between(last if n == len(states) - 1 else (interpreter,), before, after, n, no))
-    return trace_of_steps(interpreter, states[0], taken, clauses, loop_from, from_anywhere=from_anywhere)
+        taken.append(step_between(last if n == len(states) - 1 else (interpreter,), before, after, n))
+    return trace_of_steps(interpreter, states[0], taken, clauses, from_anywhere=from_anywhere)
 
 
 def step_between(

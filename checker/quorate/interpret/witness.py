@@ -72,7 +72,7 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
     """The first guard of an abstract step that is false, or else a variable that gets another value."""
     step, names = attempt.step, attempt.names
     binders = (line.binder for line in step.body if not isinstance(line, ir.Require))
-    chosen = tuple((b.name, reasons.shown(ir.Local(b.name, b.uid, type=b.type, span=b.span), names)) for b in binders)
+    chosen = tuple((b.name, reasons.shown(build.use(b), names)) for b in binders)
     found = _Found()
     if attempt.blocked:
         guard = attempt.blocked[0]
@@ -191,10 +191,9 @@ class _Reasons:
         match expr:
             case ir.Or(origin=ir.Origin.TAKEN):  # its parts are not in the source
                 found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
-            case ir.And(items=items) if verdict:
-                self._each(items, env, verdict, found)
-            case ir.Or(items=items) if not verdict:
-                self._each(items, env, verdict, found)
+            case ir.And(items=items) | ir.Or(items=items) if isinstance(expr, ir.And) == verdict:
+                for item in items:
+                    self.explain(item, env, verdict, found)
             case ir.And(items=items) | ir.Or(items=items):
                 self.explain(next(i for i in items if self.true(i, env) is verdict), env, verdict, found)
             case ir.Not(operand=operand):
@@ -226,10 +225,6 @@ class _Reasons:
 
     def shown(self, expr: ir.Expr, env: Env) -> ShownValue:
         return to_value(self.interpreter.domains(self.state), expr.type, self.value(expr, env))
-
-    def _each(self, items: Sequence[ir.Expr], env: Env, verdict: bool, found: _Found) -> None:
-        for item in items:
-            self.explain(item, env, verdict, found)
 
     # --- quantifiers --------------------------------------------------------------------------------
 

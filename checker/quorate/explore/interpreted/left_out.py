@@ -68,7 +68,7 @@ class _LeftOut:
         if alike and any(self.inside.initial_solutions(world)):
             return []
         try:
-            return self.outside.initial_patterns(world)
+            return self.outside.initial_solutions(world).listed
         except SpecError as error:
             if error.diagnostics[0].code != "Q0508":
                 raise
