@@ -162,7 +162,8 @@ class _Walker:
         while len(run) <= self.walks.length:
             self._check_limits(len(run) - 1)
             expansion = self.question.interpreter.expand(run[-1])
-            self._count_bounds(run, expansion)
+            for bound in expansion.cut:
+                self.bounds.setdefault(bound, set()).add(run[-1])
             for after in expansion.beyond:
                 for subject in self.question.cut_findings(run[-1], after):
                     self._hit(subject, [*run, after])
@@ -206,10 +207,6 @@ class _Walker:
 
     def _hit(self, subject: int, run: list[State]) -> None:
         self.found.setdefault(subject, tuple(run))
-
-    def _count_bounds(self, run: list[State], expansion: Expansion) -> None:
-        for bound in expansion.cut:
-            self.bounds.setdefault(bound, set()).add(run[-1])
 
     def _check_limits(self, depth: int) -> None:
         self.options.budget.check_time()

@@ -5,13 +5,12 @@ Unlike a search, it keeps every step, so it is only for small state spaces.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from quorate.explore.answer import TooManyStates
 from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.problem import Goal, Options, problem
-from quorate.explore.progress import Progress
+from quorate.explore.progress import OnProgress, Progress
 from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter
@@ -25,7 +24,7 @@ def state_graph(
     decl: ir.InstanceDecl,
     most: int,
     options: Options | None = None,
-    progress: Callable[[Progress], None] | None = None,
+    progress: OnProgress = None,
 ) -> StateGraph:
     """The states in breadth-first order, with all steps between them.
 
@@ -48,7 +47,7 @@ class _Walk:
     deadlock: bool
     most: int
     depth: int | None
-    progress: Callable[[Progress], None] | None
+    progress: OnProgress
     numbers: dict[State, int] = field(default_factory=dict)
     states: list[State] = field(default_factory=list)
     depths: list[int] = field(default_factory=list)

@@ -67,7 +67,9 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
     run that stays within `inside` ends up in one of them."""
     todo = [set(inside)]
     while todo:
-        for component in strongly_connected(graph, todo.pop()):
+        part = todo.pop()
+        targets = {state: [step.target for step in graph.steps[state] if step.target in part] for state in part}
+        for component in map(set, components(targets)):
             steps = (step for state in component for step in graph.steps[state] if step.target in component)
             unserved = graph.unserved(component, {step.group for step in steps if step.group is not None})
             if not unserved:
@@ -75,9 +77,3 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
             elif unserved <= graph.strong:
                 todo.append({state for state in component if not graph.enabled[state] & unserved})
             # Otherwise a weak group is enabled in all states but never taken. The same is true in each part of them.
-
-
-def strongly_connected(graph: FairGraph, inside: set[int]) -> Iterator[set[int]]:
-    """The strongly connected components of a part of the graph."""
-    targets = {state: [step.target for step in graph.steps[state] if step.target in inside] for state in inside}
-    return map(set, components(targets))

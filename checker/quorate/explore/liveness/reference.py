@@ -10,7 +10,7 @@ from quorate.explore.liveness.fair_runs import Wanted, fair_run, shortest
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FoundRun, Question, Undefined
 from quorate.explore.liveness.state_space import state_space
-from quorate.explore.progress import Progress
+from quorate.explore.progress import OnProgress
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
@@ -23,13 +23,7 @@ from quorate.support.budget import Budget
 class ReferenceRuns:
     """The fair runs of an instance. Raises the same exceptions as `state_space`."""
 
-    def __init__(
-        self,
-        fair_steps: FairSteps,
-        budget: Budget,
-        progress: Callable[[Progress], None] | None = None,
-        most: float = inf,
-    ) -> None:
+    def __init__(self, fair_steps: FairSteps, budget: Budget, progress: OnProgress = None, most: float = inf) -> None:
         self._interpreter, self._budget = fair_steps.interpreter, budget
         self._space = state_space(fair_steps, budget, progress, most)
         self._within = self._space.graph.within_bounds()
@@ -51,8 +45,7 @@ class ReferenceRuns:
         if found is not None and question.clause is not None:
             analysis = Analysis(self._interpreter.spec)
             for clause in property_.clauses:  # a violation must not hide that another clause or choice is undefined
-                formulas = (clause.premise, clause.goal, *(b.domain for b in clause.binders))
-                if not all(each is None or analysis.total(each) for each in formulas):
+                if not analysis.total(clause.premise, clause.goal, *(b.domain for b in clause.binders)):
                     list(self._runs(replace(question, clause=clause)))
         return found
 

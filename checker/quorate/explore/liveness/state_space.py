@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from math import inf
 
 from quorate.explore.answer import TooManyStates
@@ -10,7 +10,7 @@ from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Wanted, shortest
 from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.questions import Undefined, counting
-from quorate.explore.progress import Progress
+from quorate.explore.progress import OnProgress, Progress
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.support.budget import Budget, Stopwatch
@@ -34,9 +34,7 @@ class StateSpace:
     bounded: frozenset[int]
 
 
-def state_space(
-    fair_steps: FairSteps, budget: Budget, progress: Callable[[Progress], None] | None = None, most: float = inf
-) -> StateSpace:
+def state_space(fair_steps: FairSteps, budget: Budget, progress: OnProgress = None, most: float = inf) -> StateSpace:
     """Explore all states, or raise TooManyStates if there are more than `most`.
 
     Raises Stopped, and Undefined if a step or its fairness is undefined.

@@ -13,7 +13,7 @@ from typing import TypeAlias
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.ir.build import all_of
+from quorate.language.ir.build import all_of, quantified, set_of
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -82,10 +82,5 @@ def _bound(definition: ir.DefinitionDecl, arguments: tuple[ir.Expr, ...], body: 
     """The body with each parameter of the definition bound by a quantifier over one value, its argument."""
     if not arguments:
         return body
-    binders = []
-    for parameter, argument in zip(definition.parameters, arguments, strict=True):
-        only = ir.SetLiteral(type=ty.Set(argument.type), span=argument.span, items=(argument,))
-        binders.append(replace(parameter, domain=only))
-    return ir.Quantified(
-        type=ty.Bool(), span=definition.span, kind="exists", binders=tuple(binders), where=None, body=body
-    )
+    pairs = zip(definition.parameters, arguments, strict=True)
+    return quantified("exists", [replace(p, domain=set_of(ty.Set(a.type), (a,), a.span)) for p, a in pairs], body)

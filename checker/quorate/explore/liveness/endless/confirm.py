@@ -106,7 +106,7 @@ class _Confirmation:
                 self.fair(longer, _loop_start(longer), None)
         found = self.shown(run, _loop_start(run), len(run.steps), "exactly", hint)
         given = found.interpreter.instance.worlds[0].domains.sizes.items() >= bounds.orders.items()
-        invented = () if given else tuple(c.name for c in bounds.spec.constants if run.system.is_table(c.type))
+        invented = () if given else tuple(c.name for c in bounds.spec.constants if run.system.start.is_table(c.type))
         return replace(found, is_fair_with_more=more is not None and not bounds.counted, invented=invented)
 
     def forever(self, short: RepeatedRun, guess: Period) -> EndlessRun | None:
@@ -153,7 +153,7 @@ class _Confirmation:
             elements, action = system.parameters(group).elements, system.bounds.spec.actions[group[0]]
             if front is None or all(at < front[order] for order, at in elements):
                 return True
-            has_table = any(system.is_table(parameter.type) for parameter in action.fair_parameters)
+            has_table = any(system.start.is_table(parameter.type) for parameter in action.fair_parameters)
             return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
 
         loop = loop_of(run.system.steps, Run(run.states[0], tuple(run.steps)), start, run.view.violation, is_due)

@@ -105,8 +105,7 @@ def _needed(run: RepeatedRun, moving: list[str], window: int) -> tuple[float, fl
     """The rounds and the unused elements from which on no formula can tell a difference. One round changes facts
     about the elements of `window` rounds."""
     system, target = run.system, run.view.target
-    spec = system.bounds.spec
-    start = Start(spec, system.facts.orders)
+    spec, start = system.bounds.spec, system.start
     if system.bounds.counted or not start.is_uniform:
         return math.inf, math.inf
     assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order

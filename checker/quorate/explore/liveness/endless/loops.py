@@ -6,9 +6,10 @@ from collections import deque
 from collections.abc import Callable, Hashable, Iterator, Sequence
 
 from quorate.explore.liveness.endless.search import LoopSearch, Node, ShiftEdge
-from quorate.explore.liveness.fair_graph import FairGraph, GraphStep, fair_components, strongly_connected
+from quorate.explore.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.explore.liveness.fair_runs import fair_loop
 from quorate.support.frozen import frozen
+from quorate.support.graphs import components
 
 _GROWTH = 0  # the number of a weakly fair group that is always enabled, and that the steps which grow take
 
@@ -46,8 +47,8 @@ def _components(
         ]
         for node in nodes
     ]
-    steps = [[GraphStep(number[edge.target], 0, None) for edge in out] for out in edges]
-    for component in sorted(strongly_connected(FairGraph(steps, (), frozenset()), {*range(len(nodes))}), key=min):
+    targets = {n: [number[edge.target] for edge in out] for n, out in enumerate(edges)}
+    for component in sorted(map(set, components(targets)), key=min):
         inner = {nodes[n]: [edge for edge in edges[n] if number[edge.target] in component] for n in sorted(component)}
         if any(edge.grows or not growing for out in inner.values() for edge in out):
             yield inner

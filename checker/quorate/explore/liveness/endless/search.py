@@ -223,7 +223,7 @@ class LoopSearch:
         if (
             any(count > most + extra for (_, most), count in counts)
             or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
-            or (more > extra and self.bounds.in_transit)
+            or (more > extra and self.bounds.spec.has_transit)
         ):
             self.has_lost_states = True
             return None

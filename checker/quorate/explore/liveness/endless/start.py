@@ -7,7 +7,7 @@ from collections.abc import Collection
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import whole_types
-from quorate.language.traverse import children, subterms
+from quorate.language.traverse import children, free
 from quorate.support.frozen import frozen
 
 
@@ -21,11 +21,12 @@ class Start:
     @property
     def has_tables(self) -> bool:
         """Whether a constant, or a variable that starts with `any`, has an entry for each element."""
-        free = (v.type for v in self.spec.variables if v.initial is None and not v.holds_messages)
-        types = (
-            part for type_ in (*free, *(c.type for c in self.spec.constants)) for part in ty.types_in(type_, self.spec)
-        )
-        tables = (part for part in types if isinstance(part, ty.Map | ty.Set))
+        chosen = (v.type for v in self.spec.variables if v.initial is None and not v.holds_messages)
+        return any(map(self.is_table, (*chosen, *(c.type for c in self.spec.constants))))
+
+    def is_table(self, type_: ty.Type) -> bool:
+        """Whether a constant of this type says something about each element of an order."""
+        tables = (part for part in ty.types_in(type_, self.spec) if isinstance(part, ty.Map | ty.Set))
         return any(self.has_elements(part.key if isinstance(part, ty.Map) else part.item) for part in tables)
 
     @property
@@ -48,8 +49,7 @@ class Start:
     def _is_uniform(self, expr: ir.Expr) -> bool:
         match expr:
             case ir.MapOf(binder, item) if self.has_elements(binder.type):
-                uses_key = any(isinstance(part, ir.Local) and part.uid == binder.uid for part in subterms(item))
-                return not uses_key and self._is_uniform(item)
+                return binder.uid not in free(item) and self._is_uniform(item)
             case ir.MapOf(_, item):
                 return self._is_uniform(item)
             case ir.Construct():

@@ -8,6 +8,7 @@ from functools import cached_property
 from quorate.explore.liveness.endless.facts import Element, Facts, StatePart
 from quorate.explore.liveness.endless.larger import larger
 from quorate.explore.liveness.endless.outline import StateOutline, outline
+from quorate.explore.liveness.endless.start import Start
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.interpret.closures import Env
 from quorate.interpret.instance import Instance
@@ -37,14 +38,12 @@ class Bounds:
 
     @property
     def names(self) -> list[str]:
-        """The names of all that can be used up. A limit of 0 excludes its steps."""
-        limits = [name for name, most in self.limits.items() if most]
-        return [*self.orders, *limits, *(["messages"] if self.messages is not None and self.in_transit else [])]
+        """The names of all that can be used up. A limit of 0 excludes its steps.
 
-    @property
-    def in_transit(self) -> bool:
-        """Whether the limit on messages counts those in transit. The others are finitely many for each element."""
-        return self.spec.has_transit
+        Messages count only if they are in transit. The others are finitely many for each element.
+        """
+        limits = [name for name, most in self.limits.items() if most]
+        return [*self.orders, *limits, *(["messages"] if self.messages is not None and self.spec.has_transit else [])]
 
     @cached_property
     def _message_count(self) -> ir.Expr | None:
@@ -82,6 +81,7 @@ class System:
         self.interpreter = larger(bounds.instance, bounds.spec, sizes)
         self.steps = FairSteps(self.interpreter)
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(sizes))
+        self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
         self._enabled: dict[State, Enabled] = {}
         self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
@@ -129,11 +129,6 @@ class System:
     def fixed(self, world: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:
         """The elements that constants and the names of a clause denote."""
         constants, spec = self.interpreter.instance.worlds[world].constants, self.bounds.spec
-        values = [(c.type, constants[c.name]) for c in spec.constants if not self.is_table(c.type)]
+        values = [(c.type, constants[c.name]) for c in spec.constants if not self.start.is_table(c.type)]
         values += [(binder.type, names[binder.uid]) for binder in binders]
         return frozenset(e for type_, value in values for f in self.facts.reader(type_)(value) for e in f.elements)
-
-    def is_table(self, type_: ty.Type) -> bool:
-        """Whether a constant of this type says something about each element of an order."""
-        tables = (part for part in ty.types_in(type_, self.bounds.spec) if isinstance(part, ty.Map | ty.Set))
-        return any(self.facts.mentions(part.key if isinstance(part, ty.Map) else part.item) for part in tables)
