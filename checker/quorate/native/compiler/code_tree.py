@@ -325,6 +325,11 @@ def either(*conditions: Term) -> Term:
     return reduce(lambda left, right: Select(left, TRUE, right), conditions or (FALSE,))
 
 
+def leave_unless(condition: Term) -> When:
+    """The statement that leaves the innermost `Attempt` unless the condition holds."""
+    return When(negated(condition), (Leave(),))
+
+
 def entry(name_hint: str, entries: Sequence[int], index: Term, width: int) -> Bits:
     """An entry of a constant table of numbers, each of at most `width` bits."""
     if len(entries) * width > 62:

@@ -52,29 +52,25 @@ def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[
         for (sort, _), numbers in alike.items()
         if encoding.layout.state_words <= WORDS_PER_GOAL * len(numbers)
     )
-    everything = sum(map(_all_bits, encoding.layout.fields))
+    everything = sum(field.mask for field in encoding.layout.fields)
     return tuple(each for each in found if each.masks[-1] != everything)  # no state is checked twice
 
 
 def _footprint(encoding: Encoding, touch: Touch, sort: ty.Type | None, goals: list[int]) -> GoalFootprint:
     reads = {WORLD}.union(*(touch.reads[goal] for goal in goals))
     fields = [field for field in encoding.layout.fields if field.name in reads]
-    masks = [sum(map(_all_bits, fields))]
+    masks = [sum(field.mask for field in fields)]
     if sort is not None and sh.size(encoding.shapes.of(sort)) <= MOST_NODES:
         nodes, elsewhere = encoding.shapes.of(sort), {WORLD}.union(*(touch.local[goal].elsewhere for goal in goals))
         masks += (sum(_bits_of(field, nodes, node, elsewhere) for field in fields) for node in range(sh.size(nodes)))
     return GoalFootprint(sum(map(touch.bit, goals)), tuple(masks))
 
 
-def _all_bits(field: Field) -> int:
-    return ((1 << sh.bits(field.shape)) - 1) << field.at
-
-
 def _bits_of(field: Field, nodes: sh.Shape, node: int, elsewhere: Set[str]) -> int:
     """The bits of a variable that the condition of one node can read: its entry, or the messages that it sent."""
     match field.shape:
         case _ if field.name in elsewhere:
-            return _all_bits(field)
+            return field.mask
         case sh.Mapping(key, value) if key == nodes:
             return ((1 << sh.bits(value)) - 1) << field.at + node * sh.bits(value)
         case sh.Collection(sh.Tuple(_, parts) as message, None) if (SENDER, nodes) in parts:
@@ -82,4 +78,4 @@ def _bits_of(field: Field, nodes: sh.Shape, node: int, elsewhere: Set[str]) -> i
             starts = range(node * run, sh.size(message), run * sh.size(nodes))
             return sum(((1 << run) - 1) << start for start in starts) << field.at
         case _:
-            return _all_bits(field)
+            return field.mask

@@ -31,7 +31,7 @@ def program_text(
     macros = {**macros, "BOUNDS": len(printer.bounds), **({"SORTS": len(sorts)} if sorts else {})}
     if bits := sum(1 << i for i, bound in enumerate(printer.bounds) if bound in last_nodes):
         macros["LAST_NODES"] = bits
-    head = [
+    text = [
         *(f"// {comment}" for comment in comments),
         *(f"#define {name} {_constant(value, c.WORD)}" for name, value in macros.items()),
         '#include "model.h"',
@@ -42,13 +42,9 @@ def program_text(
         *(_parts(parts) if parts else ()),
         *(_footprints(footprints) if footprints else ()),
         "",
+        *lines,
     ]
-    return "\n".join(
-        [
-            *head,
-            *lines,
-        ]
-    ), tuple(printer.bounds)
+    return "\n".join(text), tuple(printer.bounds)
 
 
 def _groups(sorts: Sequence[Permuted]) -> Iterator[str]:

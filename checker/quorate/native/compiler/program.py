@@ -18,16 +18,9 @@ from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, action_f
 from quorate.native.compiler.lower.functions.branches import branch_findings, branch_functions
 from quorate.native.compiler.lower.functions.constraints import beyond_functions
 from quorate.native.compiler.lower.functions.initial_states import initial_function
-from quorate.native.compiler.lower.functions.properties import (
-    ACTION,
-    NODE,
-    STATE_AFTER,
-    STATE_BEFORE,
-    goal_function,
-    terminal_function,
-)
+from quorate.native.compiler.lower.functions.properties import NODE, goal_function, terminal_function
 from quorate.native.compiler.lower.functions.views import compiled_view
-from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
 from quorate.native.compiler.nodes import Nodes, nodes_of
 from quorate.native.compiler.optimise.folding import fold
 from quorate.native.compiler.optimise.hoisting import hoist
@@ -97,7 +90,8 @@ def generate(
     touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts), passed={*problem.subjects} - problem.stop_on)
     nodes = nodes_of(encoding) if walks else None
     functions = [*map(optimised, _functions(encoding, problem, touch, fairness, nodes))]
-    functions += map(optimised, _renamings(compared, sorts, fairness))
+    functions += map(optimised, symmetry.functions(compared, sorts)) if sorts else []
+    functions += [optimised(symmetry.group_function(compared, sorts))] if sorts and fairness else []
     functions += [optimised(view.function)] if view else []
     fields = (f"  bits {f.at}..{f.at + bits(f.shape) - 1}: {f.name}" for f in encoding.layout.fields)
     macros = {
@@ -113,10 +107,8 @@ def generate(
     title = f"{spec.name}, instance {decl.name}: generated, do not edit."
     lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
     unknown = footprints.ALLOWED.obstacle(spec, *problem.goals)
-    prints, parts = (
-        footprints.footprints(encoding, touch, () if unknown else lasting),
-        symmetry.memoised_parts(compared, sorts),
-    )
+    prints = footprints.footprints(encoding, touch, () if unknown else lasting)
+    parts = symmetry.memoised_parts(compared, sorts)
     last_nodes = [*map(EndOf, node_orders(spec))]
     text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes)
     if len(bounds) > MOST_BOUNDS:
@@ -159,14 +151,6 @@ def _functions(
     yield _checks("check_step", goals, touch, (STATE_BEFORE, ACTION, STATE_AFTER))
     terminals = [p for p in spec.properties if p.kind == "terminal"]
     yield terminal_function(encoding, terminals, problem.deadlock)
-
-
-def _renamings(encoding: Encoding, sorts: tuple[Permuted, ...], fairness: bool) -> Iterator[c.Function]:
-    """The functions for symmetry reduction."""
-    if sorts:
-        yield from symmetry.functions(encoding, sorts)
-    if sorts and fairness:
-        yield symmetry.group_function(encoding, sorts)
 
 
 def _each(name: str, steps: Sequence[c.Function]) -> c.Function:

@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import field, replace
 from functools import cached_property
+from math import prod
 from typing import TypeAlias, assert_never, cast
 
 from quorate.interpret.domains import Domains
@@ -167,21 +168,16 @@ def _codes(shape: Shape) -> int | None:
     match shape:
         case Nothing():
             return 0
-        case Finite(_, size):
-            return size
+        case Finite(_, count):
+            return count
         case Integer(low, high):
             return max(0, high - low + 1)
         case Optional(item):
             inside = codes(item)
             return None if inside is None else _bearable(inside + 1)
         case Tuple(_, fields):
-            product = 1
-            for _, part in fields:
-                inside = codes(part)
-                if inside is None:
-                    return None
-                product *= inside
-            return _bearable(product)
+            is_row = any(is_wide(part) for _, part in fields)
+            return None if is_row else _bearable(prod(size(part) for _, part in fields))
         case Collection(item, capacity):
             inside = codes(item)
             return None if inside is None or capacity is not None else _power_of_two(inside)
@@ -232,10 +228,8 @@ def _row_bits(shape: Shape) -> int:
             return size(item)
         case Sequence(_, item, longest):
             return length_bits(shape) + longest * bits(item)
-        case Collection(item, int(capacity)) | Multiset(item, capacity):
-            return length_bits(shape) + capacity * bits(item)
-        case Line():
-            return length_bits(shape) + shape.capacity * bits(shape.item)
+        case Collection(_, int(capacity)) | Multiset(_, capacity) | Line(_, capacity):
+            return length_bits(shape) + capacity * bits(shape.item)
         case Tagged(kinds):
             return shape.payload + max(0, len(kinds) - 1).bit_length()
         case Nothing() | Finite() | Integer():

@@ -33,7 +33,7 @@ class Field:
 
     def value(self, state: int) -> Value:
         """The value of the field in a packed state. Recent values are kept, since most steps change few fields."""
-        code = state >> self.at & self._mask
+        code = state >> self.at & self._ones
         value = self._recent.get(code)
         if value is None:
             if len(self._recent) >= _RECENT:
@@ -41,8 +41,13 @@ class Field:
             value = self._recent[code] = decode(self.shape, code)
         return value
 
+    @property
+    def mask(self) -> int:
+        """The bits of the field in a packed state."""
+        return self._ones << self.at
+
     @cached_property
-    def _mask(self) -> int:
+    def _ones(self) -> int:
         return (1 << sh.bits(self.shape)) - 1
 
     @cached_property

@@ -47,7 +47,7 @@ class Description:
     def _counters(self) -> tuple[int, ...]:
         """The bits of each counter of a limit."""
         names = {variable.name for variable in self.spec.variables if variable.kind == "limit"}
-        return tuple(_mask(field) for field in self.program.regions.variables.fields if field.name in names)
+        return tuple(field.mask for field in self.program.regions.variables.fields if field.name in names)
 
     def task(self, *, careful: bool) -> Task:
         """The task, without the model and the options of the search. Raises Unsupported."""
@@ -94,11 +94,11 @@ class Description:
     def _masks(self) -> Iterator[int]:
         """The bits of each node and of the centre. All have the world, on which the constants depend."""
         fields = self.program.regions.variables.fields
-        world = sum(_mask(field) for field in fields if field.name == WORLD)
+        world = sum(field.mask for field in fields if field.name == WORLD)
         local = [(self._key(field.name), field) for field in fields if field.name in self.split.local]
         for type_, element in self.nodes:
-            yield world + sum(_mask(_entry(field, element)) for key, field in local if key == type_)
-        yield sum(_mask(field) for field in fields if field.name not in self.split.local)
+            yield world + sum(_entry(field, element).mask for key, field in local if key == type_)
+        yield sum(field.mask for field in fields if field.name not in self.split.local)
 
     def _kind(self, variable: ir.VariableDecl, field: Field) -> library.KindRow:
         row, lifetime = _kind(field), self.split.lifetime(variable.message)
@@ -116,7 +116,7 @@ class Description:
     def _part(self, number: int) -> library.PartRow:
         regions, part = self.program.regions, self.program.parts[number]
         nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
-        mask = sum(_mask(field) for field in regions.state.fields if field.name in {*part.reads, WORLD})
+        mask = sum(field.mask for field in regions.state.fields if field.name in {*part.reads, WORLD})
         summary = self.program.summaries.get(number, CompiledSummary(NO_SUMMARY, ()))
         choosable = self._nodes_of(summary.chosen)
         return library.PartRow(
@@ -147,10 +147,6 @@ class Description:
         flags = FindingFlags(FindingFlags.WITH_RUN * with_run | FindingFlags.AT_ONCE * at_once)
         goes_on = goal is not None and subject not in self.problem.stop_on and goal.is_partial(Analysis(self.spec))
         return flags | FindingFlags.PARTIAL if goes_on else flags
-
-
-def _mask(field: Field) -> int:
-    return (1 << sh.bits(field.shape)) - 1 << field.at
 
 
 def _entry(field: Field, key: int) -> Field:

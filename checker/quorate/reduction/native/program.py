@@ -19,9 +19,9 @@ from quorate.native.compiler.interchangeable_sorts import Permuted, permuted_sor
 from quorate.native.compiler.lower.encoding import Encoding, encoding_of
 from quorate.native.compiler.lower.functions.actions import action_function
 from quorate.native.compiler.lower.functions.initial_states import initial_function
-from quorate.native.compiler.lower.functions.properties import ACTION, STATE_AFTER, STATE_BEFORE, goal_function
+from quorate.native.compiler.lower.functions.properties import goal_function
 from quorate.native.compiler.lower.functions.symmetry import permute_function
-from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
 from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.program import MOST_BOUNDS, optimised
 from quorate.native.compiler.state_packing import Field, Layout, lay_out
@@ -193,13 +193,7 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[G
 def _dispatch(name: str, states: tuple[c.Name, ...], functions: dict[int, c.Function]) -> c.Function:
     """A function that calls one of these, by its number."""
     calls = (
-        c.When(c.operation("==", ACTION, number), (c.Do(c.operation(function.name, *_arguments(function))),))
+        c.When(c.operation("==", ACTION, number), (c.Do(c.operation(function.name, *function.parameters)),))
         for number, function in functions.items()
     )
     return c.Function(name, "void", (THE_WORKER, ACTION, *states), tuple(calls))
-
-
-def _arguments(function: c.Function) -> Iterator[c.Name]:
-    """The parameters of `_dispatch` with the same names as those of the function."""
-    known = {name.name_hint: name for name in (THE_WORKER, ACTION, STATE_BEFORE, STATE_AFTER)}
-    return (known[parameter.name_hint] for parameter in function.parameters)

@@ -11,8 +11,8 @@ from quorate.native.compiler.lower.choices import choices, nested
 from quorate.native.compiler.lower.context import Escape, Lowering
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.expressions import ExpressionLowering
-from quorate.native.compiler.lower.functions.properties import STATE_AFTER, STATE_BEFORE, goal_function
-from quorate.native.compiler.lower.values import THE_WORKER, named
+from quorate.native.compiler.lower.functions.properties import goal_function
+from quorate.native.compiler.lower.values import STATE_AFTER, STATE_BEFORE, THE_WORKER, named
 from quorate.reduction.native.summaries import Summary
 
 _SKIP = Escape((c.Leave(),), lambda bound: (c.Leave(),))

@@ -180,7 +180,7 @@ def _messages(bag: Lowered, name_hint: str) -> tuple[list[Opening], Lowered]:
 
 def _heads(lower: Lowering, heads: ir.Heads, name_hint: str) -> tuple[list[Opening], Lowered]:
     """A loop over the queues to the receiver whose first message has the right kind, and this message."""
-    channels, receiver = lower.value(heads.channels), lower.code(heads.receiver)
+    channels, receiver = lower.value(heads.channels), lower.value(heads.receiver).code
     rows = channels.shape
     assert isinstance(rows, sh.Mapping) and isinstance(rows.value, sh.Mapping) and isinstance(rows.value.value, sh.Line)
     line, sender = rows.value.value, c.Name("sender", c.WORD)

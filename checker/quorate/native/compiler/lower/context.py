@@ -66,7 +66,7 @@ class Lowering(ABC):
 
     def total(self, *exprs: ir.Expr | None) -> bool:
         """Whether the expressions are defined in all states."""
-        return all(expr is None or self.encoding.analysis.total(expr) for expr in exprs)
+        return self.encoding.analysis.total(*exprs)
 
     def may_fail(self, expr: ir.Expr) -> bool:
         """Whether the expression has a partial operation that no test in it protects."""
@@ -93,7 +93,3 @@ class Lowering(ABC):
         """The value, converted to the shape of its place. It is undefined if an integer is out of range."""
         let, value = named(value, "new")
         return after(let, self.checked(fits(value, place), convert(value, place)))
-
-    def code(self, expr: ir.Expr) -> c.Term:
-        """The code of an expression's value."""
-        return self.value(expr).code

@@ -21,10 +21,10 @@ from quorate.native.compiler.lower.values import (
     add_item,
     after,
     all_named,
+    assigned,
     convert,
     each_item,
     named,
-    put,
     zero,
 )
 
@@ -42,10 +42,6 @@ def _declared(name: c.Name, value: Lowered) -> c.Declare:
 
 def _variable(name_hint: str, shape: sh.Shape) -> c.Name:
     return c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
-
-
-def _assigned(name: c.Name, value: Lowered) -> c.Statement:
-    return put(name, 0, value, blank=False) if value.is_wide else c.Assign(name, value.term)
 
 
 # --- folds ------------------------------------------------------------------------------------------
@@ -91,7 +87,7 @@ def _accumulation(lower: Lowering, expr: ir.Fold, initial: sh.Shape, rounds: int
             raise sh.Unsupported(f"the value of a `{expr.kind}` grows more than {MOST_GROWTH:,} times")
         shape = sh.join(shape, body.shape)
     result = _variable(expr.kind, shape)
-    step = _selected(lower, expr, _assigned(result, convert(body, shape)))
+    step = _selected(lower, expr, assigned(result, convert(body, shape)))
     return Lowered(shape, result), (_declared(before, Lowered(shape, result)), step)
 
 
@@ -135,7 +131,7 @@ def closure(lower: Lowering, expr: ir.Closure, *, skipping: bool = False) -> Low
 
     step = each_item(lower.value(expr.successors), visit)
     search = nested(openings, (c.Attempt(step),) if skipping else step)
-    body = (_declared(level, Lowered(shape, new)), _assigned(new, zero(shape)), *search)
+    body = (_declared(level, Lowered(shape, new)), assigned(new, zero(shape)), *search)
     loop = c.Loop(c.Name("depth", c.WORD), c.Range(c.ZERO, c.Constant(_capacity(shape))), body)
     return after([*let, _declared(found, start), _declared(new, start), loop], Lowered(shape, found))
 

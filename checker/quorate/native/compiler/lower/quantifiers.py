@@ -18,7 +18,7 @@ from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import Opening, all_choices, choices, exists, items, nested
 from quorate.native.compiler.lower.context import Lowering
-from quorate.native.compiler.lower.values import Lowered, after, equal, named, ordered
+from quorate.native.compiler.lower.values import Lowered, after, assigned, equal, named, ordered
 
 WORTHWHILE = 6
 """If the elements of a set determine names with at least this many possible values, the loop goes over the set."""
@@ -246,7 +246,7 @@ def extreme(lower: Lowering, expr: ir.Extreme) -> Lowered:
         *let,
         c.When(
             c.either(c.negated(found), better),
-            (c.Assign(found, c.TRUE), c.Assign(tied, c.FALSE), c.Assign(best_key, key.term), _replaced(best, value)),
+            (c.Assign(found, c.TRUE), c.Assign(tied, c.FALSE), c.Assign(best_key, key.term), assigned(best, value)),
             (c.When(c.operation("==", key.term, best_key), (c.Assign(tied, c.TRUE),)),),
         ),
     )
@@ -254,9 +254,3 @@ def extreme(lower: Lowering, expr: ir.Extreme) -> Lowered:
     variables.append(c.Declare(best, c.ZERO, sh.bits(value.shape) if value.is_wide else 0))
     result = lower.checked(c.both(found, c.negated(tied)), Lowered(value.shape, best))
     return after([*variables, *nested(openings, body)], result)
-
-
-def _replaced(variable: c.Name, new: Lowered) -> c.Assign | c.Put:
-    if sh.is_wide(new.shape):
-        return c.Put(variable, c.ZERO, sh.bits(new.shape), new.term)
-    return c.Assign(variable, new.term)

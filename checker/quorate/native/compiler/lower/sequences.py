@@ -249,10 +249,8 @@ def _tagged(lower: Lowering, shape: sh.Line, message: Lowered) -> Lowered:
     """A message as an item of a queue."""
     assert isinstance(message.shape, sh.Tuple)
     kind = next(i for i, k in enumerate(shape.kinds) if k.type == message.shape.type)
-    value, tag = (
-        lower.fitted(message, shape.kinds[kind]),
-        Lowered(sh.Integer(0, len(shape.kinds) - 1), c.Constant(kind, c.SIGNED)),
-    )
+    value = lower.fitted(message, shape.kinds[kind])
+    tag = Lowered(sh.Integer(0, len(shape.kinds) - 1), c.Constant(kind, c.SIGNED))
     return built(shape.item, "message", lambda row: (put(row, 0, value), put(row, shape.item.payload, tag)))
 
 

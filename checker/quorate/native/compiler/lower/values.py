@@ -17,6 +17,9 @@ from quorate.support.frozen import frozen
 THE_WORKER = c.Name("w", c.WORKER)
 """The first argument of the functions of model.h."""
 
+STATE_BEFORE, ACTION, STATE_AFTER = c.Name("s", c.STATE), c.Name("action", "uint32_t"), c.Name("n", c.STATE)
+"""Parameters of the functions that check steps. Those that take steps or check states have only the first one."""
+
 OVERFLOW: c.Body = (c.Do(c.operation("overflow", THE_WORKER)),)
 """The statements for a list that is full: the search ends, and starts again with longer lists."""
 
@@ -209,6 +212,11 @@ def put(to: c.Term, at: c.Term | int, value: Lowered, blank: bool = True) -> c.P
     return c.Put(to, c.term(at), sh.bits(value.shape), term, blank)
 
 
+def assigned(name: c.Name, value: Lowered) -> c.Statement:
+    """The statement that gives a variable this value."""
+    return put(name, 0, value, blank=False) if value.is_wide else c.Assign(name, value.term)
+
+
 def zero(shape: sh.Shape) -> Lowered:
     """The value whose bits are all zero: none, or an empty collection."""
     return Lowered(shape, c.Table("empty", 0, sh.bits(shape)) if sh.is_wide(shape) else c.ZERO)
@@ -279,9 +287,7 @@ def items_of(whole: Lowered, name_hint: str) -> tuple[c.Range | c.Members, c.Nam
         case sh.Collection(item, None):
             name = c.Name(name_hint, c.WORD)
             return c.Members(whole.term, sh.bits(shape)), name, of_code(item, name)
-        case sh.Collection(item) | sh.Multiset(item):
-            return c.Range(c.ZERO, whole.length.code), index, whole.item(index, item)
-        case sh.Line():
+        case sh.Collection() | sh.Multiset() | sh.Line():
             return c.Range(c.ZERO, whole.length.code), index, whole.item(index, shape.item)
         case sh.Mapping(key, value):
             return c.Range(c.ZERO, c.Constant(sh.size(key))), index, whole.part(item_at(shape, index), value)

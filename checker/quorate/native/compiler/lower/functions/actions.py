@@ -18,7 +18,7 @@ from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.gates import Gates
 from quorate.native.compiler.lower.functions.guards import Fork, fork, schedule, without_defined
 from quorate.native.compiler.lower.functions.updates import assign
-from quorate.native.compiler.lower.values import THE_WORKER, Lowered, fits, named
+from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER, Lowered, fits, named
 from quorate.native.compiler.nodes import Nodes
 from quorate.native.compiler.shapes import Shape, Unsupported, codes, size
 from quorate.support.frozen import frozen
@@ -41,42 +41,29 @@ def action_function(
 ) -> c.Function:
     """The function that takes all steps of an action from a state. With `fairness`, it first gives the runtime the
     fairness group of each step. With `nodes`, it has the gates for walks."""
-    state = c.Name("s", c.STATE)
     escape = Escape(_left("undefined", ERROR, number), lambda bound: _left("cut", c.Bound(bound)))
-    body: c.Body = ()
-    found = cp.paths(encoding.analysis.spec, action)
-    counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
+    spec = encoding.analysis.spec
+    counters = frozenset(v.name for v in spec.variables if v.kind == "limit")
     gates = None if nodes is None else Gates(nodes, action, counters)
-    if found and fairness and action.fairness is not None:
-        steps = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, gates)
-        spec = encoding.analysis.spec
+    steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, gates)
+    if fairness and action.fairness is not None and (found := cp.paths(spec, action)):
         leader = fair_leaders(spec)[number]
         if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
             raise Unsupported("the steps of a fair choice have parameters with different ranges")
         body = steps.in_groups(action.parameters, action, leader, fork(found))
-    elif found:
-        parameters, found = without_defined(action.parameters, found, encoding.analysis)
-        empty = _may_be_empty(encoding, parameters)
-        body = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, gates).function_body(
-            parameters, empty, fork(found)
-        )
-        body = (_group(number, 0), *body) if fairness else body
+    elif (body := steps.of(spec, action)) and fairness:
+        body = (_group(number, 0), *body)
     names = ", ".join(binder.name for binder in action.parameters)
     comment = f"{action.kind} {action.qualified}({names}), line {action.span.line}"
-    return c.Function(c.identifier("step", number, action.qualified), "void", (THE_WORKER, state), body, comment)
+    return c.Function(c.identifier("step", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body, comment)
 
 
 def leaving_function(encoding: Encoding, number: int, action: ir.ActionDecl, touch: Touch, check: str) -> c.Function:
     """The function that passes each step of an action of `constraints.beyond` to the function `check`."""
-    state = c.Name("s", c.STATE)
     escape = Escape(_left("undefined", ERROR, number), lambda bound: (c.Leave(),))
-    steps = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, check=check)
+    steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, check=check)
     body = steps.of(encoding.analysis.spec, action)
-    return c.Function(c.identifier("leave", number, action.qualified), "void", (THE_WORKER, state), body)
-
-
-def _may_be_empty(encoding: Encoding, parameters: Sequence[ir.Binder]) -> list[bool]:
-    return [b.domain is not None or codes(encoding.shapes.of(b.type)) == 0 for b in parameters]
+    return c.Function(c.identifier("leave", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body)
 
 
 def _left(function: str, *arguments: c.Term | int) -> c.Body:
@@ -110,7 +97,7 @@ def group_of(parameters: Iterable[Lowered]) -> c.Term:
 
 def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
     """The shapes that the parameters of a fair action have in `group_of`."""
-    lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), c.Name("s", c.STATE))
+    lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), STATE_BEFORE)
     all_choices(lower, action.parameters, None)
     return [lower.names[binder.uid].shape for binder in action.fair_parameters]
 
@@ -131,7 +118,8 @@ class ActionSteps:
         if not (found := cp.paths(spec, action)):
             return ()
         parameters, found = without_defined(action.parameters, found, self.lower.encoding.analysis)
-        return self.function_body(parameters, _may_be_empty(self.lower.encoding, parameters), fork(found))
+        empty = [b.domain is not None or codes(self.lower.encoding.shapes.of(b.type)) == 0 for b in parameters]
+        return self.function_body(parameters, empty, fork(found))
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
         analysis, last = self.lower.encoding.analysis, None
@@ -173,15 +161,11 @@ class ActionSteps:
             case _:
                 (binder, *left), where, inner = parameters, None, [*slots[1:]]
         openings = choices(self.lower, binder)
-        test = () if where is None else (self.skip_unless(self.lower.condition(where)),)
+        test = () if where is None else (c.leave_unless(self.lower.condition(where)),)
         gates = None if self.gates is None else self.gates.after(self.lower.names[binder.uid])
         admission = () if gates is None else gates.admission()
         rest = replace(self, gates=gates).choose(left, inner, tree)
         return (*first, *nested(openings, (c.Attempt((*admission, *test, *rest)),)))
-
-    def skip_unless(self, condition: c.Term) -> c.When:
-        """Continue with the next choice unless the condition holds."""
-        return c.When(c.negated(condition), (c.Leave(),))
 
     def under(self, is_ghost: bool) -> ExpressionLowering:
         """The lowering for an item. In ghost updates and bounds, the end of an order is an error."""
@@ -192,7 +176,7 @@ class ActionSteps:
         """The statements for an item of a path that is not a choice."""
         match item:
             case cp.Guard(condition, is_ghost=is_ghost):
-                return (self.skip_unless(self.under(is_ghost).condition(condition)),)
+                return (c.leave_unless(self.under(is_ghost).condition(condition)),)
             case cp.Bound(condition, bound):
                 return (self.lower.cut_unless(self.under(is_ghost=True).condition(condition), bound),)
             case cp.Define(binder, value, is_ghost=is_ghost):

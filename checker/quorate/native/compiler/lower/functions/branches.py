@@ -14,8 +14,7 @@ from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, ActionSteps
-from quorate.native.compiler.lower.functions.properties import STATE_BEFORE
-from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER
 from quorate.support.frozen import frozen
 
 
@@ -43,7 +42,7 @@ def _wanted(finding: int) -> c.Term:
 
 
 def _only_if(alternatives: Iterator[c.Term]) -> c.When:
-    return c.When(c.negated(c.either(*alternatives)), (c.Leave(),))
+    return c.leave_unless(c.either(*alternatives))
 
 
 @frozen

@@ -11,8 +11,8 @@ from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import Touch
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, leaving_function
-from quorate.native.compiler.lower.functions.properties import ACTION, STATE_AFTER, STATE_BEFORE, goal_function
-from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.lower.functions.properties import goal_function
+from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
 
 _STEP = (THE_WORKER, STATE_BEFORE, ACTION, STATE_AFTER)
 

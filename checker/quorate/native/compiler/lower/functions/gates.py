@@ -38,7 +38,7 @@ class Gates:
 
     def admission(self) -> c.Body:
         """Statements that skip the last choice if it involves a node that does not take part."""
-        return tuple(_unless(c.operation("admits", THE_WORKER, node)) for node in self._involved(self.made[-1]))
+        return tuple(c.leave_unless(c.operation("admits", THE_WORKER, node)) for node in self._involved(self.made[-1]))
 
     def postponed(self, items: Sequence[cp.Item], analysis: Analysis) -> cp.Guard | None:
         """The last item of a path, if it can wait for the offer. Lies are many, and few of them were sent before."""
@@ -58,7 +58,12 @@ class Gates:
             for node in self._involved(choice):
                 party = party * (self.nodes.count + 1) + node + 1
         offered = c.Do(c.operation("offer", THE_WORKER, key, party, int(self._is_costly(path))))
-        return offered, _unless(c.operation("accepts", THE_WORKER)), *tests, c.Do(c.operation("begin_step", THE_WORKER))
+        return (
+            offered,
+            c.leave_unless(c.operation("accepts", THE_WORKER)),
+            *tests,
+            c.Do(c.operation("begin_step", THE_WORKER)),
+        )
 
     def _is_costly(self, path: cp.Path) -> bool:
         """Whether the step is a fault, or uses up an element of an order without being asked by a message."""
@@ -78,7 +83,3 @@ class Gates:
                     yield from self._involved(value.field(name))
             case _:
                 pass
-
-
-def _unless(condition: c.Term) -> c.When:
-    return c.When(c.negated(condition), (c.Leave(),))

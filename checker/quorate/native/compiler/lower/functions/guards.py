@@ -112,7 +112,6 @@ def schedule(
     partial = (i for i, b in enumerate(parameters, 1) if b.domain is not None and not analysis.total(b.domain))
     latest = floor = max(partial, default=0)
     for item in items:
-        needs = max((slot_of.get(uid, 0) for uid in _needs(item)), default=0)
         if isinstance(item, Choose):
             slots.append([item])
             slot = len(slots) - 1
@@ -120,6 +119,8 @@ def schedule(
             latest = certain = slot
             floor = slot if not _harmless(item, analysis) else floor
             continue
+        used = free(item.condition if isinstance(item, Guard | Bound) else item.value)
+        needs = max((slot_of.get(uid, 0) for uid in used), default=0)
         if _harmless(item, analysis):
             slot = max(needs, floor)
         else:
@@ -131,29 +132,13 @@ def schedule(
     return slots
 
 
-def _needs(item: Item) -> frozenset[int]:
-    """The bound names that an item uses, except for the one that it chooses."""
-    match item:
-        case Guard(condition) | Bound(condition):
-            return free(condition)
-        case Define(_, value) | Check(_, value):
-            return free(value)
-        case Choose(binder, where):
-            inside = free(where) - {binder.uid} if where is not None else frozenset[int]()
-            return inside | (free(binder.domain) if binder.domain is not None else frozenset())
-        case _:
-            assert_never(item)
-
-
 def _harmless(item: Item, analysis: Analysis) -> bool:
     """Whether the item can neither fail nor reach a bound."""
     match item:
-        case Guard(condition):
-            return analysis.total(condition)
-        case Define(_, value):
+        case Guard(value) | Define(_, value):
             return analysis.total(value)
         case Choose(binder, where):
-            return (where is None or analysis.total(where)) and (binder.domain is None or analysis.total(binder.domain))
+            return analysis.total(where, binder.domain)
         case Bound() | Check():
             return False
         case _:

@@ -13,11 +13,8 @@ from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.actions import ERROR, FIRST_GOAL
-from quorate.native.compiler.lower.values import THE_WORKER, Lowered
+from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER, Lowered
 from quorate.native.compiler.shapes import size
-
-STATE_BEFORE, ACTION, STATE_AFTER = c.Name("s", c.STATE), c.Name("action", "uint32_t"), c.Name("n", c.STATE)
-"""Parameters of the functions that check steps. Functions that check states have only the first one."""
 
 NODE = c.Name("node", c.WORD)
 """A parameter of the functions for local properties: the node to check, counted from 1, or 0 for all nodes."""
@@ -66,9 +63,7 @@ def terminal_function(encoding: Encoding, properties: Sequence[ir.Property], dea
     error = (c.Do(c.operation("undefined", THE_WORKER, ERROR, NO_ACTION)), c.Return(c.TRUE))
     lower = ExpressionLowering(encoding, Escape(error, lambda bound: error), STATE_BEFORE)
     accepted = [
-        c.Attempt(
-            (*(c.When(c.negated(lower.condition(clause)), (c.Leave(),)) for clause in p.clauses), c.Return(c.TRUE))
-        )
+        c.Attempt((*(c.leave_unless(lower.condition(clause)) for clause in p.clauses), c.Return(c.TRUE)))
         for p in (properties if deadlock else ())
     ]
     return c.Function(

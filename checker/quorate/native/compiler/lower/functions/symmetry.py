@@ -77,7 +77,7 @@ def memoised_parts(encoding: Encoding, sorts: tuple[Permuted, ...]) -> list[int]
     parts = _parts(encoding, sorts)
     if len(parts) < 2 or sum(sort.size for sort in sorts) > _MOST_ELEMENTS or encoding.layout.state_words > _MOST_WORDS:
         return []
-    return [sum((1 << sh.bits(field.shape)) - 1 << field.at for field in part) for part in parts]
+    return [sum(field.mask for field in part) for part in parts]
 
 
 def _parts(encoding: Encoding, sorts: tuple[Permuted, ...]) -> list[Part]:
@@ -293,10 +293,7 @@ def mix(a: c.Term | int, b: c.Term | int) -> c.Term:
 
 def _chain(views: Iterable[c.Term]) -> c.Term:
     """A hash of several hashes, which depends on their order."""
-    whole: c.Term = c.ZERO
-    for view in views:
-        whole = mix(whole, view)
-    return whole
+    return reduce(mix, views, c.ZERO)
 
 
 def _summed(start: c.Term, fill: Callable[[c.Name], c.Body]) -> c.Term:
