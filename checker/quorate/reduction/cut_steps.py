@@ -13,7 +13,7 @@ from quorate.explore.answer import ERROR, Answer, Found
 from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language import types as t
+from quorate.language.ir import build
 from quorate.language.passes.constraints import constraints_of
 
 
@@ -26,7 +26,7 @@ def with_cut_steps(problem: Problem) -> Problem:
     """The second problem. It looks for no witnesses, since a state outside of a constraint is none."""
     instance = problem.interpreter.instance
     spec = replace(instance.spec, actions=tuple(map(_guarded, instance.spec.actions)))
-    false = (ir.Const(False, type=t.Bool(), span=spec.span),)
+    false = (build.truth(False, spec.span),)
     return replace(
         problem,
         interpreter=Interpreter(replace(instance, spec=spec, decl=replace(instance.decl, constraints=()))),

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.answer import ERROR, Answer, End, Found
-from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, ReducedProgress, Unavailable
+from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, Unavailable
 from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress, Progress
+from quorate.explore.progress import OnProgress
 from quorate.interpret.runs import Run
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.counters import without_idle_counters
@@ -87,12 +87,9 @@ def explore(
 def _solve(
     problem: Problem, wider: Problem, options: Options, progress: OnProgress, reductions: Reductions, clock: Stopwatch
 ) -> Answer:
-    def report(now: Progress) -> None:
-        if progress is not None:
-            progress(ReducedProgress(now.states, now.transitions, 0, now.frontier, now.seconds))
 
     def solved(declared: Problem, wider: Problem) -> ReducedAnswer:
-        searched = search(wider, split(wider), options, report, reductions=reductions, clock=clock)
+        searched = search(wider, split(wider), options, progress, reductions=reductions, clock=clock)
         return _answer(declared, wider, searched, options)
 
     def with_cuts(answer: ReducedAnswer, wider: Problem) -> ReducedAnswer:

@@ -20,7 +20,7 @@ the successors. The docstring of the package has the rest of the argument.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 from functools import partial
 from itertools import takewhile
@@ -33,9 +33,9 @@ from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.traverse import children, expressions, free, freshened, reached, substitute, subterms
+from quorate.language.traverse import children, expressions, free, freshened, substitute, subterms, written
 from quorate.reduction.locality import Locality
-from quorate.reduction.native.actions import acting, handled
+from quorate.reduction.native.actions import acting, equalities, handled
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.polarity import SentUse, is_monotone
 from quorate.support.frozen import frozen
@@ -127,7 +127,7 @@ class _Walk:
 
     def action(self, action: ir.ActionDecl, owner: int | None, awaited: set[str]) -> list[_Reading]:
         """`awaited`: the kinds that enable the action. They are worth dropping, so they close nothing for it."""
-        sends = {part.variable for part in reached(self.analysis.spec, action.body) if isinstance(part, ir.Assign)}
+        sends = written(self.analysis.spec, action)
         self.closers = {name for name, kind in self.kinds.items() if kind not in awaited or name in sends}
         self.node = None if owner is None else action.parameters[owner]
         self.parameters = tuple(
@@ -142,7 +142,7 @@ class _Walk:
 
     def leading(self, binders: Sequence[ir.Binder], conditions: Iterable[ir.Expr | None]) -> list[ir.Expr]:
         """The first conjuncts. A false one rejects a choice of the binders before anything can be undefined."""
-        if not all(binder.domain is None or self.analysis.total(binder.domain) for binder in binders):
+        if not self.analysis.total(*(binder.domain for binder in binders)):
             return []
         parts = (part for condition in conditions if condition is not None for part in conjuncts(condition))
         return [*takewhile(self.analysis.total, parts)]
@@ -204,7 +204,7 @@ class _Walk:
                 name in self.kinds
             ):
                 self.each(fields, context)
-                self.add(name, self.knowing(context, self.equalities(name, fields)))
+                self.add(name, self.knowing(context, equalities(self.analysis.spec, self.kinds[name], fields)))
             case ir.And() | ir.Binary(operator="=>"):
                 for item in children(expr):
                     self.expr(item, context)
@@ -221,14 +221,6 @@ class _Walk:
                 self.each((*arguments, self.analysis.unfolded(expr)), context)
             case _:
                 self.each(children(expr), context)
-
-    def equalities(self, name: str, values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
-        for (key, type_), value in zip(
-            ty.fields(self.analysis.spec, ty.Message(self.kinds[name])), values, strict=False
-        ):
-            if value is not None:
-                own = ir.FieldOf(handled(self.kinds[name], value.span), key, type=ty.erased(type_), span=value.span)
-                yield build.compare(own, "==", value)
 
     def loop(
         self,

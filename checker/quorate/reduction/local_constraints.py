@@ -20,6 +20,7 @@ from quorate.language.analyses.ranges import within
 from quorate.language.ir import build
 from quorate.language.passes.constraints import constraints_of
 from quorate.language.traverse import substitute, written
+from quorate.native.compiler.local_properties import for_one
 from quorate.reduction import locality
 from quorate.reduction.widening import with_actions
 from quorate.support.frozen import frozen
@@ -61,11 +62,11 @@ class _Step:
             case ir.Call(_, arguments) if all(isinstance(each, ir.Local | ir.Const) for each in arguments):
                 return self._test(self.analysis.unfolded(formula))
             case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._changed(first.domain):
-                inner = _without_first_binder(formula)
+                inner = for_one(formula, first)
                 if (own := self._only_element(first, inner)) is None:
                     return build.quantified("forall", (first,), self._test(inner))
                 test, premises = substitute(inner, {first.uid: own}), self._membership(own, first)
-                return _implies(build.all_of(premises), test) if premises else test
+                return build.compare(build.all_of(premises), "=>", test) if premises else test
             case _:
                 return formula
 
@@ -90,13 +91,3 @@ class _Step:
                 return build.use(step.parameters[at])
             case _:
                 return None
-
-
-def _without_first_binder(formula: ir.Quantified) -> ir.Expr:
-    if rest := formula.binders[1:]:
-        return replace(formula, binders=rest)
-    return formula.body if formula.where is None else _implies(formula.where, formula.body)
-
-
-def _implies(premise: ir.Expr, claim: ir.Expr) -> ir.Expr:
-    return build.compare(premise, "=>", claim)

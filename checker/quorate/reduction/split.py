@@ -58,14 +58,10 @@ def obstacles(problem: Problem) -> Iterator[str]:
     spec = problem.interpreter.spec
     if unknown := ghost_fields.ALLOWED.obstacle(spec, *problem.goals):
         yield f"all fields of ghost records are kept: {unknown}"
-    uses = uses_of_sent(spec, problem.goals, problem.stop_on)
-    mortal = {each.message for each in lifetimes(spec, problem.goals, locality.locality(spec), uses)}
+    places, uses = locality.locality(spec), uses_of_sent(spec, problem.goals, problem.stop_on)
+    mortal = {each.message for each in lifetimes(spec, problem.goals, places, uses)}
     yield from (_exact(use, use.kind in mortal) for use in exact_kinds(uses).values())
-    steps = {
-        access.action.qualified: access
-        for access in locality.locality(spec).foreign
-        if access.variable.role is not None
-    }
+    steps = {access.action.qualified: access for access in places.foreign if access.variable.role is not None}
     for name, access in steps.items():
         yield (
             f"`{access.variable.name}` is not reduced: `{name}` uses it at a second node ({_at(access.span)}). "

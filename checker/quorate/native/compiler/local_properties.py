@@ -69,13 +69,13 @@ def _local_clause(analysis: Analysis, clause: ir.Expr) -> tuple[ir.Binder, ir.Ex
     for binder in clause.binders:
         if binder.domain is None and isinstance(binder.type, ty.Sort):
             elsewhere = analysis.variables & {*_read_elsewhere(analysis, whole, binder.uid)}
-            found.append((binder, _for_one(clause, binder), elsewhere))
+            found.append((binder, for_one(clause, binder), elsewhere))
     best = min(found, key=lambda each: len(each[2]), default=None)
     return None if best is None or best[2] == reads else best
 
 
-def _for_one(clause: ir.Quantified, node: ir.Binder) -> ir.Expr:
-    """The condition of one node."""
+def for_one(clause: ir.Quantified, node: ir.Binder) -> ir.Expr:
+    """The condition that a `forall` states for one value of its binder `node`."""
     rest = tuple(binder for binder in clause.binders if binder is not node)
     if rest:
         return replace(clause, binders=rest)

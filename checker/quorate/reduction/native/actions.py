@@ -10,7 +10,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import expressions, statements
+from quorate.language.traverse import expressions
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -26,6 +26,14 @@ def acting(nodes: ty.Type, span: Span) -> ir.Read:
 def handled(message: str, span: Span) -> ir.Read:
     """The input of a handler that has its message."""
     return ir.Read(f"handled {message}", type=ty.Message(message), span=span)
+
+
+def equalities(spec: ir.Spec, message: str, values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
+    """The conditions that the fields of the handled message have these values. None matches any value."""
+    for (name, type_), value in zip(ty.fields(spec, ty.Message(message)), values, strict=False):
+        if value is not None:
+            own = ir.FieldOf(handled(message, value.span), name, type=ty.erased(type_), span=value.span)
+            yield build.compare(own, "==", value)
 
 
 def for_inputs(action: ir.ActionDecl, owner: int | None) -> ir.ActionDecl:
@@ -78,7 +86,7 @@ class Alone:
         for statement in body:
             if isinstance(statement, ir.Choice):
                 kept.append(self._choice(statement))
-            elif any(map(self._uses_centre, statements((statement,)))):
+            elif self._uses_centre(statement):
                 return (*kept, *_stop(statement.span))
             elif isinstance(statement, ir.Invoke):
                 inner = next(p.body for p in self.analysis.spec.procedures if p.name == statement.procedure)

@@ -101,7 +101,11 @@ class Description:
         yield sum(field.mask for field in fields if field.name not in self.split.local)
 
     def _kind(self, variable: ir.VariableDecl, field: Field) -> library.KindRow:
-        row, lifetime = _kind(field), self.split.lifetime(variable.message)
+        shape, lifetime = field.shape, self.split.lifetime(variable.message)
+        assert isinstance(shape, sh.Collection)
+        head = 0 if shape.capacity is None else sh.length_bits(shape)
+        row = library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head)
+        row.capacity = shape.capacity or sh.bits(shape)
         row.watchers = 0 if lifetime.role is None else self._nodes_of([lifetime.role])
         row.closes = lifetime.in_centre is not None
         return row
@@ -153,13 +157,6 @@ def _entry(field: Field, key: int) -> Field:
     """The place of one value of a map."""
     assert isinstance(field.shape, sh.Mapping)
     return Field(field.name, field.shape.value, field.at + key * sh.bits(field.shape.value))
-
-
-def _kind(field: Field) -> library.KindRow:
-    shape = field.shape
-    assert isinstance(shape, sh.Collection)
-    head = 0 if shape.capacity is None else sh.length_bits(shape)
-    return library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.capacity or sh.bits(shape))
 
 
 def _words(numbers: Iterable[int], each: int) -> Array[c_uint64]:

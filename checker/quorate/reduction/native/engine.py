@@ -7,9 +7,9 @@ from contextlib import closing
 from dataclasses import replace
 
 from quorate.explore.answer import ERROR, End, Found
-from quorate.explore.engine import GOALS, require
+from quorate.explore.engine import GOALS, ReducedProgress, require
 from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress, Progress
+from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language.constructs import groups
@@ -88,7 +88,7 @@ def _run(running: ReducedSearch, options: Options, clock: Stopwatch, progress: O
         if options.budget.is_late:
             running.stop("time")
         if progress is not None:
-            progress(Progress(counts.stored, counts.transitions, 0, counts.waiting, clock.seconds))
+            progress(ReducedProgress(counts.stored, counts.transitions, 0, counts.waiting, clock.seconds))
 
     ending = running.run(watch)
     count()

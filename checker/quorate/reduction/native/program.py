@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
@@ -25,7 +25,7 @@ from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFO
 from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.program import MOST_BOUNDS, optimised
 from quorate.native.compiler.state_packing import Field, Layout, lay_out
-from quorate.reduction.native.actions import Alone, acting, for_inputs, handled
+from quorate.reduction.native.actions import Alone, acting, equalities, for_inputs, handled
 from quorate.reduction.native.parts import GoalPart, parts_of
 from quorate.reduction.native.summaries import chosen_nodes, open_nodes, summary_of
 from quorate.reduction.native.summary_functions import summary_functions
@@ -171,13 +171,8 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[G
     message, span = handled(decl.name, decl.span), decl.span
 
     def matches(patterns: Iterable[Observed]) -> ir.Expr:
-        each = (build.all_of([build.truth(True, span), *equalities(p.fields)]) for p in patterns)
+        each = (build.all_of([build.truth(True, span), *equalities(spec, decl.name, p.fields)]) for p in patterns)
         return build.any_of([build.truth(False, span), *each])
-
-    def equalities(values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
-        for (name, type_), value in zip(decl.layout, values, strict=False):
-            if value is not None:
-                yield build.compare(ir.FieldOf(message, name, type=ty.erased(type_), span=span), "==", value)
 
     roles = {action.parameters[0].type for action in spec.actions if action.handles and action.message == decl.name}
     addressed = build.truth(True, span)
