@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from quorate.explore.answer import Answer, End
 from quorate.explore.capabilities import Preserves
-from quorate.explore.interpreted.reference import INTERPRETER, watch
+from quorate.explore.interpreted.reference import INTERPRETER, GivenModel, watch
 from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.explore.problem import Options, Problem
 from quorate.interpret.expansion import Expansion
@@ -42,12 +42,13 @@ def left_out(problem: Problem, options: Options) -> Answer:
     read = frozenset[str]().union(*(analysis.reads(clause) for goal in checked for clause in goal.clauses))
     watches = [watch(outside, goal) if goal in checked else Watch() for goal in problem.goals]
     limits = Limits(budget=options.budget, deadlock=False)
-    return search(_LeftOut(problem.interpreter, outside, read), len(outside.spec.actions), watches, limits)
+    model = GivenModel(_LeftOut(problem.interpreter, outside, read).initial, lambda _: Expansion(()), lambda _: True)
+    return search(model, len(outside.spec.actions), watches, limits)
 
 
 @frozen
 class _LeftOut:
-    """A model with the initial states of `outside`, and without steps. Only the variables in `read` matter."""
+    """The initial states of `outside`. Only the variables in `read` matter."""
 
     inside: Interpreter
     outside: Interpreter
@@ -76,9 +77,3 @@ class _LeftOut:
         message = f"the constraints leave out too many initial states, in which the invariants must be checked ({why})"
         hint = "choose the initial states with `initially`, or choose smaller sizes"
         raise SpecError([Diagnostic("Q0508", message, spec.initially[-1].span, hint)])
-
-    def expand(self, state: State) -> Expansion:
-        return Expansion(())
-
-    def may_stop(self, state: State) -> bool:
-        return True

@@ -35,7 +35,7 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
     )
     watches = [Watch() if problem.ignores(i) else watch(interpreter, goal) for i, goal in enumerate(problem.goals)]
     recorder = None if problem.marked is None else BranchRecorder(interpreter, problem.marked)
-    model = _Model(problem.initial, (recorder or interpreter).expand, interpreter.may_stop)
+    model = GivenModel(problem.initial, (recorder or interpreter).expand, interpreter.may_stop)
     visited: list[State] = []
     actions = len(interpreter.spec.actions)
     answer = search(model, actions, watches, limits, progress, visited if options.inspects_states else None)
@@ -52,8 +52,8 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
 
 
 @frozen
-class _Model:
-    """The steps of an instance, from the start states of a problem."""
+class GivenModel:
+    """A model for `search` that is given by three functions."""
 
     initial: Callable[[], Iterable[State]]
     expand: Callable[[State], Expansion]

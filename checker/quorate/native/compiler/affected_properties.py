@@ -62,7 +62,8 @@ class Touch:
             each.obstacle(analysis.spec, *goals) for each in (ALLOWED, local_properties.ALLOWED)
         )
         self.obstacles = tuple(filter(None, (unknown, unknown_to_local)))
-        self.reads = [analysis.variables if unknown else _reads(analysis, goal) for goal in goals]
+        reads = (frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals)
+        self.reads = [analysis.variables] * len(goals) if unknown else [*reads]
         steps = ((i, goal) for i, goal in enumerate(goals) if goal.kind == "step")
         self.still = sum({self.bit(i) for i, goal in steps if unknown or not _stays(analysis, goal)})
         whole = whole or bool(self.obstacles)
@@ -89,10 +90,6 @@ class Touch:
         if all(each <= there - self.local[i].elsewhere for i, each in written.items()):
             return path.parameters[0]
         return None
-
-
-def _reads(analysis: Analysis, goal: Goal) -> frozenset[str]:
-    return frozenset[str]().union(*map(analysis.reads, goal.clauses))
 
 
 def _stays(analysis: Analysis, goal: Goal) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from quorate.explore.problem import Problem
@@ -33,16 +33,12 @@ def branch_functions(encoding: Encoding, problem: Problem, touch: Touch) -> Iter
         findings = tuple((flag, branch_findings(problem)[i]) for flag, i in marked.flags(action).items())
         if findings:
             steps = _MarkedSteps(ExpressionLowering(encoding, silent, STATE_BEFORE), number, touch, findings=findings)
-            body = (_only_if(_wanted(finding) for _, finding in findings), *steps.of(marked.spec, action))
+            body = (_if_wanted(finding for _, finding in findings), *steps.of(marked.spec, action))
             yield c.Function(c.identifier("cover", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body)
 
 
-def _wanted(finding: int) -> c.Term:
-    return c.operation("wanted", THE_WORKER, finding)
-
-
-def _only_if(alternatives: Iterator[c.Term]) -> c.When:
-    return c.leave_unless(c.either(*alternatives))
+def _if_wanted(findings: Iterable[int]) -> c.When:
+    return c.leave_unless(c.either(*(c.operation("wanted", THE_WORKER, finding) for finding in findings)))
 
 
 @frozen
@@ -65,4 +61,4 @@ class _MarkedSteps(ActionSteps):
             c.When(self.lower.condition(value), (c.Do(c.operation("found_step", THE_WORKER, i, state, 0, after)),))
             for i, value in flags.items()
         )
-        return (_only_if(map(_wanted, flags)), *self.next_state(real, after), *reports)
+        return (_if_wanted(flags), *self.next_state(real, after), *reports)

@@ -293,7 +293,7 @@ def mix(a: c.Term | int, b: c.Term | int) -> c.Term:
 
 def _chain(views: Iterable[c.Term]) -> c.Term:
     """A hash of several hashes, which depends on their order."""
-    return reduce(mix, views, c.ZERO)
+    return reduce(mix, views, c.term(0))
 
 
 def _summed(start: c.Term, fill: Callable[[c.Name], c.Body]) -> c.Term:
