@@ -46,7 +46,7 @@ def closest(interpreter: Interpreter, refinement: ir.Refinement, old: State, sta
 
 @frozen
 class _Trying:
-    """Goes on after a false guard, to see what the step would do. A guard that is then undefined is false."""
+    """Tries abstract steps, also past a false guard, to see their effect. A guard that is then undefined is false."""
 
     interpreter: Interpreter
     old: State

@@ -61,49 +61,49 @@ class _Reader:
         sorts = {d.name for d in (*self.spec.sorts, *self.spec.orders)}
         constants = {c.name: c for c in self.spec.constants}
         if name in sorts:
-            self._number(self.sizes, name, text, "a number of elements", least=1)
+            self._read_number(self.sizes, name, text, "a number of elements", least=1)
         elif name in constants:
-            self._constant(constants[name], text)
+            self._read_constant(constants[name], text)
         elif name in {q.name for q in self.spec.quorums}:
-            self._quorum(name, text)
+            self._read_quorum(name, text)
         elif name in LIMITS:
-            self._number(self.limits, name, text, "an upper limit", least=0)
+            self._read_number(self.limits, name, text, "an upper limit", least=0)
         else:
             known = [*sorts, *constants, *(q.name for q in self.spec.quorums), *LIMITS]
             hint = did_you_mean(name, known) or "you can set sizes of sorts and orders, quorums, constants and limits"
             self.problems.append(Diagnostic("Q0502", f"`{self.spec.name}` has no `{name}` that can be set", hint=hint))
 
-    def _wrong(self, name: str, text: str, wanted: str) -> None:
+    def _reject(self, name: str, text: str, wanted: str) -> None:
         message = f"`{name}` cannot be set to `{text}`"
         self.problems.append(Diagnostic("Q0503", message, hint=f"give {wanted}"))
 
-    def _number(self, numbers: dict[str, int], name: str, text: str, what: str, *, least: int) -> None:
+    def _read_number(self, numbers: dict[str, int], name: str, text: str, what: str, *, least: int) -> None:
         number = _integer(text)
         if number is None or number < least:
-            self._wrong(name, text, f"{what}, {least} or more")
+            self._reject(name, text, f"{what}, {least} or more")
         else:
             numbers[name] = number
 
-    def _quorum(self, name: str, text: str) -> None:
+    def _read_quorum(self, name: str, text: str) -> None:
         size = _integer(text)
         if text == "majority":
             self.quorums[name] = ir.Majorities()
         elif size is None:
-            self._wrong(name, text, "`majority`, or the size of each quorum")
+            self._reject(name, text, "`majority`, or the size of each quorum")
         else:
             self.quorums[name] = ir.OfSize(ir.Const(type=ty.Int(), span=self.spec.span, value=size))
 
-    def _constant(self, constant: ir.ConstantDecl, text: str) -> None:
+    def _read_constant(self, constant: ir.ConstantDecl, text: str) -> None:
         if any(isinstance(part, ty.Map | ty.Set | ty.Seq | ty.Record) for part in ty.types_in(constant.type)):
-            self._compound(constant.name, text)
+            self._read_compound(constant.name, text)
             return
         value = self._value(constant, constant.type, text)
         if value is None:
-            self._wrong(constant.name, text, self._wanted(constant.type))
+            self._reject(constant.name, text, self._wanted(constant.type))
         else:
             self.constants[constant.name] = value
 
-    def _compound(self, name: str, text: str) -> None:
+    def _read_compound(self, name: str, text: str) -> None:
         try:
             self.constants[name] = setting(self.spec, name, text)
         except SpecError as error:

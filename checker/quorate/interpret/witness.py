@@ -209,13 +209,15 @@ class _Reasons:
                 self.explain(condition, env, holds, found)
                 self.explain(then if holds else otherwise, env, verdict, found)
             case ir.Quantified("exists", body=ir.Binary("==", ir.At(items), item) as same) if same.span == expr.span:
-                self._fact(replace(same, operator="in", left=item, right=items), env, verdict, found)  # of a sequence
+                self._add_fact(
+                    replace(same, operator="in", left=item, right=items), env, verdict, found
+                )  # of a sequence
             case ir.Quantified(kind=kind) if verdict is (kind == "exists"):
-                self._choice(expr, env, verdict, found)
+                self._add_choice(expr, env, verdict, found)
             case ir.Call():
-                self._definition(expr, env, verdict, found)
+                self._add_definition(expr, env, verdict, found)
             case _:
-                self._fact(expr, env, verdict, found)
+                self._add_fact(expr, env, verdict, found)
 
     def true(self, expr: ir.Expr, env: Env) -> bool:
         return bool(self.value(expr, env))
@@ -228,7 +230,7 @@ class _Reasons:
 
     # --- quantifiers --------------------------------------------------------------------------------
 
-    def _choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
         """Explain a quantifier by the first choice that makes an `exists` true or a `forall` false."""
         for chosen in bindings(self.interpreter, expr.binders, self.state, env, self.old):
             if (expr.where is None or self.true(expr.where, chosen)) and self.true(expr.body, chosen) is verdict:
@@ -242,7 +244,7 @@ class _Reasons:
 
     # --- definitions and facts ----------------------------------------------------------------------
 
-    def _definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Found) -> None:
         """Explain a call of a definition, such as `chosen(v0)`, by the names and facts from its body."""
         definition = next(d for d in self.interpreter.spec.definitions if d.name == expr.name)
         values = [self.value(argument, env) for argument in expr.arguments]
@@ -265,7 +267,7 @@ class _Reasons:
     def _of_links(self, variable: str) -> bool:
         return any(v.kind == "cut" for v in self.interpreter.spec.variables if v.name == variable)
 
-    def _fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
         """Add an atomic formula, unless the values of the names already show it."""
         match expr:
             case ir.Binary(operator="in", right=ir.At(operand=ir.Read(name=name))) if self._of_links(name):

@@ -40,7 +40,7 @@ def enabling_conditions(spec: ir.Spec) -> Iterator[tuple[str, ir.Expr]]:
 
 
 def _may_pass_the_last_node(spec: ir.Spec, action: ir.ActionDecl) -> bool:
-    """Such a step does not count. It needs a `next` of a node, or a sequence whose positions are nodes."""
+    """Whether it has a `next` of a node, or a sequence indexed by nodes. A step past the last node does not count."""
     nodes = {ty.Order(name) for name in node_orders(spec)}
     return any(
         (isinstance(part, ir.Next) and part.type in nodes) or (isinstance(part, ty.Seq) and part.index in nodes)

@@ -127,7 +127,7 @@ def _short_search(question: Problem, options: Options, progress: OnProgress) -> 
 
 
 def _short_hunt(question: Problem, options: Options, progress: OnProgress) -> Answer:
-    """A hunt can confirm a finding, but never shows that there is none."""
+    """The answer of a short hunt. It can confirm a finding, but never shows that there is none."""
     from quorate.hunt import rounds  # few searches need it
 
     hunted = rounds.search(question, rounds.Hunt(rounds=MOST_ROUNDS), options, progress)

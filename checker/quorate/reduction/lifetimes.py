@@ -45,7 +45,7 @@ ALLOWED = Allowlist("the lifetimes of messages", groups.CORE | groups.SENT | gro
 
 @frozen
 class _Reading:
-    """Its conditions are about the handled message, the acting node if it has a `role`, and the `parameters`."""
+    """A use of sent messages, with conditions on the message, the acting node of a `role`, and the `parameters`."""
 
     kind: str
     role: ty.Type | None
@@ -74,7 +74,7 @@ def lifetimes(spec: ir.Spec, goals: Sequence[Goal], places: Locality, uses: Sequ
 
 def _lifetime(readings: Sequence[_Reading]) -> Lifetime:
     def test(guards: Callable[[_Reading], tuple[ir.Expr, ...]]) -> ir.Expr | None:
-        """None if it would never change, or if some reading has no condition."""
+        """The test with these guards. None if it would never change, or if some reading has no condition."""
         if not any(map(guards, readings)) or not all(guards(r) or _selects(r) for r in readings):
             return None
         cases = dict.fromkeys(_exists(r.parameters, (*r.constant, *guards(r))) for r in readings)
@@ -126,7 +126,7 @@ class _Walk:
         return self.readings
 
     def action(self, action: ir.ActionDecl, owner: int | None, awaited: set[str]) -> list[_Reading]:
-        """`awaited`: the kinds that enable the action. They are worth dropping, so they close nothing for it."""
+        """The readings of an action. The `awaited` kinds enable it and are worth dropping, so they close nothing."""
         sends = written(self.analysis.spec, action)
         self.closers = {name for name, kind in self.kinds.items() if kind not in awaited or name in sends}
         self.node = None if owner is None else action.parameters[owner]
@@ -233,7 +233,7 @@ class _Walk:
         self.each(inner, context)
 
     def domains(self, binders: Sequence[ir.Binder], filters: Sequence[ir.Expr], context: _Context) -> None:
-        """A choice of the binders counts only if the filters are true."""
+        """Add the readings in the domains. A choice of the binders counts only if the filters are true."""
         for binder in binders:
             if isinstance(binder.domain, ir.Read) and binder.domain.name in self.kinds:
                 message = {binder.uid: handled(self.kinds[binder.domain.name], binder.span)}

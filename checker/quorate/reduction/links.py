@@ -57,7 +57,7 @@ def _is_forbidden(action: ir.ActionDecl) -> bool:
 
 @frozen
 class _Links:
-    """`cut` has the variables for the state of links, in which all links work at first."""
+    """Removes links from actions. `cut` has the variables for their state, in which all links work at first."""
 
     analysis: Analysis
     cut: frozenset[str]

@@ -95,7 +95,7 @@ class _Walk:
         self.body((*action.body, *action.ghost_updates), names)
         return self.found
 
-    def access(self, name: str, at: int | None, span: Span) -> None:
+    def add(self, name: str, at: int | None, span: Span) -> None:
         if name in self.maps:
             self.found.append(MapAccess(self.action, self.maps[name], at, span))
 
@@ -103,10 +103,10 @@ class _Walk:
         for statement in body:
             match statement:
                 case ir.Assign(name, ir.WithAt(ir.Read(same), key, value)) if same == name:
-                    self.access(name, _parameter(key, names), statement.span)
+                    self.add(name, _parameter(key, names), statement.span)
                     self.exprs((key, value), names)
                 case ir.Assign(name, value):
-                    self.access(name, None, statement.span)
+                    self.add(name, None, statement.span)
                     self.exprs((value,), names)
                 case ir.Let(binder, value):
                     self.exprs((value,), names)
@@ -123,17 +123,17 @@ class _Walk:
                 case ir.Invoke(name, arguments):
                     self.exprs(arguments, names)
                     procedure = next(p for p in self.analysis.spec.procedures if p.name == name)
-                    if self.is_new(name, passed := _passed(procedure.parameters, arguments, names)):
+                    if self.visit(name, passed := _passed(procedure.parameters, arguments, names)):
                         self.body(procedure.body, passed)
                 case _:
-                    self.anywhere(statement)
+                    self.add_all(statement)
 
-    def anywhere(self, statement: ir.Statement) -> None:
+    def add_all(self, statement: ir.Statement) -> None:
         for part in reached(self.analysis.spec, statement):
             if isinstance(part, ir.Read | ir.Assign):
-                self.access(part.name if isinstance(part, ir.Read) else part.variable, None, part.span)
+                self.add(part.name if isinstance(part, ir.Read) else part.variable, None, part.span)
 
-    def is_new(self, name: str, passed: _Names) -> bool:
+    def visit(self, name: str, passed: _Names) -> bool:
         key = (name, frozenset(passed.items()))
         new = key not in self.seen
         self.seen.add(key)
@@ -143,14 +143,14 @@ class _Walk:
         for expr in filter(None, exprs):
             match expr:
                 case ir.At(ir.Read(name) | ir.Old(ir.Read(name)), key):
-                    self.access(name, _parameter(key, names), expr.span)
+                    self.add(name, _parameter(key, names), expr.span)
                     self.exprs((key,), names)
                 case ir.Read(name):
-                    self.access(name, None, expr.span)
+                    self.add(name, None, expr.span)
                 case ir.Call(name, arguments):
                     self.exprs(arguments, names)
                     definition = self.analysis.definitions[name]
-                    if self.is_new(name, passed := _passed(definition.parameters, arguments, names)):
+                    if self.visit(name, passed := _passed(definition.parameters, arguments, names)):
                         self.exprs((definition.body,), passed)
                 case _:
                     self.exprs(children(expr), names)

@@ -29,7 +29,7 @@ def split(problem: Problem) -> Split:
 
 
 def _delayable(spec: ir.Spec, places: locality.Locality, uses: Sequence[SentUse]) -> frozenset[int]:
-    """No step of another node can disable or change these actions. So their steps can be silent, like a handler's."""
+    """The actions that no step of another node can disable or change. Their steps can be silent, like a handler's."""
     shared = {v.name for v in spec.variables if v.kind != "sent"} - places.local
 
     def is_delayable(action: ir.ActionDecl) -> bool:

@@ -63,7 +63,7 @@ class _LeftOut:
                     yield (*values, world)
 
     def _patterns(self, world: int) -> list[State]:
-        """None are needed if all initial states of the world agree on what is read, and the search has one of them."""
+        """The patterns to check. None if all initial states agree on what is read, and the search has one of them."""
         spec = self.outside.spec
         alike = all(v.initial is not None for v in spec.variables if v.name in self.read)
         if alike and any(self.inside.initial_solutions(world)):

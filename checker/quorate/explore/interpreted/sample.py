@@ -72,7 +72,7 @@ class SampledSteps:
 
     @contextmanager
     def _at_most(self, work: int) -> Iterator[None]:
-        """Compiled code can also evaluate some things that are too large or too deep for the interpreter."""
+        """Limit the work of the body. It also ends at what is too large or too deep only for the interpreter."""
         self.meter.limit = self.meter.spent + work
         with suppress(TooCostly, SpecError, RecursionError):
             yield
@@ -100,7 +100,7 @@ class SampledSteps:
 
     def expand(self, state: State) -> Expansion:
         """All steps from a reachable state."""
-        expansion = self._noted(state, self.interpreter.expand(state))
+        expansion = self._note(state, self.interpreter.expand(state))
         if expansion.beyond:
             self._cut_steps.append((state, self.chance.choice(expansion.beyond)))
         if self.problem.deadlock and expansion.stuck:
@@ -111,7 +111,7 @@ class SampledSteps:
                 self._expect(ERROR, "a `terminal` property is undefined")
         return expansion
 
-    def _noted(self, state: State, expansion: Expansion) -> Expansion:
+    def _note(self, state: State, expansion: Expansion) -> Expansion:
         if expansion.has_error:
             self._expect(ERROR, "a step is undefined or out of range")
         self.meter.spend((1 + len(expansion.steps)) * (4 + len(state)))
@@ -142,7 +142,7 @@ class SampledSteps:
     def _some_successor(self, state: State, avoided: Sequence[State]) -> State | None:
         actions = range(len(self.problem.interpreter.spec.actions))
         for action in self.chance.sample(actions, len(actions)):
-            steps = self._noted(state, self.interpreter.expand_action(action, state)).steps
+            steps = self._note(state, self.interpreter.expand_action(action, state)).steps
             self.meter.spend(len(steps) * len(avoided) // 2)
             others: list[State] = [after for _, after in steps if after not in avoided]
             if others:
@@ -152,7 +152,7 @@ class SampledSteps:
     # --- goals
 
     def _evaluate_goals(self, work: int) -> None:
-        """Each open or partial goal gets an equal share of the work that the goals before it have left."""
+        """Evaluate each open or partial goal, with an equal share of the work that the goals before it have left."""
         analysis = Analysis(self.problem.interpreter.spec)
         goals = [
             (i, g)

@@ -38,7 +38,7 @@ class Watch:
     EvaluationError.
 
     With `beyond`, it also applies to the steps that a constraint cuts, and to their new states. One that `is_partial`
-    is evaluated to the end of the search, so that its faults do not depend on the order of states.
+    is evaluated to the end of the search, so that its errors do not depend on the order of states.
     """
 
     on_state: Callable[[Any], bool] | None = None
@@ -136,7 +136,7 @@ class _Search:
         self.choose_watches()
         for state in self.model.initial():
             self.check_limits()
-            if state not in self.parents and (self.limits.view is None or self.is_new(self.limits.view(state))):
+            if state not in self.parents and (self.limits.view is None or self.add_view(self.limits.view(state))):
                 self.parents[state] = None
                 self.level.append(state)
                 self.look(state)
@@ -159,7 +159,7 @@ class _Search:
         parents, following, view = self.parents, self.following, self.limits.view
         for action, successor in expansion.steps:
             self.taken[action] += 1
-            if successor not in parents and (view is None or self.is_new(view(successor))):
+            if successor not in parents and (view is None or self.add_view(view(successor))):
                 parents[successor] = state
                 following[successor] = action
                 self.look(successor)
@@ -172,11 +172,11 @@ class _Search:
         for bound in expansion.cut:
             self.bounds[bound] = self.bounds.get(bound, 0) + 1
         if expansion.has_error:
-            self.hit(ERROR, state)
+            self.record(ERROR, state)
         if expansion.stuck and self.limits.deadlock:
             self.look_for_deadlock(state)
 
-    def is_new(self, view: Hashable) -> bool:
+    def add_view(self, view: Hashable) -> bool:
         """Record a view, and return whether no earlier state had it."""
         known = view in self.views
         self.views.add(view)
@@ -194,38 +194,38 @@ class _Search:
 
     def look(self, state: Any) -> None:
         if self.limits.view is not None and None in self.views and self.limits.view(state) is None:
-            self.hit(ERROR, state)
+            self.record(ERROR, state)
         for i, on_state in self.on_states:
             try:
                 if on_state(state):
-                    self.hit(i, state)
+                    self.record(i, state)
             except EvaluationError:
-                self.hit(ERROR, state)
+                self.record(ERROR, state)
 
     def look_at_step(self, state: Any, successor: Any) -> None:
         for i, on_step in self.on_steps:
             try:
                 if on_step(state, successor):
-                    self.hit(i, state, successor)
+                    self.record(i, state, successor)
             except EvaluationError:
-                self.hit(ERROR, state, successor)
+                self.record(ERROR, state, successor)
 
     def look_beyond(self, state: Any, successor: Any) -> None:
         for i, watch in enumerate(self.watches):
             try:
                 if watch.beyond and self.is_watched(i) and watch.shows(state, successor):
-                    self.hit(i, state, successor)
+                    self.record(i, state, successor)
             except EvaluationError:
-                self.hit(ERROR, state, successor)
+                self.record(ERROR, state, successor)
 
     def look_for_deadlock(self, state: Any) -> None:
         try:
             if not self.model.may_stop(state):
-                self.hit(DEADLOCK, state)
+                self.record(DEADLOCK, state)
         except EvaluationError:
-            self.hit(ERROR, state)
+            self.record(ERROR, state)
 
-    def hit(self, subject: int, state: Any, *successor: Any) -> None:
+    def record(self, subject: int, state: Any, *successor: Any) -> None:
         """Record the shortest run to a finding of a subject. `successor` is the last state if the finding is a step.
 
         A shorter run is found later only for an error in a state, after one in a step of the same level.

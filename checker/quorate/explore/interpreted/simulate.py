@@ -141,12 +141,12 @@ class _Walker:
         actions = len(self.question.interpreter.spec.actions)
         self.counts, self.news = [0] * actions, [0] * actions
         try:
-            end = self._all()
+            end = self._take_walks()
         except STOPS as stop:
             end = End.by(stop)
         return self._answer(end)
 
-    def _all(self) -> End:
+    def _take_walks(self) -> End:
         chance = random.Random(self.walks.seed)
         starts = list(islice(self.question.interpreter.initial(), MOST_STARTS))
         for _ in range(self.walks.number):
@@ -158,7 +158,7 @@ class _Walker:
 
     def _walk(self, chance: random.Random, state: State) -> None:
         run = [state]
-        self._see(run, None)
+        self._check_end(run, None)
         while len(run) <= self.walks.length:
             self._check_limits(len(run) - 1)
             expansion = self.question.interpreter.expand(run[-1])
@@ -166,11 +166,11 @@ class _Walker:
                 self.bounds.setdefault(bound, set()).add(run[-1])
             for after in expansion.beyond:
                 for subject in self.question.cut_findings(run[-1], after):
-                    self._hit(subject, [*run, after])
+                    self._record(subject, [*run, after])
             if expansion.stuck and self.question.deadlock:
-                self._stuck(run)
+                self._check_deadlock(run)
             if expansion.has_error:
-                self._hit(ERROR, run)
+                self._record(ERROR, run)
                 return
             moves = _moves(run[-1], expansion)
             if not moves or self.question.last_level(self.found) is not None:
@@ -179,13 +179,13 @@ class _Walker:
             run.append(state)
             self.counts[action] += 1
             self.transitions += 1
-            self._see(run, action)
+            self._check_end(run, action)
             if self.question.last_level(self.found) is not None:
                 return
 
     # --- checks -------------------------------------------------------------------------------------
 
-    def _see(self, run: list[State], action: int | None) -> None:
+    def _check_end(self, run: list[State], action: int | None) -> None:
         """Check the last state and the last step of a run."""
         self.depth = max(self.depth, len(run) - 1)
         new = run[-1] not in self.seen
@@ -196,16 +196,16 @@ class _Walker:
         done = self.found.keys() - self.partial
         goals = (i for i, goal in enumerate(self.question.goals) if i not in done and (new or goal.kind == "step"))
         for subject in self.question.findings(run, goals):
-            self._hit(subject, run)
+            self._record(subject, run)
 
-    def _stuck(self, run: list[State]) -> None:
+    def _check_deadlock(self, run: list[State]) -> None:
         try:
             if not self.question.interpreter.may_stop(run[-1]):
-                self._hit(DEADLOCK, run)
+                self._record(DEADLOCK, run)
         except EvaluationError:
-            self._hit(ERROR, run)
+            self._record(ERROR, run)
 
-    def _hit(self, subject: int, run: list[State]) -> None:
+    def _record(self, subject: int, run: list[State]) -> None:
         self.found.setdefault(subject, tuple(run))
 
     def _check_limits(self, depth: int) -> None:

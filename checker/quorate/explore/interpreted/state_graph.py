@@ -57,7 +57,7 @@ class _Walk:
 
     def graph(self) -> StateGraph:
         for state in self.interpreter.initial():
-            self.number(state, 0)
+            self.add(state, 0)
         initial = len(self.numbers)
         writers: dict[int, TraceWriter] = {}
         for state in self.states:  # grows during the loop
@@ -83,7 +83,7 @@ class _Walk:
             unexplored=frozenset(self.unexplored),
         )
 
-    def number(self, state: State, depth: int) -> int:
+    def add(self, state: State, depth: int) -> int:
         """The number of a state; a new state gets the next number."""
         known = self.numbers.get(state)
         if known is None:
@@ -100,7 +100,7 @@ class _Walk:
     def expand(self, state: State, at: int, writer: TraceWriter) -> None:
         for taken in self.interpreter.steps(state):
             if isinstance(taken, Taken):
-                to = self.number(taken.state, self.depths[at] + 1)
+                to = self.add(taken.state, self.depths[at] + 1)
                 broken = self.broken_by(state, taken.state)
                 self.edges.setdefault(Edge(at, to, writer.step(state, taken), broken))
             elif isinstance(taken, FailedStep):

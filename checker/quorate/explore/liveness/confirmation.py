@@ -40,7 +40,7 @@ class Confirmation:
 
     @staticmethod
     def of(unlimited: ir.Spec, decl: ir.InstanceDecl, without_end: frozenset[str], budget: Budget) -> Confirmation:
-        """For a spec from `split_liveness`. `without_end` has the endless orders of the spec as written."""
+        """The confirmation for a spec from `split_liveness`. `without_end` has the endless orders as written."""
         small = with_limits(unlimited, decl, changes_only=True)
         steps = FairSteps(Interpreter(instantiate(small, decl)))
         endless = EndlessRuns(steps.interpreter, unlimited, without_end, budget)

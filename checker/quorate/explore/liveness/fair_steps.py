@@ -52,7 +52,7 @@ class FairSteps:
         self._fairness = [action.fairness for action in interpreter.spec.actions]
         self._leaders = fair_leaders(interpreter.spec)
         self._real_ends = {EndOf(name) for name in node_orders(interpreter.spec)}
-        self._history = [i for i, v in enumerate(interpreter.spec.variables) if v.kind in ("ghost", "limit")]
+        self._ignored = [i for i, v in enumerate(interpreter.spec.variables) if v.kind in ("ghost", "limit")]
 
     def strong(self, group: Group) -> bool:
         """Whether the fairness of the group is strong."""
@@ -78,9 +78,9 @@ class FairSteps:
 
     def _is_change(self, before: State, after: State) -> bool:
         """Whether more changes than ghost state and counters of limits, which other instances do not have."""
-        if not self._history:
+        if not self._ignored:
             return True
-        return any(a != b for i, (a, b) in enumerate(zip(before, after, strict=True)) if i not in self._history)
+        return any(a != b for i, (a, b) in enumerate(zip(before, after, strict=True)) if i not in self._ignored)
 
     def _group(self, state: State, step: Taken | CutStep) -> Group | None:
         """The fairness group of a step, or None if it need not be taken."""

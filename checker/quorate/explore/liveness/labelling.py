@@ -27,7 +27,7 @@ def labelled(fair_steps: FairSteps, states: Sequence[State], loop_from: int, exc
 
 
 def _loop(fair_steps: FairSteps, states: Sequence[State], excluded: Collection[int]) -> Iterator[Taken]:
-    """Each place takes the waiting group that has the fewest places."""
+    """The steps of the loop. Each place takes the waiting group that has the fewest places."""
     enabled = [fair_steps.enabled(state) for state in states]
     places = [
         {group: step for step, group in reversed(found.steps) if step.state == after and step.action not in excluded}

@@ -73,7 +73,7 @@ def check_steps(interpreter: Interpreter, run: Run) -> None:
 
 
 def _takes_lost_message(spec: ir.Spec, before: State, step: Taken) -> bool:
-    """The steps of fair-lossy links are generated, so this reads the state, and not what the step requires."""
+    """Whether the message is not in transit. This reads the state, as guards of fair-lossy links are generated."""
     action = spec.actions[step.action]
     if (taken := consumed(action, step)) is None or not needs_losses(spec) or is_fair_at_times(spec, action):
         return False

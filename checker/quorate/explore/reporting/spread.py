@@ -34,7 +34,7 @@ def _label(variable: ir.VariableDecl) -> str:
 
 
 def ranked(states: int, variables: Iterable[VariableSpread], *, estimated: bool = False) -> Spread:
-    """The variable without which the fewest states remain comes first, and then the one with the most values."""
+    """The spread, sorted by the fewest states that remain without a variable, and then by the most values."""
     return Spread(states, tuple(sorted(variables, key=lambda each: (each.without, -each.values))), estimated)
 
 

@@ -202,7 +202,7 @@ class _Writer:
         inner, self.lines = self.lines, outside
         return inner
 
-    def braces(self, head: str, lines: Sequence[str]) -> None:
+    def write_block(self, head: str, lines: Sequence[str]) -> None:
         self.lines += [f"{head} {{".lstrip(), *_indented(lines), "}"]
 
     # --- statements
@@ -289,9 +289,9 @@ class _Writer:
         if len(then) == 1 and not otherwise and isinstance(when.then[-1], c.Leave | c.Return | c.Do | c.Assign):
             self.lines.append(f"if ({condition}) {then[0]}")
             return
-        self.braces(f"if ({condition})", then)
+        self.write_block(f"if ({condition})", then)
         if otherwise:
-            self.braces("else", otherwise)
+            self.write_block("else", otherwise)
 
     def loop(self, name: c.Name, source: c.Source, write: Callable[[], None]) -> None:
         """A loop whose body is written by `write`."""
@@ -306,7 +306,7 @@ class _Writer:
             case c.Members(of):
                 mask = self.text(of)
                 head = f"FOR_EACH_BIT({self.declare(name)}, {mask})"
-        self.braces(head, self.inside(write))
+        self.write_block(head, self.inside(write))
 
     def attempt(self, body: c.Body) -> None:
         label = self.fresh("next")
@@ -315,7 +315,7 @@ class _Writer:
         self.exits.pop()
         lines.append(f"{label}:;")
         if self.lines:
-            self.braces("", lines)
+            self.write_block("", lines)
         else:
             self.lines = lines
 
@@ -419,11 +419,11 @@ class _Writer:
         if is_and or is_or:
             self.lines.append(f"bool {result} = {condition};")
             lines, text = (then, yes) if is_and else (otherwise, no)
-            self.braces(f"if ({'' if is_and else '!'}{result})", [*lines, f"{result} = {text};"])
+            self.write_block(f"if ({'' if is_and else '!'}{result})", [*lines, f"{result} = {text};"])
         else:
             self.lines.append(f"{type_} {result};")
-            self.braces(f"if ({condition})", [*then, f"{result} = {yes};"])
-            self.braces("else", [*otherwise, f"{result} = {no};"])
+            self.write_block(f"if ({condition})", [*then, f"{result} = {yes};"])
+            self.write_block("else", [*otherwise, f"{result} = {no};"])
         return result
 
     def aside(self, term: c.Term) -> tuple[list[str], str]:
@@ -449,11 +449,11 @@ class _Writer:
                 self.body(body)
                 self.branch(value, then)
             case c.Select(test, inner, c.Constant(0)):
-                self.braces(f"if ({self.text(test)})", self.inside(lambda: self.branch(inner, then)))
+                self.write_block(f"if ({self.text(test)})", self.inside(lambda: self.branch(inner, then)))
             case c.Exists(name, source, inner):
                 self.loop(name, source, lambda: self.branch(inner, then))
             case _:
-                self.braces(f"if ({self.text(condition)})", then)
+                self.write_block(f"if ({self.text(condition)})", then)
 
 
 def _bits(word: str, shift: str, width: int) -> str:

@@ -40,14 +40,14 @@ def parts_of(analysis: Analysis, local: frozenset[str], problem: Problem, *, who
         is_divided = goal.is_violation and not whole and (number in problem.stop_on or not goal.is_partial(analysis))
         for clause in goal.clauses if is_divided else (build.all_of(goal.clauses),):
             keys = _Keys(analysis, local)
-            keys.of_decisive(clause, not goal.is_violation, frozenset())
+            keys.add_decisive(clause, not goal.is_violation, frozenset())
             yield GoalPart(number, clause, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
 
 
 def keys_of(analysis: Analysis, local: frozenset[str], expr: ir.Expr) -> list[ir.Expr] | None:
     """The keys at which an expression reads local variables, or None unless its free names determine them."""
     keys = _Keys(analysis, local)
-    keys.of_all((expr,), free(expr))
+    keys.add_all((expr,), free(expr))
     return None if keys.is_open else [*keys.found]
 
 
@@ -61,25 +61,25 @@ class _Keys:
     found: dict[ir.Expr, None] = field(default_factory=dict)
     is_open: bool = False
 
-    def of_decisive(self, expr: ir.Expr, value: bool, chosen: frozenset[int]) -> None:
-        """Only the last operand of a junction can choose names: the others decide whether it is evaluated."""
+    def add_decisive(self, expr: ir.Expr, value: bool, chosen: frozenset[int]) -> None:
+        """Add the keys of a formula. In a junction, only the last operand chooses names: the others guard it."""
         match expr:
             case ir.Quantified(kind, binders, _, body) if (kind == "exists") is value:
                 chosen |= {binder.uid for binder in binders}
-                self.of_all(children(expr)[:-1], chosen)
-                self.of_decisive(body, value, chosen)
+                self.add_all(children(expr)[:-1], chosen)
+                self.add_decisive(body, value, chosen)
             case ir.And() | ir.Or() | ir.Binary(operator="=>"):
-                self.of_all(children(expr)[:-1], chosen)
-                self.of_decisive(children(expr)[-1], value, chosen)
+                self.add_all(children(expr)[:-1], chosen)
+                self.add_decisive(children(expr)[-1], value, chosen)
             case ir.Not(operand):
-                self.of_decisive(operand, not value, chosen)
+                self.add_decisive(operand, not value, chosen)
             case ir.Call(arguments=arguments):
-                self.of_all(arguments, chosen)
-                self.of_decisive(self.analysis.unfolded(expr), value, chosen)
+                self.add_all(arguments, chosen)
+                self.add_decisive(self.analysis.unfolded(expr), value, chosen)
             case _:
-                self.of_all((expr,), chosen)
+                self.add_all((expr,), chosen)
 
-    def of_all(self, exprs: Sequence[ir.Expr], chosen: frozenset[int]) -> None:
+    def add_all(self, exprs: Sequence[ir.Expr], chosen: frozenset[int]) -> None:
         for expr in exprs:
             if self.is_open or not self.analysis.reads(expr) & self.local:
                 continue
@@ -89,6 +89,6 @@ class _Keys:
                 case ir.Read():
                     self.is_open = True
                 case ir.Call(arguments=arguments):
-                    self.of_all((*arguments, self.analysis.unfolded(expr)), chosen)
+                    self.add_all((*arguments, self.analysis.unfolded(expr)), chosen)
                 case _:
-                    self.of_all(children(expr), chosen)
+                    self.add_all(children(expr), chosen)

@@ -89,7 +89,7 @@ def summary_of(analysis: Analysis, local: frozenset[str], clause: ir.Expr, *, hi
 
 @dataclass
 class _Summariser:
-    """The nodes with the `chosen` names count as a part of the centre."""
+    """Builds the parts of a summary. The nodes with the `chosen` names count as a part of the centre."""
 
     analysis: Analysis
     local: frozenset[str]

@@ -89,21 +89,21 @@ class _Confirmation:
         if after.extent == before.extent:
             raise Stuck
         front = [top if top < later else math.inf for top, later in zip(before.tops, after.tops, strict=True)]
-        hint = self.fair(run, start, front)
+        hint = self.check_fair(run, start, front)
         first, last = (run.rounds[0], run.rounds[1]) if found is None else self.first_round(run, found)
         return self.shown(run, first, last, "so far", hint)
 
     def closed(self, run: RepeatedRun) -> EndlessRun:
         """The result for a run that stops or comes back to a state. It must be fair with enough unused elements."""
         bounds, sizes = run.system.bounds, run.system.sizes
-        hint = self.fair(run, _loop_start(run), None)
+        hint = self.check_fair(run, _loop_start(run), None)
         more = headroom(bounds.spec, bounds.orders)
         if more is not None:
             tops = map(max, zip(*(run.view.outline(state).tops for state in run.states), strict=True))
             enough = tuple(max(top + 1 + more, size) for top, size in zip(tops, sizes, strict=True))
             if enough != sizes:
                 longer = self.unrolled(ROUNDS, enough)
-                self.fair(longer, _loop_start(longer), None)
+                self.check_fair(longer, _loop_start(longer), None)
         found = self.shown(run, _loop_start(run), len(run.steps), "exactly", hint)
         given = found.interpreter.instance.worlds[0].domains.sizes.items() >= bounds.orders.items()
         invented = () if given else tuple(c.name for c in bounds.spec.constants if run.system.start.is_table(c.type))
@@ -121,7 +121,7 @@ class _Confirmation:
             or any(t + found.headroom >= n for t, n in zip(tops, run.system.sizes, strict=True))
         ):
             return None
-        hint = self.fair(run, len(run.steps) - found.length, found.front)
+        hint = self.check_fair(run, len(run.steps) - found.length, found.front)
         return self.shown(run, *self.first_round(run, found), "shifted", hint)
 
     def unrolled(self, rounds: int, sizes: Sequence[int]) -> RepeatedRun:
@@ -141,7 +141,7 @@ class _Confirmation:
             return self.unrolled(rounds, [size * (1 + (order == short.order)) for order, size in enumerate(sizes)])
         return run
 
-    def fair(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> str:
+    def check_fair(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> str:
         """Checks that the run violates the property, and is fair from a state on. Returns advice.
 
         Steps about elements from `front` on can still be taken later, unless a parameter is a table that extends to

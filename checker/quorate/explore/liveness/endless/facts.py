@@ -54,7 +54,7 @@ class Facts:
         ]
 
     def _of_variable(self, variable: ir.VariableDecl) -> Reader:
-        """A set of messages in transit is read like a bag: an old message can still leave it."""
+        """The reader for a variable. A set of messages in transit is read like a bag: an old one can still leave it."""
         match variable.type if variable.kind == "flying" else None:
             case ty.Set(item):
                 bag = self.reader(ty.Bag(item))

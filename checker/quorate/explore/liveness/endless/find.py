@@ -128,8 +128,8 @@ class _Rounds:
         return all(search.ended for search in searches) and any(search.has_lost_states for search in searches)
 
     def find(self, targets: Iterator[ClauseChoice], far: int, end: int) -> EndlessRun | None:
-        """The targets take turns, with twice as many states each time, until the work reaches `end`. From `far` on,
-        they continue only for states within the bounds.
+        """A run for some target. They take turns, with twice as many states each time, until the work reaches `end`.
+        From `far` on, they continue only for states within the bounds.
 
         Endless faults are the last resort, since they say least about a protocol.
         """

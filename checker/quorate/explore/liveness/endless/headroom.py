@@ -78,7 +78,7 @@ class _Beyond(Reach):
         return self._of_operands(expr, self._depth) if is_finite else super()._depth(expr)
 
     def _compared(self, type_: ty.Type) -> int:
-        """Only keys, and members of sets that are not stored, range over the elements after the stored ones."""
+        """The quantifiers to compare two values. Only keys, and members of sets that are not stored, need any."""
         inner = max(map(self._compared, ty.component_types(type_, self._spec)), default=0)
         match type_:
             case ty.Map(key, _):

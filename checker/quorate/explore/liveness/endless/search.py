@@ -144,12 +144,12 @@ class LoopSearch:
     def in_order(self) -> Iterator[None]:
         """Explores breadth first, and the states within the bounds before the others. Yields after each state."""
         for state in initial_states(self.system.interpreter, self.view.target.world):
-            if (found := self._node(state, None, (0,) * len(self.bounds.limits))) is not None:
+            if (found := self._add(state, None, (0,) * len(self.bounds.limits))) is not None:
                 self.initial.append(found[0])
             yield
         self._begun = True
         while self._inside or self._outside:
-            self._edges((self._inside or self._outside).popleft())
+            self._expand((self._inside or self._outside).popleft())
             yield
 
     def by_walks(self) -> Iterator[None]:
@@ -157,7 +157,7 @@ class LoopSearch:
         while self.initial:
             node, waiting = self._random.choice(self.initial), list[Group]()
             for _ in range(_WALK):
-                edges = self._edges(node)
+                edges = self._expand(node)
                 yield
                 if not edges:
                     break
@@ -179,13 +179,13 @@ class LoopSearch:
         of_action = [edge for edge in among if edge.step.taken.action == action]
         return min(self._random.choices(of_action, k=3), key=lambda edge: sum(edge.target.extent))
 
-    def _edges(self, node: Node) -> list[ShiftEdge]:
+    def _expand(self, node: Node) -> list[ShiftEdge]:
         if node.edges is None:
             node.edges = []
             try:
                 for step in self.system.enabled(node.state).steps:
                     used = self._counted(node, step)
-                    if used is not None and (found := self._node(step.taken.state, node, used)) is not None:
+                    if used is not None and (found := self._add(step.taken.state, node, used)) is not None:
                         node.edges.append(ShiftEdge(step, *found))
             except EvaluationError:
                 node.edges, node.failed = [], True
@@ -205,7 +205,7 @@ class LoopSearch:
             else None
         )
 
-    def _node(self, state: State, parent: Node | None, used: tuple[int, ...]) -> tuple[Node, bool] | None:
+    def _add(self, state: State, parent: Node | None, used: tuple[int, ...]) -> tuple[Node, bool] | None:
         """The node for a state, and whether the state has used up more. None if the search does not go there."""
         key, outline = self.view.key(state, None if parent is None else parent.key), self.view.outline(state)
         if not key.pending and self.view.violation.premise is None:

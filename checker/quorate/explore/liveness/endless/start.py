@@ -13,7 +13,7 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Start:
-    """A start `is_uniform` if it says the same about all but the stored elements."""
+    """The constants and initial states of a spec. `is_uniform`: they say the same about all but the stored elements."""
 
     spec: ir.Spec
     orders: Collection[str]

@@ -10,7 +10,7 @@ from quorate.explore.liveness.endless.search import SPARE, ClauseView, Key, Node
 from quorate.explore.liveness.fair_steps import FairStep
 from quorate.interpret.interpreter import State, Taken
 
-_CHORES = 20  # in a row
+_OLD_STEPS = 20  # in a row
 
 
 class Stuck(Exception):
@@ -49,7 +49,7 @@ class RepeatedRun:
             same = [step for step in self._enabled() if step.taken.action == edge.step.taken.action]
             same.sort(key=lambda step: (step.group and self.view.name(step.group, here)) != name)
             self._go(edge.target, same)
-            self._chores()
+            self._take_old_steps()
         self.rounds.append(len(self.steps))
 
     def _enabled(self) -> Sequence[FairStep]:
@@ -65,9 +65,9 @@ class RepeatedRun:
             step = next((step for step in steps if self.view.key(step.taken.state, self._node.key).assumed), None)
         tops = self.view.outline(self.states[-1] if step is None else step.taken.state).tops
         # A step may skip elements, as far as the search has gone.
-        headroom = [SPARE] * len(tops) if step is not None else self._source.system.sizes
+        spare = [SPARE] * len(tops) if step is not None else self._source.system.sizes
         for order, size in enumerate(self.system.sizes):
-            if tops[order] + headroom[order] >= size:
+            if tops[order] + spare[order] >= size:
                 raise NoRoom(order)
         if step is None:
             raise Stuck
@@ -78,9 +78,9 @@ class RepeatedRun:
         self.steps.append(step)
         self.states.append(step.state)
 
-    def _chores(self) -> None:
+    def _take_old_steps(self) -> None:
         """Takes the fair steps about old elements that the outline does not show, such as a reply to an old message."""
-        for _ in range(_CHORES):
+        for _ in range(_OLD_STEPS):
             here, excluded = self.view.outline(self.states[-1]), self.view.violation.excluded
             old = (
                 s.taken for s in self._enabled() if s.group and here.is_old(self.system.parameters(s.group).elements)

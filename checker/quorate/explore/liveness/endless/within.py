@@ -11,7 +11,7 @@ from quorate.support.budget import Budget
 
 
 class StepsWithin(FairSteps):
-    """A step that chooses an element after the last one counts as enabled and is never taken, as with `.next`.
+    """Fair steps in which a choice of an element after the last one is enabled and never taken, as with `.next`.
 
     All states and steps are those of the instance. A state gains a group only if each run to it enables that group with
     longer orders. So no run is lost that is fair there, but a run that is fair here needs to be confirmed.

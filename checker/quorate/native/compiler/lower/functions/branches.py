@@ -43,7 +43,7 @@ def _if_wanted(findings: Iterable[int]) -> c.When:
 
 @frozen
 class _MarkedSteps(ActionSteps):
-    """`findings` has the flags of the action, each with its finding."""
+    """Steps that report their branches. `findings` has the flags of the action, each with its finding."""
 
     findings: tuple[tuple[str, int], ...] = ()
 

@@ -44,5 +44,5 @@ def compiled_view(encoding: Encoding, view: AppliedView) -> CompiledView:
 
 
 def _put(out: c.Name, at: int, value: Lowered) -> c.Body:
-    """A value that needs no bits can still be undefined."""
+    """The statements that store a value. One that needs no bits can still be undefined."""
     return (put(out, at, value),) if sh.bits(value.shape) else evaluated(value.term)
