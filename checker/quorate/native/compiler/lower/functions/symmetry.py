@@ -293,7 +293,10 @@ def mix(a: c.Term | int, b: c.Term | int) -> c.Term:
 
 def _chain(views: Iterable[c.Term]) -> c.Term:
     """A hash of several hashes, which depends on their order."""
-    return reduce(mix, views, c.term(0))
+    whole: c.Term = c.ZERO
+    for view in views:
+        whole = mix(whole, view)
+    return whole
 
 
 def _summed(start: c.Term, fill: Callable[[c.Name], c.Body]) -> c.Term:
