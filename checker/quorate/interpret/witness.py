@@ -209,9 +209,8 @@ class _Reasons:
                 self.explain(condition, env, holds, found)
                 self.explain(then if holds else otherwise, env, verdict, found)
             case ir.Quantified("exists", body=ir.Binary("==", ir.At(items), item) as same) if same.span == expr.span:
-                self._add_fact(
-                    replace(same, operator="in", left=item, right=items), env, verdict, found
-                )  # of a sequence
+                membership = replace(same, operator="in", left=item, right=items)  # in a sequence
+                self._add_fact(membership, env, verdict, found)
             case ir.Quantified(kind=kind) if verdict is (kind == "exists"):
                 self._add_choice(expr, env, verdict, found)
             case ir.Call():
