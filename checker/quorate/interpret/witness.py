@@ -72,7 +72,7 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
     """The first guard of an abstract step that is false, or else a variable that gets another value."""
     step, names = attempt.step, attempt.names
     binders = (line.binder for line in step.body if not isinstance(line, ir.Require))
-    chosen = tuple((b.name, reasons.shown(ir.Local(b.name, b.uid, type=b.type, span=b.span), names)) for b in binders)
+    chosen = tuple((b.name, reasons.shown(build.use(b), names)) for b in binders)
     found = _Found()
     if attempt.blocked:
         guard = attempt.blocked[0]
@@ -191,10 +191,9 @@ class _Reasons:
         match expr:
             case ir.Or(origin=ir.Origin.TAKEN):  # its parts are not in the source
                 found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
-            case ir.And(items=items) if verdict:
-                self._each(items, env, verdict, found)
-            case ir.Or(items=items) if not verdict:
-                self._each(items, env, verdict, found)
+            case ir.And(items=items) | ir.Or(items=items) if isinstance(expr, ir.And) == verdict:
+                for item in items:
+                    self.explain(item, env, verdict, found)
             case ir.And(items=items) | ir.Or(items=items):
                 self.explain(next(i for i in items if self.true(i, env) is verdict), env, verdict, found)
             case ir.Not(operand=operand):
@@ -210,13 +209,14 @@ class _Reasons:
                 self.explain(condition, env, holds, found)
                 self.explain(then if holds else otherwise, env, verdict, found)
             case ir.Quantified("exists", body=ir.Binary("==", ir.At(items), item) as same) if same.span == expr.span:
-                self._fact(replace(same, operator="in", left=item, right=items), env, verdict, found)  # of a sequence
+                membership = replace(same, operator="in", left=item, right=items)  # in a sequence
+                self._add_fact(membership, env, verdict, found)
             case ir.Quantified(kind=kind) if verdict is (kind == "exists"):
-                self._choice(expr, env, verdict, found)
+                self._add_choice(expr, env, verdict, found)
             case ir.Call():
-                self._definition(expr, env, verdict, found)
+                self._add_definition(expr, env, verdict, found)
             case _:
-                self._fact(expr, env, verdict, found)
+                self._add_fact(expr, env, verdict, found)
 
     def true(self, expr: ir.Expr, env: Env) -> bool:
         return bool(self.value(expr, env))
@@ -227,13 +227,9 @@ class _Reasons:
     def shown(self, expr: ir.Expr, env: Env) -> ShownValue:
         return to_value(self.interpreter.domains(self.state), expr.type, self.value(expr, env))
 
-    def _each(self, items: Sequence[ir.Expr], env: Env, verdict: bool, found: _Found) -> None:
-        for item in items:
-            self.explain(item, env, verdict, found)
-
     # --- quantifiers --------------------------------------------------------------------------------
 
-    def _choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
         """Explain a quantifier by the first choice that makes an `exists` true or a `forall` false."""
         for chosen in bindings(self.interpreter, expr.binders, self.state, env, self.old):
             if (expr.where is None or self.true(expr.where, chosen)) and self.true(expr.body, chosen) is verdict:
@@ -247,7 +243,7 @@ class _Reasons:
 
     # --- definitions and facts ----------------------------------------------------------------------
 
-    def _definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Found) -> None:
         """Explain a call of a definition, such as `chosen(v0)`, by the names and facts from its body."""
         definition = next(d for d in self.interpreter.spec.definitions if d.name == expr.name)
         values = [self.value(argument, env) for argument in expr.arguments]
@@ -270,7 +266,7 @@ class _Reasons:
     def _of_links(self, variable: str) -> bool:
         return any(v.kind == "cut" for v in self.interpreter.spec.variables if v.name == variable)
 
-    def _fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
         """Add an atomic formula, unless the values of the names already show it."""
         match expr:
             case ir.Binary(operator="in", right=ir.At(operand=ir.Read(name=name))) if self._of_links(name):

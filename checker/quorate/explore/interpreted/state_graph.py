@@ -5,13 +5,12 @@ Unlike a search, it keeps every step, so it is only for small state spaces.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from quorate.explore.answer import TooManyStates
 from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.problem import Goal, Options, problem
-from quorate.explore.progress import Progress
+from quorate.explore.progress import OnProgress, Progress
 from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter
@@ -25,7 +24,7 @@ def state_graph(
     decl: ir.InstanceDecl,
     most: int,
     options: Options | None = None,
-    progress: Callable[[Progress], None] | None = None,
+    progress: OnProgress = None,
 ) -> StateGraph:
     """The states in breadth-first order, with all steps between them.
 
@@ -48,7 +47,7 @@ class _Walk:
     deadlock: bool
     most: int
     depth: int | None
-    progress: Callable[[Progress], None] | None
+    progress: OnProgress
     numbers: dict[State, int] = field(default_factory=dict)
     states: list[State] = field(default_factory=list)
     depths: list[int] = field(default_factory=list)
@@ -58,7 +57,7 @@ class _Walk:
 
     def graph(self) -> StateGraph:
         for state in self.interpreter.initial():
-            self.number(state, 0)
+            self.add(state, 0)
         initial = len(self.numbers)
         writers: dict[int, TraceWriter] = {}
         for state in self.states:  # grows during the loop
@@ -84,7 +83,7 @@ class _Walk:
             unexplored=frozenset(self.unexplored),
         )
 
-    def number(self, state: State, depth: int) -> int:
+    def add(self, state: State, depth: int) -> int:
         """The number of a state; a new state gets the next number."""
         known = self.numbers.get(state)
         if known is None:
@@ -101,7 +100,7 @@ class _Walk:
     def expand(self, state: State, at: int, writer: TraceWriter) -> None:
         for taken in self.interpreter.steps(state):
             if isinstance(taken, Taken):
-                to = self.number(taken.state, self.depths[at] + 1)
+                to = self.add(taken.state, self.depths[at] + 1)
                 broken = self.broken_by(state, taken.state)
                 self.edges.setdefault(Edge(at, to, writer.step(state, taken), broken))
             elif isinstance(taken, FailedStep):

@@ -47,7 +47,7 @@ class Description:
     def _counters(self) -> tuple[int, ...]:
         """The bits of each counter of a limit."""
         names = {variable.name for variable in self.spec.variables if variable.kind == "limit"}
-        return tuple(_mask(field) for field in self.program.regions.variables.fields if field.name in names)
+        return tuple(field.mask for field in self.program.regions.variables.fields if field.name in names)
 
     def task(self, *, careful: bool) -> Task:
         """The task, without the model and the options of the search. Raises Unsupported."""
@@ -94,14 +94,18 @@ class Description:
     def _masks(self) -> Iterator[int]:
         """The bits of each node and of the centre. All have the world, on which the constants depend."""
         fields = self.program.regions.variables.fields
-        world = sum(_mask(field) for field in fields if field.name == WORLD)
+        world = sum(field.mask for field in fields if field.name == WORLD)
         local = [(self._key(field.name), field) for field in fields if field.name in self.split.local]
         for type_, element in self.nodes:
-            yield world + sum(_mask(_entry(field, element)) for key, field in local if key == type_)
-        yield sum(_mask(field) for field in fields if field.name not in self.split.local)
+            yield world + sum(_entry(field, element).mask for key, field in local if key == type_)
+        yield sum(field.mask for field in fields if field.name not in self.split.local)
 
     def _kind(self, variable: ir.VariableDecl, field: Field) -> library.KindRow:
-        row, lifetime = _kind(field), self.split.lifetime(variable.message)
+        shape, lifetime = field.shape, self.split.lifetime(variable.message)
+        assert isinstance(shape, sh.Collection)
+        head = 0 if shape.capacity is None else sh.length_bits(shape)
+        row = library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head)
+        row.capacity = shape.capacity or sh.bits(shape)
         row.watchers = 0 if lifetime.role is None else self._nodes_of([lifetime.role])
         row.closes = lifetime.in_centre is not None
         return row
@@ -116,7 +120,7 @@ class Description:
     def _part(self, number: int) -> library.PartRow:
         regions, part = self.program.regions, self.program.parts[number]
         nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
-        mask = sum(_mask(field) for field in regions.state.fields if field.name in {*part.reads, WORLD})
+        mask = sum(field.mask for field in regions.state.fields if field.name in {*part.reads, WORLD})
         summary = self.program.summaries.get(number, CompiledSummary(NO_SUMMARY, ()))
         choosable = self._nodes_of(summary.chosen)
         return library.PartRow(
@@ -149,21 +153,10 @@ class Description:
         return flags | FindingFlags.PARTIAL if goes_on else flags
 
 
-def _mask(field: Field) -> int:
-    return (1 << sh.bits(field.shape)) - 1 << field.at
-
-
 def _entry(field: Field, key: int) -> Field:
     """The place of one value of a map."""
     assert isinstance(field.shape, sh.Mapping)
     return Field(field.name, field.shape.value, field.at + key * sh.bits(field.shape.value))
-
-
-def _kind(field: Field) -> library.KindRow:
-    shape = field.shape
-    assert isinstance(shape, sh.Collection)
-    head = 0 if shape.capacity is None else sh.length_bits(shape)
-    return library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.capacity or sh.bits(shape))
 
 
 def _words(numbers: Iterable[int], each: int) -> Array[c_uint64]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
@@ -19,13 +19,13 @@ from quorate.native.compiler.interchangeable_sorts import Permuted, permuted_sor
 from quorate.native.compiler.lower.encoding import Encoding, encoding_of
 from quorate.native.compiler.lower.functions.actions import action_function
 from quorate.native.compiler.lower.functions.initial_states import initial_function
-from quorate.native.compiler.lower.functions.properties import ACTION, STATE_AFTER, STATE_BEFORE, goal_function
+from quorate.native.compiler.lower.functions.properties import goal_function
 from quorate.native.compiler.lower.functions.symmetry import permute_function
-from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
 from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.program import MOST_BOUNDS, optimised
 from quorate.native.compiler.state_packing import Field, Layout, lay_out
-from quorate.reduction.native.actions import Alone, acting, for_inputs, handled
+from quorate.reduction.native.actions import Alone, acting, equalities, for_inputs, handled
 from quorate.reduction.native.parts import GoalPart, parts_of
 from quorate.reduction.native.summaries import chosen_nodes, open_nodes, summary_of
 from quorate.reduction.native.summary_functions import summary_functions
@@ -171,13 +171,8 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[G
     message, span = handled(decl.name, decl.span), decl.span
 
     def matches(patterns: Iterable[Observed]) -> ir.Expr:
-        each = (build.all_of([build.truth(True, span), *equalities(p.fields)]) for p in patterns)
+        each = (build.all_of([build.truth(True, span), *equalities(spec, decl.name, p.fields)]) for p in patterns)
         return build.any_of([build.truth(False, span), *each])
-
-    def equalities(values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
-        for (name, type_), value in zip(decl.layout, values, strict=False):
-            if value is not None:
-                yield build.compare(ir.FieldOf(message, name, type=ty.erased(type_), span=span), "==", value)
 
     roles = {action.parameters[0].type for action in spec.actions if action.handles and action.message == decl.name}
     addressed = build.truth(True, span)
@@ -193,13 +188,7 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[G
 def _dispatch(name: str, states: tuple[c.Name, ...], functions: dict[int, c.Function]) -> c.Function:
     """A function that calls one of these, by its number."""
     calls = (
-        c.When(c.operation("==", ACTION, number), (c.Do(c.operation(function.name, *_arguments(function))),))
+        c.When(c.operation("==", ACTION, number), (c.Do(c.operation(function.name, *function.parameters)),))
         for number, function in functions.items()
     )
     return c.Function(name, "void", (THE_WORKER, ACTION, *states), tuple(calls))
-
-
-def _arguments(function: c.Function) -> Iterator[c.Name]:
-    """The parameters of `_dispatch` with the same names as those of the function."""
-    known = {name.name_hint: name for name in (THE_WORKER, ACTION, STATE_BEFORE, STATE_AFTER)}
-    return (known[parameter.name_hint] for parameter in function.parameters)
