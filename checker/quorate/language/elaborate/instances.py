@@ -8,7 +8,7 @@ from typing import NoReturn, TypeAlias, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, Symbols, TypeName
+from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, TypeName
 from quorate.language.elaborate.formulas import members, unions
 from quorate.language.elaborate.formulas.coercions import brief
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -27,11 +27,7 @@ LIMITS = ("crashes", "timeouts", "partitions", "messages")
 
 
 def elaborate_instances(
-    items: tuple[s.Declaration, ...],
-    symbols: Symbols,
-    expressions: Expressions,
-    properties: Claims,
-    of_step: Callable[[], Scope],
+    items: tuple[s.Declaration, ...], expressions: Expressions, properties: Claims, of_step: Callable[[], Scope]
 ) -> tuple[ir.InstanceDecl, ...]:
     """All instances of the file, in order. Reports errors."""
     found: dict[str, ir.InstanceDecl] = {}
@@ -39,9 +35,9 @@ def elaborate_instances(
         if not isinstance(item, s.InstanceItem):
             continue
         if item.name.text in found:
-            symbols.duplicate(item.name, found[item.name.text].span)
+            expressions.symbols.duplicate(item.name, found[item.name.text].span)
             continue
-        found[item.name.text] = _Instance(item, symbols, expressions, properties, of_step).run()
+        found[item.name.text] = _Instance(item, expressions, properties, of_step).run()
     return tuple(found.values())
 
 
@@ -66,17 +62,12 @@ class _Lines:
 
 class _Instance:
     def __init__(
-        self,
-        item: s.InstanceItem,
-        symbols: Symbols,
-        expressions: Expressions,
-        properties: Claims,
-        of_step: Callable[[], Scope],
+        self, item: s.InstanceItem, expressions: Expressions, properties: Claims, of_step: Callable[[], Scope]
     ) -> None:
-        self.item, self.symbols, self.expressions, self.properties = item, symbols, expressions, properties
-        self.report, self.of_step = symbols.report, of_step
+        self.item, self.symbols, self.expressions, self.properties = item, expressions.symbols, expressions, properties
+        self.report, self.of_step = expressions.report, of_step
         self.lines = _Lines()
-        self.prefixes = prefixes(symbols.sort_names())
+        self.prefixes = prefixes(self.symbols.sort_names())
 
     def run(self) -> ir.InstanceDecl:
         for line in self.item.lines:
@@ -87,18 +78,18 @@ class _Instance:
         return ir.InstanceDecl(
             self.item.name.text,
             self.item.name.span,
-            tuple(lines.sizes.items()),
-            tuple(lines.quorums.items()),
-            tuple(lines.constants.items()),
-            tuple(lines.limits.items()),
-            tuple(lines.expected),
-            tuple(lines.only) if lines.only is not None else None,
-            lines.allow_deadlock,
-            lines.engine,
-            tuple(lines.constraints),
-            (lines.only or []).count(DEADLOCK) == lines.unnamed > 0,
-            lines.view,
-            lines.allow_unchecked_errors,
+            sizes=tuple(lines.sizes.items()),
+            quorums=tuple(lines.quorums.items()),
+            constants=tuple(lines.constants.items()),
+            limits=tuple(lines.limits.items()),
+            expected=tuple(lines.expected),
+            only=tuple(lines.only) if lines.only is not None else None,
+            allow_deadlock=lines.allow_deadlock,
+            engine=lines.engine,
+            constraints=tuple(lines.constraints),
+            implied_deadlock=lines.unnamed > 0 and (lines.only or []).count(DEADLOCK) == lines.unnamed,
+            view=lines.view,
+            allow_unchecked_errors=lines.allow_unchecked_errors,
         )
 
     def _line(self, line: s.InstanceLine) -> None:

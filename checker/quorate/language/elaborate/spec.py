@@ -133,7 +133,7 @@ class _Elaborator:
         self.taken = TakenFormulas(self.expressions, self.steps, draft)
         self.properties = Properties(file.items, self.symbols, self.expressions)
         self.proofs = Proofs(file.items, self.expressions, self.steps, self.properties)
-        self.partitions = Partitions(file.items, self.symbols, self.expressions, self.bodies)
+        self.partitions = Partitions(file.items, self.symbols, self.bodies)
         self.liveness = LivenessProperties(file.items, self.symbols, self.expressions, self.steps)
         self.start = InitialStates(self.symbols)
         self.refinements = Refinements(file.items, abstracts, self.symbols)
@@ -168,7 +168,7 @@ class _Elaborator:
         self.proofs.enter()
         self.liveness.enter()
         claims: list[ir.Property | ir.Liveness] = [*self.properties.declared, *self.liveness.declared]
-        instances = elaborate_instances(self.file.items, self.symbols, self.expressions, claims, self._scope_of_step)
+        instances = elaborate_instances(self.file.items, self.expressions, claims, self._scope_of_step)
         # last, because these steps change the links that any formula uses, also a constraint
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 
 from quorate.language import ir
@@ -31,24 +31,19 @@ def local(binder: ir.Binder, span: Span) -> ir.Expr:
 # --- binding ----------------------------------------------------------------------------------------
 
 
-def bind_all(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> tuple[Binders, Scope]:
+def bind_all(
+    ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope, *, keep_sequences: bool = False
+) -> tuple[Binders, Scope]:
     """The binders of the names in order, and the scope that contains them.
 
     An error in a domain is reported. Its names are then bound to an unknown value, and have no binders.
     """
-    return _bind_all(ex, bindings, scope, domain)
-
-
-def _bind_all(
-    ex: Expressions,
-    bindings: tuple[s.Binding, ...],
-    scope: Scope,
-    domain_of: Callable[[Expressions, s.DomainTree, Scope], tuple[t.Type, ir.Expr | None]],
-) -> tuple[Binders, Scope]:
     binders: list[ir.Binder] = []
     for binding in bindings:
         try:
-            type_, over = domain_of(ex, binding.domain, scope)
+            type_, over = _domain(ex, binding.domain, scope)
+            if over is not None and isinstance(over.type, t.Seq) and not keep_sequences:
+                over = positions.items(ex, over)
         except Failed:
             scope = poisoned(binding.names, scope)
             continue
@@ -99,7 +94,7 @@ class Iteration:
 
 def iteration(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> Iteration:
     """The names of a sum, a fold or a `send`. Raises Failed if one has an error."""
-    written, inner = _bind_all(ex, bindings, scope, _collection)
+    written, inner = bind_all(ex, bindings, scope, keep_sequences=True)
     if len(written) < sum(len(binding.names) for binding in bindings):
         raise Failed
     found = Iteration((), {}, written, inner)
@@ -193,14 +188,8 @@ def _parameter_type(ex: Expressions, tree: s.DomainTree) -> t.Type:
 # --- domains ----------------------------------------------------------------------------------------
 
 
-def domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
-    """The domain after `in`: the type of its elements, and the set or quorum. The latter is None for a whole type."""
-    type_, over = _collection(ex, tree, scope)
-    return type_, positions.items(ex, over) if over is not None and isinstance(over.type, t.Seq) else over
-
-
-def _collection(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
-    """Like `domain`, but a sequence stays a sequence."""
+def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
+    """The domain after `in`: the type of its elements, and the set, quorum or sequence, or None for a whole type."""
     match tree:
         case s.RangeType() if not (is_constant(ex, tree.low, scope) and is_constant(ex, tree.high, scope)):
             expr = _interval(ex, tree, scope)

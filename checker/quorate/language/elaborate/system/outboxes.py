@@ -70,9 +70,7 @@ class Outbox(Networking):
 
     def variables(self) -> list[ir.VariableDecl]:
         return [
-            ir.VariableDecl(
-                r.name, r.span, r.type, generated.blank(self.symbols, r.type, r.span), "queued", self.role.name
-            )
+            ir.VariableDecl(r.name, r.span, r.type, generated.blank(r.type, r.span), "queued", self.role.name)
             for r in self._reads()
         ]
 
@@ -127,9 +125,7 @@ class Outbox(Networking):
 
     def crash_effects(self, node: ir.Expr, span: Span) -> list[ir.Statement]:
         """The statements that drop all messages that wait in a node."""
-        return [
-            build.assign_at(r, node, generated.blank(self.symbols, build.at(r, node).type, span)) for r in self._reads()
-        ]
+        return [build.assign_at(r, node, generated.blank(build.at(r, node).type, span)) for r in self._reads()]
 
     # --- steps --------------------------------------------------------------------------------------
 
