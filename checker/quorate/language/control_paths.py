@@ -11,7 +11,6 @@ from dataclasses import field, replace
 from typing import TypeAlias, assert_never
 
 from quorate.bounds import Constraint, Limit
-from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.ir import (
     ActionDecl,
@@ -29,7 +28,6 @@ from quorate.language.ir import (
     Lift,
     Local,
     NoneValue,
-    Not,
     Old,
     Pick,
     Read,
@@ -270,7 +268,7 @@ class _Lowering:
         """A path that ends at a guard which is false by form, if something comes before that may be undefined."""
         if not at.items and not at.pending and not self.has_parameter_domains:
             return []
-        false = Const(False, type=ty.Bool(), span=span)
+        false = build.truth(False, span)
         return [((), replace(_with_item(self.settle(at), Guard(false, span, at.is_ghost)), written={}))]
 
     def choice(self, choice: Choice, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
@@ -280,7 +278,7 @@ class _Lowering:
             taken = self.guard(condition, condition.span, _with_branch(at, text, condition.span))
             if taken is not None:
                 ways.append((body + rest, taken))
-            negated = Not(condition, type=ty.Bool(), span=condition.span)
+            negated = build.not_(condition)
             skipped = self.guard(negated, condition.span, _with_branch(at, f"not ({text})", condition.span))
             if skipped is None:
                 return ways
@@ -305,8 +303,7 @@ class _Lowering:
         if binder.domain is not None:
             at, domain = self.value(binder.domain, at)
         fresh = replace(binder, uid=new_uid(), domain=domain)
-        local = Local(binder.name, fresh.uid, type=binder.type, span=binder.span)
-        at = replace(self.settle(at), names={**at.names, binder.uid: local})
+        at = replace(self.settle(at), names={**at.names, binder.uid: build.use(fresh)})
         condition = None
         if where is not None:
             at, condition = self.value(where, at)
@@ -380,7 +377,7 @@ class _Lowering:
             case _:
                 binder = Binder(name, value.type, None, value.span)
                 names.append(Define(binder, value, value.span, name in self.ghosts))
-                return Local(name, binder.uid, type=value.type, span=value.span)
+                return build.use(binder)
 
     def is_atom(self, value: Expr) -> bool:
         """Whether the value is cheap to duplicate and cannot fail."""

@@ -12,6 +12,7 @@ from functools import partial
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
+from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, children, free, freshened, reached, substitute, subterms
 
 _ALWAYS_DEFINED = groups.TOTAL | groups.CONTROL | groups.SENT | groups.IN_TRANSIT
@@ -113,9 +114,7 @@ class Analysis(Totality):
                 span = whole.span
                 if has_range(item, self.spec):  # `e` can have integers that the type does not have
                     one = ir.Binder("item", item, None, span)
-                    each = ir.Local(one.name, one.uid, type=item, span=span)
-                    inside = ir.Binary("in", each, whole, type=ty.Bool(), span=span)
-                    whole = ir.SetOf((one,), inside, each, type=whole.type, span=span)
+                    whole = replace(build.where(one, build.compare(build.use(one), "in", whole)), type=whole.type)
                 return replace(binder, domain=ir.Subsets(whole, type=ty.Set(binder.type), span=span))
             case _:
                 return binder

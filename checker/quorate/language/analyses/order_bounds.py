@@ -98,7 +98,7 @@ def false_past_the_end(formula: ir.Expr, analysis: Analysis) -> ir.Expr:
 def has_elements_after(element: ir.Expr, count: int) -> ir.Expr:
     """The condition that an order has at least `count` elements after this one."""
     later = ir.Binder("later", element.type, None, element.span)
-    is_later = ir.Binary("<", element, build.use(later), type=ty.Bool(), span=element.span)
+    is_later = build.compare(element, "<", build.use(later))
     more = [has_elements_after(build.use(later), count - 1)] if count > 1 else []
     return build.quantified("exists", (later,), build.all_of([is_later, *more]))
 

@@ -41,7 +41,7 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
     _, whole, key = target.steps[last]
     assert not isinstance(key, str)
     value = assignment_targets.rebuilt(replace(target, steps=target.steps[last + 1 :]), value)
-    types = {binder.uid: _key_type(target.steps[step][1]) for step, binder in keys.items()}
+    types = {binder.uid: build.key_type(target.steps[step][1]) for step, binder in keys.items()}
     tests = [test for binder in binders for test in _inside(binder, types[binder.uid])] + ([where] if where else [])
     if tests:
         value = ir.If(build.all_of(tests), value, build.at(whole, key), type=value.type, span=tree.span)
@@ -102,11 +102,6 @@ def _keys(
             ex.report.error("Q0408", "`forall` cannot assign the items of a sequence", written.span, hint)
         found[step] = binder
     return found
-
-
-def _key_type(whole: ir.Expr) -> t.Type:
-    assert isinstance(whole.type, t.Map)
-    return whole.type.key
 
 
 def _inside(binder: ir.Binder, keys: t.Type) -> list[ir.Expr]:

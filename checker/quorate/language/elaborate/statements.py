@@ -36,6 +36,7 @@ from quorate.language.elaborate.left_out import is_left_out
 from quorate.language.elaborate.role_hints import moving_out
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.disks import Disks
+from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -171,8 +172,7 @@ class Bodies:
             lambda: unshadowed(self.expressions, name, scope), lambda: self.expressions.value(tree, scope)
         )
         binder = ir.Binder(name.text, value.type, None, name.span)
-        use = ir.Local(type=value.type, span=name.span, name=name.text, uid=binder.uid)
-        return [ir.Let(binder, value, span)], self.symbols.bind(name, use, scope)
+        return [ir.Let(binder, value, span)], self.symbols.bind(name, build.use(binder), scope)
 
     def _pick(self, tree: s.PickStatement, scope: Scope, kind: BodyKind) -> tuple[list[ir.Statement], Scope]:
         self._guard(tree.span, kind, "pick")

@@ -67,6 +67,11 @@ def at(operand: ir.Expr, key: ir.Expr) -> ir.Expr:
     return ir.At(type=operand.type.value, span=operand.span, operand=operand, key=key)
 
 
+def key_type(operand: ir.Expr) -> t.Type:
+    assert isinstance(operand.type, t.Map)
+    return operand.type.key
+
+
 def with_at(operand: ir.Expr, key: ir.Expr, value: ir.Expr) -> ir.Expr:
     """A map with the value of one key replaced."""
     return ir.WithAt(type=operand.type, span=operand.span, operand=operand, key=key, value=value)

@@ -96,7 +96,7 @@ def constraints_of(action: ir.ActionDecl) -> list[ir.Within]:
 def _leaving(action: ir.ActionDecl) -> ir.ActionDecl:
     """The action with only the steps that lead out of a constraint."""
     if not (tests := constraints_of(action)):
-        never = ir.Require(ir.Const(False, type=t.Bool(), span=action.span), action.span)
+        never = ir.Require(build.truth(False, action.span), action.span)
         return replace(action, parameters=(), body=(never,), ghost_updates=(), fairness=None)
     first = action.body.index(tests[0])
     leaves = ir.Require(_not_all(tuple(test.condition for test in tests)), tests[0].span)

@@ -9,6 +9,7 @@ from functools import reduce
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.ir import build
 from quorate.language.passes.step_tests import if_changed
 from quorate.language.traverse import reached, statements, subterms
 from quorate.source import Span
@@ -47,7 +48,7 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, change
         if action.kind not in kinds and action.interrupts not in kinds:
             return action
         now = ir.Read(type=t.Int(), span=action.span, name=name)
-        few = ir.Binary(type=t.Bool(), span=action.span, operator="<", left=now, right=_integer(most, action.span))
+        few = build.compare(now, "<", _integer(most, action.span))
         more = ir.Binary(type=t.Int(), span=action.span, operator="+", left=now, right=_integer(1, action.span))
         bound = ir.Within(few, Limit(name, most), action.span)
         count = (bound, ir.Assign(name, more, action.span))
@@ -72,7 +73,7 @@ def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
         total = message_count(spec, action.span)
         if total is None or not names & _adds(action.body, spec):
             return action
-        few = ir.Binary(type=t.Bool(), span=action.span, operator="<=", left=total, right=_integer(most, action.span))
+        few = build.compare(total, "<=", _integer(most, action.span))
         bound = ir.Within(few, Limit("messages", most), action.span)
         if changes_only and may_exceed and action.fairness is not None:
             return replace(action, body=if_changed(spec, action, (bound,)))

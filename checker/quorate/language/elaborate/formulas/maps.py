@@ -74,7 +74,7 @@ def _type_of(ex: Expressions, whole: ir.Expr) -> t.Map:
 
 
 def _key(type_: t.Map, span: Span) -> ir.Binder:
-    return replace(ir.Binder("key", type_.key, None, span), sparse=True)
+    return ir.Binder("key", type_.key, None, span, sparse=True)
 
 
 def _at(whole: ir.Expr, key: ir.Binder) -> ir.Expr:

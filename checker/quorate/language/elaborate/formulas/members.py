@@ -11,6 +11,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.ranges import is_some
 from quorate.language.elaborate.context import Symbols, TypeName
 from quorate.language.elaborate.formulas.coercions import fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.sequence_bounds import resized
@@ -52,14 +53,10 @@ def _tag(symbols: Symbols, union: t.Type, case: str, at: ir.Expr) -> ir.Expr:
     return ir.Const([*of(symbols, union)].index(case), type=enum, span=at.span)
 
 
-def _is_present(option: ir.Expr) -> ir.Expr:
-    return build.compare(freshened(option), "!=", ir.NoneValue(type=option.type, span=option.span))
-
-
 def test(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
     """Whether a copy of the value is of this member. It is false for none."""
     if isinstance(value.type, t.Option):
-        return build.all_of([_is_present(value), test(symbols, build.unwrapped(value), case)])
+        return build.all_of([is_some(freshened(value)), test(symbols, build.unwrapped(value), case)])
     tag = _tag(symbols, value.type, case, value)
     return build.compare(ir.FieldOf(freshened(value), t.CASE, type=tag.type, span=value.span), "==", tag)
 
@@ -112,7 +109,7 @@ def _inside(symbols: Symbols, value: ir.Expr, wanted: t.Type, convert: _Conversi
             inner, nothing = convert(symbols, build.unwrapped(value), wanted), ir.NoneValue(type=type_, span=span)
             if isinstance(value, ir.NoneValue):
                 return inner and nothing
-            return inner and ir.If(_is_present(value), inner, nothing, type=type_, span=span)
+            return inner and ir.If(is_some(freshened(value)), inner, nothing, type=type_, span=span)
         case _, t.Option(item):
             inner = convert(symbols, value, item)
             return inner and lifted(inner, wanted)

@@ -9,20 +9,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Role, Symbols
 from quorate.language.elaborate.system.old_connections import Need, OldConnections
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.ir import build
-from quorate.language.traverse import renamed_body, statements
+from quorate.language.traverse import Body, renamed_body, statements
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
 MOST_SYNCS = 32  # in one step; procedures that call each other can multiply them
-
-Body: TypeAlias = tuple[ir.Statement, ...]
 
 
 @frozen

@@ -112,7 +112,7 @@ class Rewriting:
 
     def _key(self, expr: ir.At | ir.WithAt) -> ir.Expr:
         """The key with a check of its ranges, unless it is known to be in them."""
-        type_, key = _key_type(expr.operand), self.of(expr.key)
+        type_, key = build.key_type(expr.operand), self.of(expr.key)
         is_known = isinstance(key, ir.Local) and self._known.get(key.uid) == type_
         return key if is_known else self.operations.key(key, self.of(type_), expr.span)
 
@@ -120,7 +120,7 @@ class Rewriting:
         """The value of an update, which is evaluated after the check of the key."""
         before = self._known
         if isinstance(expr.key, ir.Local):
-            self._known = {**before, expr.key.uid: _key_type(expr.operand)}
+            self._known = {**before, expr.key.uid: build.key_type(expr.operand)}
         value, self._known = self.of(expr.value), before
         return value
 
@@ -131,7 +131,7 @@ class Rewriting:
         parameters = {procedure.name: procedure.parameters for procedure in spec.procedures}
         for part in everything(spec):
             if isinstance(part, ir.Binder) and part.domain and (source := self._keys_of(part.domain)):
-                known[part.uid] = _key_type(source)
+                known[part.uid] = build.key_type(source)
             elif isinstance(part, ir.Invoke):
                 for binder, argument in zip(parameters[part.procedure], part.arguments, strict=True):
                     given.setdefault(binder.uid, []).append(argument)
@@ -212,11 +212,6 @@ class Rewriting:
                 return at.operand if uid == key.uid and self._is_lookup(at, key) and is_default(absent) else None
             case _:
                 return None
-
-
-def _key_type(whole: ir.Expr) -> t.Type:
-    assert isinstance(whole.type, t.Map)
-    return whole.type.key
 
 
 def _both(first: list[ir.Expr] | None, second: list[ir.Expr] | None) -> list[ir.Expr] | None:
