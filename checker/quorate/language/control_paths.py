@@ -40,7 +40,7 @@ from quorate.language.ir import (
     build,
     new_uid,
 )
-from quorate.language.traverse import bottom_up, children, free, rebuild, subterms
+from quorate.language.traverse import bottom_up, children, expressions, free, rebuild, statements, subterms
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -195,7 +195,7 @@ class _Lowering:
         self.fallible_types = {v.name: has_range(v.type, spec) for v in spec.variables}
         self.ghosts = frozenset(v.name for v in spec.variables if v.kind == "ghost")
         # A bound can be evaluated after the step only if nothing that follows it can fail.
-        self.bounds_come_last = not any(map(self.may_fail, action.ghost_updates))
+        self.bounds_come_last = not any(map(self.may_fail, statements(action.ghost_updates)))
         self.has_parameter_domains = any(binder.domain is not None for binder in action.parameters)
 
     def run(self, body: tuple[Statement, ...], start: _Progress) -> tuple[_Progress, ...]:
@@ -245,17 +245,10 @@ class _Lowering:
         return self.bounds_come_last and is_same and self.analysis.total(bound)
 
     def may_fail(self, update: Statement) -> bool:
-        """Whether a ghost update may contain an undefined operation or a value out of range."""
-        match update:
-            case Assign(variable, value):
-                return self.fallible_types[variable] or not self.analysis.total(value)
-            case Choice(branches, otherwise):
-                inner = (*otherwise, *(each for _, body in branches for each in body))
-                return any(not self.analysis.total(test) for test, _ in branches) or any(map(self.may_fail, inner))
-            case Let(_, value):
-                return not self.analysis.total(value)
-            case _:
-                raise AssertionError("ghost updates neither choose nor guard")
+        """Whether a ghost update may have an undefined operation or a value out of range, outside of its branches."""
+        assert isinstance(update, Assign | Choice | Let), "ghost updates neither choose nor guard"
+        has_limits = isinstance(update, Assign) and self.fallible_types[update.variable]
+        return has_limits or not self.analysis.total(*expressions(update))
 
     def guard(self, condition: Expr, span: Span, at: _Progress) -> _Progress | None:
         """Adds a guard. Returns None if it is the constant false."""

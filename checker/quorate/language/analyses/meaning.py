@@ -15,7 +15,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
-from quorate.language.traverse import everything, expressions, free, map_branches
+from quorate.language.traverse import Body, everything, map_body, without_unused_names
 from quorate.source import Span
 
 _FOR_PROOFS = {"name", "span", "source", "bases", "proofs", "step_proofs", "rankings", "folded", "instances"}
@@ -56,7 +56,7 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
     unused: dict[tuple[type, str], object] = {(ir.Call, d.name): d for d in spec.definitions}
     unused |= {(ty.Record, r.name): r for r in spec.records} | {(ty.Enum, e.name): e for e in spec.enums}
     unused |= {(ir.Read, v.name): v for v in spec.variables if v.name in ghosts}
-    todo: list[object] = [*found.values(), *(_updates(action.ghost_updates, set(), set()) for action in spec.actions)]
+    todo: list[object] = [*found.values(), *(_updates(action.ghost_updates, set()) for action in spec.actions)]
     while todo:
         for part in everything(todo.pop()):
             if (key := (type(part), getattr(part, "name", ""))) in unused:
@@ -65,12 +65,12 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
                 if isinstance(used, ir.VariableDecl):
                     todo.append(start := tuple(formula for formula in of_ghosts if used.name in reads(formula)))
                     found[f"`{used.name}`"] += start
-                    todo += [_updates(action.ghost_updates, {used.name}, set()) for action in spec.actions]
+                    todo += [_updates(action.ghost_updates, {used.name}) for action in spec.actions]
     needed = {name for name in ghosts if (ir.Read, name) not in unused}
     return found | {
         f"`after {action.qualified}`": (action.parameters, updates)
         for action in spec.actions
-        if (updates := _updates(action.ghost_updates, needed, set()))
+        if (updates := _updates(action.ghost_updates, needed))
     }
 
 
@@ -85,19 +85,7 @@ def _is_true(formula: ir.Expr) -> bool:
             return isinstance(formula, ir.Const) and formula.value is True
 
 
-def _updates(body: tuple[ir.Statement, ...], ghosts: AbstractSet[str], used: set[int]) -> tuple[ir.Statement, ...]:
-    """The unnamed assertions, and the statements that compute these ghosts. `used` collects the names they need."""
-    kept: list[ir.Statement] = []
-    for statement in reversed(body):
-        match statement:
-            case ir.Assign(variable) if variable not in ghosts:
-                continue
-            case ir.Let(binder, value) if binder.uid not in used and not ir.is_assertion(value):
-                continue
-            case ir.Choice():
-                statement = map_branches(statement, lambda part: _updates(part, ghosts, used))
-                if not statement.otherwise and not any(part for _, part in statement.branches):
-                    continue
-        used.update(*map(free, expressions(statement)))
-        kept.append(statement)
-    return tuple(reversed(kept))
+def _updates(body: Body, ghosts: AbstractSet[str]) -> Body:
+    """The unnamed assertions, and the statements that compute these ghosts."""
+    own = map_body(body, lambda each: [] if isinstance(each, ir.Assign) and each.variable not in ghosts else [each])
+    return without_unused_names(own, ir.is_assertion)

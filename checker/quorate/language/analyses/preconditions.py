@@ -55,10 +55,8 @@ class Preconditions(ABC):
             case ir.If(condition=test, then=then, otherwise=other):
                 branches = (*given(test, self.conditions(then)), *given(build.not_(test), self.conditions(other)))
                 return (*self.conditions(test), *branches)
-            case ir.Quantified(binders=binders, where=where, body=body):
+            case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
                 return self._for_each(binders, where, body)
-            case ir.SetOf(binders=binders, where=where, item=item):
-                return self._for_each(binders, where, item)
             case ir.MapOf(binder=binder, body=body):
                 return self._for_each((binder,), None, body)
             case ir.Extreme(binder=binder, where=where, key=key):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from enum import Enum, auto
 from functools import cached_property
@@ -16,7 +16,15 @@ from quorate.language.analyses.liveness import formulas, watched_steps
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.traverse import expressions, free, map_body, map_branches, reached, statements
+from quorate.language.traverse import (
+    expressions,
+    free,
+    map_body,
+    map_branches,
+    statements,
+    without_unused_names,
+    written,
+)
 
 
 class HistoryErrors(Enum):
@@ -77,7 +85,7 @@ def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
         rest = map_body(action.ghost_updates, kept)
         if rest == action.ghost_updates:
             return action
-        return replace(action, ghost_updates=_needed(rest, set(), lambda value: not total(value)))
+        return replace(action, ghost_updates=without_unused_names(rest, lambda value: not total(value)))
 
     return replace(
         spec,
@@ -95,7 +103,7 @@ def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]
     def without(action: ir.ActionDecl) -> ir.ActionDecl:
         checked = history.errors is not HistoryErrors.OF_SENDS
         updates = history.without(action.ghost_updates, dropped, checked)
-        updates = _needed(updates, set(), lambda value: history.stays(value, checked))
+        updates = without_unused_names(updates, lambda value: history.stays(value, checked))
         return replace(action, body=history.without(action.body, dropped, True), ghost_updates=updates)
 
     open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
@@ -146,9 +154,8 @@ class _History:
         for action in spec.actions:
             if any(step.is_of(action) for step in watched) or (fair_runs and action.fairness is not None):
                 # it counts only if it changes something, which may be just the sent messages
-                self.read |= {p.variable for p in reached(spec, action.body) if isinstance(p, ir.Assign)} - self._copies
-            for binder in action.parameters:
-                self._choose(binder)
+                self.read |= written(spec, action) - self._copies
+            self.read.update(*(self._reads(each.domain) for each in action.parameters if each.domain is not None))
             self._collect(action.body, frozenset(), True)
             self._collect(action.ghost_updates, frozenset(), errors is HistoryErrors.ALL)
         for procedure in spec.procedures:
@@ -192,10 +199,6 @@ class _History:
         bound = (self.locals.get(uid, frozenset()) for uid in free(expr))
         return self._analysis.reads(expr).union(*bound)
 
-    def _choose(self, binder: ir.Binder) -> None:
-        if binder.domain is not None:
-            self.read |= self._reads(binder.domain)
-
     def _collect(self, body: Iterable[ir.Statement], conditions: frozenset[str], checked: bool) -> None:
         """Add the dependencies of a body. `conditions` has the variables in the conditions of enclosing branches."""
         for statement in body:
@@ -213,19 +216,12 @@ class _History:
                         self._evaluate(test if checked else None, tests)
                         self._collect(inner, tests, checked)
                     self._collect(otherwise, tests, checked)
-                case ir.Require(condition) | ir.Within(condition, _):
-                    self.read |= self._reads(condition) | conditions
+                case ir.Require() | ir.Within() | ir.Pick() | ir.Invoke():
+                    self.read |= conditions.union(*map(self._reads, expressions(statement)))
                 case ir.Let(binder, value):
                     self.locals[binder.uid] = self._reads(value)
                     is_claim = ir.is_assertion(value) and self.errors is not HistoryErrors.OF_SENDS
                     self._evaluate(value if checked or is_claim else None, conditions)
-                case ir.Pick(binder, where):
-                    self._choose(binder)
-                    self.read |= conditions
-                    if where is not None:
-                        self.read |= self._reads(where)
-                case ir.Invoke(_, arguments):
-                    self.read |= conditions.union(*map(self._reads, arguments))
                 case _:
                     assert_never(statement)
 
@@ -266,35 +262,6 @@ class _History:
                 case _:
                     kept.append(statement)
         return tuple(kept)
-
-
-def _needed(
-    updates: tuple[ir.Statement, ...], used: set[int], stays: Callable[[ir.Expr], bool]
-) -> tuple[ir.Statement, ...]:
-    """Ghost updates without the names that no later one uses, unless their value `stays`.
-
-    `used` collects the names that these updates use.
-    """
-    kept: list[ir.Statement] = []
-    for update in reversed(updates):
-        match update:
-            case ir.Let(binder, value) if binder.uid in used or stays(value):
-                used |= free(value)
-                kept.append(update)
-            case ir.Assign(_, value):
-                used |= free(value)
-                kept.append(update)
-            case ir.Choice(branches, otherwise, span):
-                rest = _needed(otherwise, used, stays)
-                inner = tuple((test, _needed(body, used, stays)) for test, body in branches)
-                if rest or any(body or stays(test) for test, body in inner):
-                    used.update(*(free(test) for test, _ in branches))
-                    kept.append(ir.Choice(inner, rest, span))
-            case ir.Let():
-                pass
-            case _:
-                raise TypeError(f"`{type(update).__name__}` is not a ghost update")
-    return tuple(reversed(kept))
 
 
 def _copies(spec: ir.Spec) -> frozenset[str]:
