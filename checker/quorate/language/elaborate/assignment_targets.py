@@ -10,7 +10,7 @@ from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, Failed, Reads, Role, Scope
+from quorate.language.elaborate.context import Broken, Failed, Reads, Scope
 from quorate.language.elaborate.formulas import name_resolution, unions
 from quorate.language.elaborate.formulas.coercions import brief, value_of
 from quorate.language.elaborate.formulas.collections import not_indexable
@@ -77,7 +77,7 @@ def _variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> Assig
         note = ("it is bound here", bound.span)
         hint = "only state variables can be assigned; bind a new name with `let`"
         ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
-    symbol = ex.symbols.lookup(word, scope.role)
+    symbol = ex.symbols.resolve(word, scope.role)
     match symbol:
         case ir.VariableDecl():
             if symbol.role is not None:
@@ -89,14 +89,15 @@ def _variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> Assig
             return AssignmentTarget(
                 symbol, symbol.type, ir.Read(type=value_of(symbol.type), span=word.span, name=symbol.name)
             )
-        case Broken():
-            raise Failed
         case None:
             name_resolution.unknown(ex, word, "name", scope)
         case _:
-            note = ("it is declared here", symbol.span)
-            message = f"`{word.text}` cannot be assigned to"
-            ex.report.error("Q0408", message, word.span, "only state variables can be assigned", note)
+            _report_no_variable(ex, word, symbol.span)
+
+
+def _report_no_variable(ex: Expressions, word: s.Word, declared: Span) -> NoReturn:
+    hint, note = "only state variables can be assigned", ("it is declared here", declared)
+    ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
 
 
 def _assignable(ex: Expressions, decl: ir.VariableDecl, span: Span, after: bool) -> None:
@@ -127,26 +128,16 @@ def _field_of_node(
     assert isinstance(node.type, t.Sort | t.Order)
     role = ex.symbols.roles[node.type.name]
     decl = name_resolution.role_member(ex, role, word)
-    match decl:
-        case ir.VariableDecl():
-            pass
-        case Broken():
-            raise Failed
-        case _:
-            note = ("it is declared here", decl.span)
-            ex.report.error(
-                "Q0408", f"`{word.text}` cannot be assigned to", word.span, "only state variables can be assigned", note
-            )
+    if isinstance(decl, Broken):
+        raise Failed
+    if not isinstance(decl, ir.VariableDecl):
+        _report_no_variable(ex, word, decl.span)
     if not name_resolution.is_self(node, role, scope):
         if scope.role is not None and not after:
-            _not_own(ex, span, role)
+            hint = f"send a message that `{role.name}` handles, or move this action out of the role"
+            ex.report.error("Q0401", "a node cannot change another node's state", span, hint)
         scope.reads.mark("nodes", span)
     return _at_node(ex, span, decl, node, after)
-
-
-def _not_own(ex: Expressions, span: Span, role: Role) -> NoReturn:
-    hint = f"send a message that `{role.name}` handles, or move this action out of the role"
-    ex.report.error("Q0401", "a node cannot change another node's state", span, hint)
 
 
 def _at_node(ex: Expressions, span: Span, decl: ir.VariableDecl, node: ir.Expr, after: bool) -> AssignmentTarget:

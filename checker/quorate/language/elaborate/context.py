@@ -5,7 +5,7 @@ All mutable state of elaboration is here. It is discarded when the `Spec` is com
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
@@ -83,6 +83,16 @@ class Diagnostics:
                 second()
             raise
         return left, second()
+
+    def each(self, function: Callable[[A], B], parts: Sequence[A]) -> tuple[B, ...]:
+        """The result for each part. All parts report their errors before Failed is raised."""
+        found: list[B] = []
+        for part in parts:
+            with self.recovering():
+                found.append(function(part))
+        if len(found) < len(parts):
+            raise Failed
+        return tuple(found)
 
 
 @frozen
@@ -236,7 +246,8 @@ class Broken:
 NodeType = t.Sort | t.Order
 """The type of a node that sends or receives."""
 Member = ir.VariableDecl | Definition | Procedure | Broken
-Symbol = TypeName | EnumValue | ir.ConstantDecl | ir.MessageDecl | Member
+ValidSymbol = TypeName | EnumValue | ir.ConstantDecl | ir.MessageDecl | ir.VariableDecl | Definition | Procedure
+Symbol = ValidSymbol | Broken
 
 MAX_HINTS = 50  # unknown names for which a similar name is searched, which takes time in large files
 MAX_DEPTH = 100  # nesting of operations and statements, including those of definitions and procedures in use
@@ -420,6 +431,12 @@ class Symbols:
         symbol = self.names.get(word.text)
         if symbol is not None:
             self.uses.record(word)
+        return symbol
+
+    def resolve(self, word: s.Word | s.Name, role: Role | None = None) -> ValidSymbol | None:
+        """Like `lookup`, but raises Failed if the declaration has an error."""
+        if isinstance(symbol := self.lookup(word, role), Broken):
+            raise Failed
         return symbol
 
     def member(self, word: s.Word | s.Name, role: Role) -> Member | None:

@@ -75,7 +75,7 @@ class Declarations:
                     if declare(name, Broken(name.span)):
                         self.aliases[name.text] = item
                 case s.RecordItem(_, name) | s.TypeItem(_, name):
-                    self._not_built_in(name)
+                    self.reject_built_in(name)
                     declare(name, TypeName(t.Record(name.text), name.span))
                 case s.MessageItem(_, name):
                     declare(name, TypeName(t.Message(name.text), name.span))
@@ -90,7 +90,7 @@ class Declarations:
             self.symbols.enums[enum] = ir.EnumDecl(enum, name.span, tuple(value.text for value in item.values))
         for position, value in enumerate(item.values):
             if item.fields and item.fields[position]:
-                self._not_built_in(value)
+                self.reject_built_in(value)
             self.symbols.declare(value, EnumValue(type_, position, value.span))
 
     def _plain_aliases(self) -> None:
@@ -107,7 +107,7 @@ class Declarations:
             type_ = type_of(self.expressions, item.members[0])
             self.symbols.names[item.name.text] = TypeName(type_, item.name.span, alias=True)
 
-    def _not_built_in(self, name: s.Word) -> None:
+    def reject_built_in(self, name: s.Word) -> None:
         if name.text in BUILTIN_FUNCTIONS:
             message = f"`{name.text}` is a built-in function and cannot be declared"
             self.symbols.report.add("Q0204", message, name.span, "choose another name")

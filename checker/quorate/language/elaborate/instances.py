@@ -171,7 +171,7 @@ class _Instance:
 
     def _setting(self, line: s.Setting) -> None:
         name, value = line.name, line.value
-        symbol = self.symbols.lookup(name)
+        symbol = self.symbols.resolve(name)
         match symbol:
             case TypeName(t.Sort() | t.Order(), alias=False):
                 self._once(name)
@@ -192,8 +192,6 @@ class _Instance:
             case ir.ConstantDecl():
                 self._once(name)
                 self.lines.constants[name.text] = self._given(value, symbol.type)
-            case Broken():
-                raise Failed
             case None if name.text in LIMITS:
                 self.report.error(
                     "Q0210", f"`{name.text}` is a limit, which needs `<=`", name.span, f"write `{name.text} <= 1`"

@@ -253,7 +253,7 @@ class LivenessProperties:
 
     def _strong(self, line: s.ByStrongLine, scope: Scope) -> ir.StrongStep:
         own = replace(scope, reads=Reads())
-        action = self.steps.actions[self.steps.position(line.step, "by strong")]
+        action = self.steps.actions[self.steps.find(line.step, "by strong", self.steps.positions)]
         source = self._named(line.source)
         parameters = action.parameters
         if len(line.arguments) != len(parameters):
@@ -290,7 +290,7 @@ class LivenessProperties:
                         for name, fairness in patterns.fair_choice(item, next(numbers)):
                             found[name] = self.steps.fairness.added(found[name], fairness)
                     case s.FairItem(_, _, target):
-                        action = self._fair(item, found.get(full_name(target)), [*found])
+                        action = self._fair(item, self.steps.find(target, "fair", found))
                         found[action.qualified] = action
                     case s.LivenessItem(_, _, lines):
                         for step in (line.step for line in lines if isinstance(line, s.AssumingNoLine)):
@@ -315,11 +315,8 @@ class LivenessProperties:
             replace(clause, taken=patterns.taken(*self._taken[clause.span])) if clause.span in self._taken else clause
         )
 
-    def _fair(self, item: s.FairItem, action: ir.ActionDecl | None, known: Sequence[str]) -> ir.ActionDecl:
+    def _fair(self, item: s.FairItem, action: ir.ActionDecl) -> ir.ActionDecl:
         report, span = self.symbols.report, item.target[0].span.to(item.target[-1].span)
-        if action is None:
-            self.steps.unknown(item.target, "fair", known)
-        self.symbols.uses.step(item.target)
         self.steps.fairness.may_be_fair(action, span)
         self.steps.fairness.only_once(action, span)
         scope = parameter_scope(self.expressions, action, item.names, item.span)

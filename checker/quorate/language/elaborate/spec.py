@@ -29,7 +29,6 @@ from quorate.language.elaborate.declarations import Declarations
 from quorate.language.elaborate.every_step import with_updates
 from quorate.language.elaborate.formulas import name_resolution
 from quorate.language.elaborate.formulas.binders import self_binder
-from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.elements import with_elements
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.typing_rules import typed
@@ -306,9 +305,7 @@ class _Elaborator:
                 except Failed:
                     return Broken(word.span)
             case s.DefineItem():
-                if word.text in BUILTIN_FUNCTIONS:
-                    message = f"`{word.text}` is a built-in function and cannot be declared"
-                    self.report.add("Q0204", message, word.span, "choose another name")
+                self.declarations.reject_built_in(word)
                 return Definition(qualified, item, role, word.span)
             case s.ActionItem():
                 return Procedure(qualified, item, role, word.span)

@@ -12,7 +12,6 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language.elaborate import assertions, assignment_targets, forall_statements
 from quorate.language.elaborate.context import (
-    Broken,
     Definition,
     Failed,
     NeedsType,
@@ -235,12 +234,10 @@ class Bodies:
 
     def _called(self, name: s.Word, scope: Scope) -> Procedure:
         own = scope.role.members if scope.role is not None else {}
-        symbol = self.symbols.lookup(name, scope.role)
+        symbol = self.symbols.resolve(name, scope.role)
         match symbol:
             case Procedure():
                 return symbol
-            case Broken():
-                raise Failed
             case None:
                 procedures = [n for n, known in {**self.symbols.names, **own}.items() if isinstance(known, Procedure)]
                 owner = next((r for r in self.symbols.roles.values() if name.text in r.members), None)

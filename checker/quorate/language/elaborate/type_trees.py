@@ -8,7 +8,7 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, Diagnostics, Failed, Scope, Symbols, TypeName
+from quorate.language.elaborate.context import Diagnostics, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -27,14 +27,13 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
     """The type of this name, which may be a kind of messages."""
     if word.text in BUILTIN_TYPES:
         return BUILTIN_TYPES[word.text]
-    symbol = symbols.lookup(word)
+    symbol = symbols.resolve(word)
+    any_type = "use a sort, order, enum, record or quorum, `Bool` or `Int`"
     match symbol:
         case TypeName(type_):
             return type_
         case ir.MessageDecl(name):
             return t.Message(name)
-        case Broken():
-            raise Failed
         case None if word.text in _ARITY:
             form, _ = _ARITY[word.text]
             symbols.report.error("Q0205", f"`{word.text}` needs type arguments", word.span, f"write `{form}`")
@@ -43,12 +42,10 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
             symbols.report.error("Q0205", f"unknown type `{word.text}`", word.span, hint)
         case None:
             types = [name for name, known in symbols.names.items() if isinstance(known, TypeName)]
-            otherwise = "use a sort, order, enum, record or quorum, `Bool` or `Int`"
-            symbols.unknown(word, "type", [*types, *BUILTIN_TYPES, *_ARITY], "Q0205", otherwise)
+            symbols.unknown(word, "type", [*types, *BUILTIN_TYPES, *_ARITY], "Q0205", any_type)
         case _:
             note = ("it is declared here", symbol.span)
-            hint = "use a sort, order, enum, record or quorum, `Bool` or `Int`"
-            symbols.report.error("Q0205", f"`{word.text}` is not a type", word.span, hint, note)
+            symbols.report.error("Q0205", f"`{word.text}` is not a type", word.span, any_type, note)
 
 
 def _resolve(ex: Expressions, tree: s.TypeTree, scope: Scope) -> t.Type:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import NoReturn, TypeAlias, TypeVar
+from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -21,7 +21,6 @@ from quorate.language.syntax import tree as s
 from quorate.language.traverse import everything
 from quorate.source import Span
 
-_Part = TypeVar("_Part")
 _Mapped: TypeAlias = (
     ir.SortDecl | ir.OrderDecl | ir.QuorumDecl | ir.EnumDecl | ir.RecordDecl | ir.ConstantDecl | ir.VariableDecl
 )
@@ -56,24 +55,15 @@ class RefinementMapping:
         enums = (each for each in spec.enums if t.Enum(each.name) not in cases)
         sorts: list[_Mapped] = [*spec.sorts, *spec.orders]
         types: list[_Mapped] = [*spec.records, *enums, *spec.constants]
-        self._each(self._line, self.item.lines)
-        self._each(self._declaration, sorts)
-        self._each(self._declaration, spec.quorums)
-        self._each(self._meets, spec.quorums)
+        self.report.each(self._line, self.item.lines)
+        self.report.each(self._declaration, sorts)
+        self.report.each(self._declaration, spec.quorums)
+        self.report.each(self._meets, spec.quorums)
         needs = {d.name: [getattr(part, "name", "") for part in everything(d) if part is not d] for d in types}
         by_name = {d.name: d for d in types}
         for name in ordered({name: [n for n in named if n in needs and n != name] for name, named in needs.items()})[0]:
             self._declaration(by_name[name])
-        self._each(self._declaration, spec.variables)
-
-    def _each(self, enter: Callable[[_Part], None], parts: Sequence[_Part]) -> None:
-        done = 0
-        for part in parts:
-            with self.report.recovering():
-                enter(part)
-                done += 1
-        if done < len(parts):
-            raise Failed
+        self.report.each(self._declaration, spec.variables)
 
     def _line(self, line: s.MappingLine) -> None:
         spec, word = self.abstract, s.Word(line.target[0].span.to(line.target[-1].span), target(line))

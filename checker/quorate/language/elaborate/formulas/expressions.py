@@ -59,13 +59,7 @@ class Expressions:
 
     def checks(self, pairs: Sequence[tuple[s.ExprTree, t.Type]], scope: Scope, *notes: Note) -> tuple[ir.Expr, ...]:
         """Each expression converted to its wanted type. All are checked before Failed is raised."""
-        found: list[ir.Expr] = []
-        for tree, wanted in pairs:
-            with self.report.recovering():
-                found.append(self.check(tree, wanted, scope, *notes))
-        if len(found) < len(pairs):
-            raise Failed
-        return tuple(found)
+        return self.report.each(lambda pair: self.check(pair[0], pair[1], scope, *notes), pairs)
 
     def unmatched(self, arguments: Sequence[s.ExprTree], scope: Scope) -> None:
         """Resolve the names in arguments whose number is wrong, and report their own errors."""

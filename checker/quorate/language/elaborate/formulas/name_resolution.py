@@ -82,7 +82,7 @@ def _zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
 
 def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     text, span = tree.text, tree.span
-    symbol = ex.symbols.lookup(tree)
+    symbol = ex.symbols.resolve(tree)
     match symbol:
         case EnumValue(t.Record()):
             return _case(ex, span, s.Word(span, text), symbol, (), scope)
@@ -96,8 +96,6 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             return ir.Read(type=value_of(symbol.type), span=span, name=text)
         case Definition():
             return call(ex, span, symbol, (), scope, node=None)
-        case Broken():
-            raise Failed
         case TypeName(type_, single=True) if not isinstance(plain(wanted), t.Set) and (
             wanted is not None or ex.symbols.is_node(tree)
         ):

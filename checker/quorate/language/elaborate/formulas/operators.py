@@ -245,12 +245,8 @@ def comparison(ex: Expressions, tree: s.Comparison, scope: Scope) -> ir.Expr:
     inner = scope if len(operators) == 1 else ex.doubled(scope, tree.span)
     if tree.is_range and (value := _of_union(ex, operands[1], inner)) is not None:
         return _union_in_range(ex, tree, value, inner)
-    links: list[ir.Expr] = []
-    for left, operator, right in zip(operands, operators, operands[1:], strict=False):
-        with ex.report.recovering():
-            links.append(_compare(ex, left, operator, right, inner))
-    if len(links) < len(operators):
-        raise Failed
+    chain = [*zip(operands, operators, operands[1:], strict=False)]
+    links = list(ex.report.each(lambda link: _compare(ex, *link, inner), chain))
     if tree.is_range and isinstance(first := links[0], ir.Binary):
         low, item = first.left, first.right
         if not ex.symbols.total(low) and not ex.symbols.total(item):  # their order matters

@@ -85,7 +85,7 @@ class Proofs:
     def _step(self, item: s.ProofItem, goal: ir.Property | None) -> tuple[ir.ActionDecl | None, tuple[ir.Expr, ...]]:
         """The step that the proof is about, and the formulas to prove. An `assert` has its own step."""
         is_one = bool(item.step) and item.step[0].text != s.EVERY_STEP
-        named = self.steps.actions[self.steps.position(item.step, "by")] if is_one else None
+        named = self.steps.actions[self.steps.find(item.step, "by", self.steps.positions)] if is_one else None
         if goal is None or goal.asserted is None:
             return named, goal.clauses if goal else ()
         for each in statements(self.steps.after_any):

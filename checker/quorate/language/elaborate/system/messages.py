@@ -5,12 +5,13 @@ The module `network` translates them to operations on the state of the network.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols, TypeName
+from quorate.language.elaborate.context import Failed, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -27,12 +28,10 @@ from quorate.source import Span, replacing
 
 def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
     """The declaration of the messages of this name."""
-    symbol = ex.symbols.lookup(word)
+    symbol = ex.symbols.resolve(word)
     match symbol:
         case ir.MessageDecl():
             return symbol
-        case Broken():
-            raise Failed
         case None:
             hint = f"declare it: `message {word.text}(…)`"
             if word.text in ("crash", "recover", "recovery", "reboot"):
@@ -118,9 +117,8 @@ def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
 
 def _pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) -> tuple[ir.Expr | None, ...]:
     """The value that a pattern requires for each field of the message, or None."""
-    if tree.arguments is not None and len(tree.arguments) != len(decl.fields):
-        ex.unmatched(tree.arguments, scope)
-        arity(ex, decl, len(tree.arguments), tree.span)
+    if tree.arguments is not None:
+        _check_arity(ex, decl, tree.arguments, scope, tree.span)
     ends: tuple[tuple[s.ExprTree | None, t.Type | None, Side], ...] = (
         (tree.sender, decl.sender, "from"),
         (tree.receiver, decl.receiver, "to"),
@@ -128,11 +126,10 @@ def _pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) 
     for end_tree, type_, end in ends:
         if end_tree is not None and type_ is None:
             no_end(ex, decl, end, end_tree.span)
-    wanted = [*(type_ for _, type_ in decl.fields), *(type_ for _, type_, _ in ends if type_ is not None)]
     given: list[s.ExprTree | None] = [*(tree.arguments or (None,) * len(decl.fields))]
     given += [end_tree for end_tree, type_, _ in ends if type_ is not None]
-    constrained = [(a, type_) for a, type_ in zip(given, wanted, strict=True) if _has_value(a)]
-    values = iter(ex.checks([(a, type_) for a, type_ in constrained if a is not None], scope))
+    constrained = [(a, type_) for a, (_, type_) in zip(given, decl.layout, strict=True) if a and _has_value(a)]
+    values = iter(ex.checks(constrained, scope))
     return tuple(next(values) if _has_value(a) else None for a in given)
 
 
@@ -182,9 +179,7 @@ def send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list[ir.Statem
         what = "`to each` binds only one name, the receiver"
         binder, inner = binders.bind_one(ex, tree.each, scope, what)
         each = Each(binder, ex.optional(tree.where, inner))
-    if len(tree.arguments) != len(decl.fields):
-        ex.unmatched(tree.arguments, inner)
-        arity(ex, decl, len(tree.arguments), tree.span)
+    _check_arity(ex, decl, tree.arguments, inner, tree.span)
     pairs = zip(tree.arguments, (type_ for _, type_ in decl.fields), strict=True)
     values, ends = ex.report.both(
         lambda: ex.checks(list(pairs), inner), lambda: _ends(ex, tree, decl, scope, inner, each)
@@ -292,9 +287,11 @@ def no_end(ex: Expressions, decl: ir.MessageDecl, end: Side, span: Span) -> NoRe
     ex.report.error("Q0410", f"`{decl.name}` has no {who}", span, hint, _here(decl))
 
 
-def arity(ex: Expressions, decl: ir.MessageDecl, given: int, span: Span) -> NoReturn:
+def _check_arity(ex: Expressions, decl: ir.MessageDecl, given: Sequence[s.ExprTree], scope: Scope, span: Span) -> None:
     """Report a wrong number of arguments."""
-    ex.arity(decl.name, [name for name, _ in decl.fields], given, span, _here(decl))
+    if len(given) != len(decl.fields):
+        ex.unmatched(given, scope)
+        ex.arity(decl.name, [name for name, _ in decl.fields], len(given), span, _here(decl))
 
 
 def _here(decl: ir.MessageDecl) -> tuple[str, Span]:

@@ -11,7 +11,7 @@ from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.elaborate.context import RESERVED, Failed, Reads, Scope
 from quorate.language.elaborate.formulas.binders import bind_all, local
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.steps import Steps, full_name
+from quorate.language.elaborate.steps import Steps
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
@@ -75,10 +75,7 @@ class StepPatterns:
         return found
 
     def _action(self, pattern: s.StepPattern, keyword: str) -> ir.ActionDecl:
-        action = self.actions.get(full_name(pattern.target))
-        if action is None:
-            self.steps.unknown(pattern.target, keyword, self.actions)
-        self.ex.symbols.uses.step(pattern.target)
+        action = self.steps.find(pattern.target, keyword, self.actions)
         if pattern.arguments is not None and action.kind == "lose":  # its parameters differ in proofs
             message = f"`{action.qualified}` takes no arguments here"
             self.ex.report.error("Q0303", message, pattern.span, "delete the parentheses")
