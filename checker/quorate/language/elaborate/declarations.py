@@ -79,8 +79,6 @@ class Declarations:
                     declare(name, TypeName(t.Record(name.text), name.span))
                 case s.MessageItem(_, name):
                     declare(name, TypeName(t.Message(name.text), name.span))
-                case _:
-                    pass
 
     def _enum(self, item: s.EnumItem) -> None:
         name = item.name

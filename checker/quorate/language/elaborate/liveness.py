@@ -297,8 +297,6 @@ class LivenessProperties:
                             if full_name(step) not in {*found, *lost}:
                                 self.steps.unknown(step, "assuming no", [*found])
                             self.symbols.uses.step(step)
-                    case _:
-                        pass
         found = {name: self.steps.fairness.in_network(action) for name, action in found.items()}
         self._strongly_fair(found)
         for i, property_ in enumerate(self.declared):

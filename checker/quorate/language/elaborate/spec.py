@@ -242,8 +242,6 @@ class _Elaborator:
                     member = self._member(item, None)
                     if self.symbols.declare(item.name, member):
                         self._keep(member, item, None)
-                case _:
-                    pass
 
     def _roles(self) -> None:
         for item in self.file.items:
@@ -388,8 +386,6 @@ def _not_values(file: s.File) -> dict[str, str]:
                 found[name.text] = "an action"
             case s.PropertyItem(_, _, s.Word(_, text)) | s.LivenessItem(_, s.Word(_, text)):
                 found[text] = "a property"
-            case _:
-                pass
     return found
 
 

@@ -163,11 +163,8 @@ class _Refinement:
 
     def _image(self, variable: ir.VariableDecl) -> ir.DefinitionDecl:
         name, value = variable.name, self.mapping.images[variable.name]
-        type_ = t.erased(self._type(variable))
+        type_ = t.erased(self.translation.copy(variable.type))
         return ir.DefinitionDecl(within_refinement(self.name, name), self.mapping.place(name), (), type_, value)
-
-    def _type(self, variable: ir.VariableDecl) -> t.Type:
-        return self.translation.copy(variable.type)
 
     # --- steps
 

@@ -19,11 +19,8 @@ from quorate.source import Diagnostic, did_you_mean, most_similar, replacing
 def explain(failure: Failure) -> Diagnostic:
     """The diagnostic for a failure: a known mistake if one matches, otherwise what was expected."""
     mistakes = (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved)
-    for known in (_choose, _option, translated, *mistakes):
-        diagnostic = known(failure)
-        if diagnostic is not None:
-            return diagnostic
-    return _expectation(failure)
+    found = (known(failure) for known in (_choose, _option, translated, *mistakes))
+    return next(filter(None, found), None) or _expectation(failure)
 
 
 # --- known mistakes of layout and lines -------------------------------------------------------------
@@ -180,7 +177,7 @@ def _beginning(failure: Failure) -> Diagnostic | None:
     close = None
     if first.text == "state" and start == "member":
         hint = "declare fields of a role with `durable` or `volatile`"
-    elif (first.text == "durable" and start == "item") or (first.text == "volatile" and start == "item"):
+    elif first.text in ("durable", "volatile") and start == "item":
         hint = f"move `{first.text}` into a `role`, or declare the variable with `state`"
     elif first.text in _FOREIGN:
         hint = _FOREIGN[first.text] + _parameters_with_in(failure)

@@ -341,10 +341,8 @@ class Builder(Transformer[Any, Any]):
 
     # --- refinements --------------------------------------------------------------------------------
 
+    refinement = s.RefinementItem
     refinement_line = s.MappingLine
-
-    def refinement(self, span: Span, name: s.Word, abstract: s.Word, lines: Trees = ()) -> s.RefinementItem:
-        return s.RefinementItem(span, name, abstract, lines)
 
     def property_name(self, span: Span, *parts: s.Word) -> s.Word:
         return s.Word(span, ".".join(part.text for part in parts))

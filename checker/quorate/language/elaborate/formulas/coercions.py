@@ -48,9 +48,7 @@ def conversion(actual: t.Type, wanted: t.Type, text: str) -> str | None:
             return f"to test whether it has a value, write `{text} != none`"
         case t.Set() | t.Quorum(), t.Bool():
             return f"to test whether it has elements, write `{text} != {{}}`" if isinstance(actual, t.Set) else None
-        case t.Int(), t.Order(order):
-            return f"elements of the order `{order}` are not numbers: use `zero`, `.next` and `.prev`"
-        case t.Int(), t.Option(t.Order(order)):
+        case t.Int(), t.Order(order) | t.Option(t.Order(order)):
             return f"elements of the order `{order}` are not numbers: use `zero`, `.next` and `.prev`"
         case _, t.Set(item) if fits(actual, item):
             return f"for a set with this element, write `{{{text}}}`"

@@ -30,10 +30,7 @@ def subscript(ex: Expressions, span: Span, operand: s.ExprTree, key: s.ExprTree,
     """`m[k]`, `s[i]`"""
     base = members.as_kind(ex.symbols, ex.value(operand, scope), members.INDEXED)
     match base.type:
-        case t.Map(key_type, value):
-            position = ex.check(key, key_type, scope)
-            return ir.At(type=value_of(value), span=span, operand=base, key=position)
-        case t.Seq(index, item):
+        case t.Map(index, item) | t.Seq(index, item):
             position = ex.check(key, index, scope)
             return ir.At(type=value_of(item), span=span, operand=base, key=position)
         case _:
@@ -77,8 +74,7 @@ def suffix(ex: Expressions, tree: s.Suffix, scope: Scope, wanted: t.Type | None)
     return ir.Suffix(sequence, start, type=type_, span=tree.span)
 
 
-# --- comprehensions and literals
-# -----------------------------------------------------------------------------------------
+# --- comprehensions and literals ---------------------------------------------------------------------
 
 
 def set_of(ex: Expressions, tree: s.SetFilter | s.SetImage, scope: Scope, wanted: t.Type | None) -> ir.Expr:

@@ -119,15 +119,11 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
 def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | None) -> ir.Expr:
     """The name of a type as the set of its values."""
     if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
-        _only_a_type(ex, tree)
+        hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
+        ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
     enumerable(ex, type_, tree.span)
     each = ir.Binder("member", type_, None, tree.span)
     return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
-
-
-def _only_a_type(ex: Expressions, tree: s.Name) -> NoReturn:
-    hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
-    ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
 
 
 def _no_value(ex: Expressions, text: str, span: Span) -> NoReturn:
@@ -271,8 +267,6 @@ def no_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
             hint = f"declare fields in a `role {sort}`"
         case t.Map() | t.Seq():
             hint = "select an entry first: `…[k]`"
-        case _:
-            pass
     message = f"a value of type `{t.show(type_)}` has no field `{word.text}`"
     allowed = [name for name in ("next", "prev") if isinstance(type_, t.Order) and name != word.text]
     ex.symbols.not_among(word, Alternatives(allowed, owner=t.show(type_)), "Q0206", message, hint)
@@ -281,14 +275,9 @@ def no_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
 def fields_of(ex: Expressions, type_: t.Record | t.Message) -> tuple[tuple[str, t.Type], ...]:
     """The fields of a record or message, including `from` and `to`. Raises Failed if the declaration has an error."""
     known = ex.symbols.records if isinstance(type_, t.Record) else ex.symbols.messages
-    decl = known.get(type_.name)
-    match decl:
-        case None:
-            raise Failed
-        case ir.MessageDecl():
-            return decl.layout
-        case _:
-            return decl.fields
+    if (decl := known.get(type_.name)) is None:
+        raise Failed
+    return decl.layout if isinstance(decl, ir.MessageDecl) else decl.fields
 
 
 def field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word) -> ir.Expr:
@@ -362,7 +351,6 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
         return run(ex, collections.Use(span, word.text, arguments), scope, wanted)
     symbol = ex.symbols.lookup(word, scope.role)
     if word.text in scope.names:
-        symbol = None
         message = f"`{word.text}` is a bound name, which does not take arguments"
         ex.report.error("Q0304", message, word.span, f"to read a map or sequence, write `{word.text}[…]`")
     match symbol:

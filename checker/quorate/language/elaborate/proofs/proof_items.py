@@ -79,7 +79,7 @@ class Proofs:
 
     def _has_errors(self, p: ir.Property) -> bool:
         """Whether clauses of the property are missing because of an error."""
-        trees = (item for item in self.items if isinstance(item, s.PropertyItem) and item.name is not None)
+        trees = (item for item in self.items if isinstance(item, s.PropertyItem))
         return any(len(tree.clauses) != len(p.clauses) for tree in trees if tree.name and tree.name.text == p.name)
 
     def _step(self, item: s.ProofItem, goal: ir.Property | None) -> tuple[ir.ActionDecl | None, tuple[ir.Expr, ...]]:
