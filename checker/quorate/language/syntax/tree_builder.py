@@ -8,8 +8,8 @@ no keywords and no punctuation. A missing optional part is None. Methods check o
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import replace
-from typing import Any, TypeAlias
+from dataclasses import fields, replace
+from typing import Any, TypeAlias, cast
 
 from lark import Transformer, v_args
 
@@ -84,6 +84,12 @@ def _with_symbols(action: Callable[..., Any], _rule: str, symbols: list[ParsedSy
     return _reduced(action, symbols, *symbols)
 
 
+def _ending_in_list(tree: type[s.Tree]) -> Callable[..., s.Tree]:
+    """The method for a rule that ends in a repetition, whose parts become the last field of the tree."""
+    fixed, construct = len(fields(tree)) - 1, cast(Callable[..., s.Tree], tree)
+    return lambda _self, *parts: construct(*parts[:fixed], parts[fixed:])
+
+
 first_word = v_args(wrapper=_with_first_word)
 """For rules whose first word matters, such as `state` or `ghost`. Its text is passed before the parts after it."""
 
@@ -128,6 +134,7 @@ class Builder(Transformer[Any, Any]):
     order = s.OrderItem
     quorum = s.QuorumItem
     record = s.RecordItem
+    type_item = _ending_in_list(s.TypeItem)
     field = s.Parameter
     constant = s.ConstantItem
     variable = first_word(s.VariableItem)
@@ -135,6 +142,7 @@ class Builder(Transformer[Any, Any]):
     fault = s.FaultItem
     buffered = s.BufferedItem
     wait = s.WaitItem
+    role_guard = _ending_in_list(s.GuardItem)
     handler = s.HandlerItem
     property = terminal = first_word(s.PropertyItem)
 
@@ -157,9 +165,6 @@ class Builder(Transformer[Any, Any]):
             hint = "write `without proof except …` to inherit only these lemmas"
             raise SpecError([Diagnostic("Q0101", "`except` needs `without proof`", kept[0].span, hint)])
         return found
-
-    def type_item(self, span: Span, name: s.Word, *members: s.TypeTree) -> s.TypeItem:
-        return s.TypeItem(span, name, members)
 
     def enum(self, span: Span, name: s.Word, *cases: tuple[s.Word, Trees | None]) -> s.EnumItem:
         fields = tuple(own or () for _, own in cases)
@@ -222,9 +227,6 @@ class Builder(Transformer[Any, Any]):
             raise SpecError([Diagnostic("Q0423", "`extend` cannot change the fairness of a step", body[0].span, hint)])
         return s.ExtendItem(span, kind.text, name, names or (), body)
 
-    def role_guard(self, span: Span, condition: s.ExprTree, *exceptions: Words) -> s.GuardItem:
-        return s.GuardItem(span, condition, exceptions)
-
     @all_symbols
     def after_target(self, _span: Span, *symbols: Leaf) -> Words:
         return tuple(s.Word(leaf.span, leaf.text) for leaf in symbols if leaf.text != ".")
@@ -263,12 +265,11 @@ class Builder(Transformer[Any, Any]):
     assuming = s.AssumingLine
     assuming_no = s.AssumingNoLine
     assuming_recurring = s.AssumingRecurringLine
+    liveness = _ending_in_list(s.LivenessItem)
+    decreases = _ending_in_list(s.DecreasesLine)
     while_true = s.WhileLine
     least = s.LeastLine
     taken = s.Taken
-
-    def liveness(self, span: Span, name: s.Word, *lines: Any) -> s.LivenessItem:
-        return s.LivenessItem(span, name, lines)
 
     def leads_to(self, span: Span, premise: s.ExprTree, goal: s.ExprTree) -> s.TemporalClause:
         return s.TemporalClause(span, "leads to", premise, goal)
@@ -329,9 +330,6 @@ class Builder(Transformer[Any, Any]):
             induction=tuple(word for hint in hints for word in hint.induction),
         )
 
-    def decreases(self, span: Span, *sets: Any) -> s.DecreasesLine:
-        return s.DecreasesLine(span, sets)
-
     def choices(self, span: Span, *parts: Any) -> s.Choices:
         *bindings, condition = parts
         return s.Choices(span, tuple(bindings), condition)
@@ -351,25 +349,19 @@ class Builder(Transformer[Any, Any]):
 
     instance = s.InstanceItem
     map_entry = s.MapEntry
+    map_display = _ending_in_list(s.MapDisplay)
     quorum_of_size = s.QuorumOfSize
     limit = s.Limit
     check = s.CheckLine
     allow_deadlock = s.AllowDeadlock
     allow_unchecked_errors = s.AllowUncheckedErrors
     constraint = s.ConstraintLine
+    view = _ending_in_list(s.ViewLine)
+    view_without = _ending_in_list(s.ViewWithoutLine)
     engine = s.EngineLine
-
-    def view_without(self, span: Span, *variables: s.ExprTree) -> s.ViewWithoutLine:
-        return s.ViewWithoutLine(span, variables)
-
-    def view(self, span: Span, *values: s.ExprTree) -> s.ViewLine:
-        return s.ViewLine(span, values)
 
     def check_without_lemmas(self, span: Span) -> s.CheckLine:
         return s.CheckLine(span, ())
-
-    def map_display(self, span: Span, *entries: s.MapEntry) -> s.MapDisplay:
-        return s.MapDisplay(span, entries)
 
     def setting(self, span: Span, name: s.Word, *values: s.ExprTree) -> s.Setting | s.QuorumListed:
         members = tuple(_set_of_names(value) for value in values)
@@ -497,6 +489,8 @@ class Builder(Transformer[Any, Any]):
     quantifier = first_word(s.Quantifier)
     extremum = first_word(s.Extremum)
     set_filter = s.SetFilter
+    set_display = _ending_in_list(s.SetDisplay)
+    seq_display = _ending_in_list(s.SeqDisplay)
     set_image = s.SetImage
     map_image = s.MapImage
     seq_image = s.SeqImage
@@ -536,12 +530,6 @@ class Builder(Transformer[Any, Any]):
     @all_symbols
     def comparator(self, _span: Span, *words: Leaf) -> str:
         return " ".join(word.text for word in words)
-
-    def set_display(self, span: Span, *items: s.ExprTree) -> s.SetDisplay:
-        return s.SetDisplay(span, items)
-
-    def seq_display(self, span: Span, *items: s.ExprTree) -> s.SeqDisplay:
-        return s.SeqDisplay(span, items)
 
     @first_word
     def sent(
