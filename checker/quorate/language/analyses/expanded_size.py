@@ -72,11 +72,10 @@ class _Sizes:
     def measure(self) -> None:
         for record in self.spec.records:
             self.record(record.name)
-        for type_, span in [(d.type, d.span) for d in self.spec.variables] + [
-            (c.type, c.span) for c in self.spec.constants
-        ]:
-            if self.sets(type_) > MOST_SETS:
-                self.too_nested(span)
+        stored: list[ir.VariableDecl | ir.ConstantDecl] = [*self.spec.variables, *self.spec.constants]
+        for decl in stored:
+            if self.sets(decl.type) > MOST_SETS:
+                self.too_nested(decl.span)
         for definition in self.spec.definitions:
             self.definition(definition.name)
         for procedure in self.spec.procedures:
@@ -181,11 +180,8 @@ class _Sizes:
 
     def statement(self, statement: ir.Statement, known: dict[int | str, int]) -> tuple[int, int]:
         match statement:
-            case ir.Assign(variable, value):
-                known[variable] = self.written_out(value, known)
-                return self.uses(value).total(), 1
-            case ir.Let(binder, value):
-                known[binder.uid] = self.written_out(value, known)
+            case ir.Assign(target, value) | ir.Let(ir.Binder(uid=target), value):
+                known[target] = self.written_out(value, known)
                 return self.uses(value).total(), 1
             case ir.Require(value) | ir.Within(value):
                 return self.as_is(value, known), 1

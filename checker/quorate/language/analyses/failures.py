@@ -52,8 +52,8 @@ def _is_strict(analysis: Analysis, expr: ir.Expr) -> bool:
     match expr:
         case ir.Binary(operator="union" | "intersect" | "minus" | "+" | "-"):
             return True
-        case ir.At(operand) | ir.WithAt(operand):
-            return isinstance(operand.type, t.Map) and not has_range(operand.type.key, analysis.spec)
+        case ir.At() | ir.WithAt():
+            return analysis.total_root(expr)
         case _:
             return isinstance(expr, _STRICT)
 

@@ -83,13 +83,10 @@ def inhabited(type_: t.Type, spec: ir.Spec, span: Span) -> tuple[ir.Expr, ...]:
         case t.Map(key, item):
             x = ir.Binder("x", key, None, span)
             return tuple(build.quantified("forall", (x,), formula) for formula in of([item]))
-        case t.Record():
-            decl = next(each for each in spec.records if each.name == type_.name)
-            if not isinstance(decl, ir.UnionDecl):
-                return of(field for _, field in decl.fields)
+        case t.Record() if decl := t.union(spec, type_):
             cases = [of(field for _, field in layout) for layout in decl.cases]
             return (build.any_of([*map(build.all_of, cases)]),) if all(cases) else ()
-        case t.Message():
+        case t.Record() | t.Message():
             return of(t.component_types(type_, spec))
         case t.Option() | t.Set() | t.Bag() | t.Queue():
             return ()

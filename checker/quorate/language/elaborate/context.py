@@ -499,6 +499,10 @@ class Scope:
         return replace(self, names={**self.names, name: BoundName(expr, span)})
 
     @property
+    def members(self) -> dict[str, Member]:
+        return {} if self.role is None else self.role.members
+
+    @property
     def node(self) -> ir.Expr:
         """The node `self` of a body in a role."""
         expr = self.names["self"].expr

@@ -256,12 +256,11 @@ class _Elaborator:
             role = Role(item.name.text, symbol.type, item)
             self.symbols.roles[role.name] = role
             for tree in item.members:
-                if isinstance(tree, s.VariableItem | s.DefineItem) or (
-                    isinstance(tree, s.ActionItem) and tree.kind == "procedure"
-                ):
-                    self._enter(role, tree)
-                elif isinstance(tree, s.FaultItem):
-                    self._fault(role, tree)
+                match tree:
+                    case s.VariableItem() | s.DefineItem() | s.ActionItem(_, "procedure"):
+                        self._enter(role, tree)
+                    case s.FaultItem():
+                        self._fault(role, tree)
             Disks(self.symbols).enter(role)
             Outbox(self.symbols, role).enter(self.file.items)
 

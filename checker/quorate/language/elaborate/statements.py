@@ -233,13 +233,12 @@ class Bodies:
         return ir.Invoke(decl.name, (*node, *self.expressions.checks(pairs, scope, note)), span)
 
     def _called(self, name: s.Word, scope: Scope) -> Procedure:
-        own = scope.role.members if scope.role is not None else {}
         symbol = self.symbols.resolve(name, scope.role)
         match symbol:
             case Procedure():
                 return symbol
             case None:
-                procedures = [n for n, known in {**self.symbols.names, **own}.items() if isinstance(known, Procedure)]
+                procedures = [n for n, it in (self.symbols.names | scope.members).items() if isinstance(it, Procedure)]
                 owner = next((r for r in self.symbols.roles.values() if name.text in r.members), None)
                 hint = f"declare it: `procedure {name.text}`"
                 if name.text in self.symbols.not_values:

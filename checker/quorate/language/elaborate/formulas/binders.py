@@ -133,16 +133,9 @@ def unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
     """Report a bound name that is reserved or shadows another one."""
     if ex.symbols.reserved(word):
         raise Failed
-    if word.text in scope.names:
-        first = scope.names[word.text].span
-    elif word.text in ex.symbols.names:
-        first = ex.symbols.names[word.text].span
-    elif scope.role is not None and word.text in scope.role.members:
-        first = scope.role.members[word.text].span
-    else:
-        return
-    note = ("it is declared here", first)
-    ex.report.error("Q0203", f"`{word.text}` is already declared", word.span, "choose another name", note)
+    if first := scope.names.get(word.text) or ex.symbols.names.get(word.text) or scope.members.get(word.text):
+        note = ("it is declared here", first.span)
+        ex.report.error("Q0203", f"`{word.text}` is already declared", word.span, "choose another name", note)
 
 
 def self_binder(role: Role | None, scope: Scope) -> tuple[Binders, Scope]:
@@ -199,8 +192,7 @@ def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, 
         case s.Name(span, text) if text not in scope.names and (text in BUILTIN_TYPES or _is_type(ex, text)):
             type_ = named_type(ex.symbols, s.Word(span, text))
         case s.Name(span, text) if not _is_known(ex, text, scope):
-            own = scope.role.members if scope.role is not None else {}
-            near = [*scope.names, *own, *ex.symbols.names, *BUILTIN_TYPES]
+            near = [*scope.names, *scope.members, *ex.symbols.names, *BUILTIN_TYPES]
             ex.symbols.unknown(s.Word(span, text), "type or set", near, "Q0201")
         case _:
             expr = members.as_kind(ex.symbols, ex.value(tree, scope), members.SETS | t.Seq)
@@ -224,8 +216,7 @@ def _is_type(ex: Expressions, name: str) -> bool:
 
 
 def _is_known(ex: Expressions, name: str, scope: Scope) -> bool:
-    own = scope.role.members if scope.role is not None else {}
-    return name in scope.names or name in own or name in ex.symbols.names or name in RESERVED
+    return name in scope.names or name in scope.members or name in ex.symbols.names or name in RESERVED
 
 
 def enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:

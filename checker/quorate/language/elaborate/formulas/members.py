@@ -62,7 +62,8 @@ def test(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
 
 
 def content(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
-    """The value as one of this member."""
+    """The value, which can be in an option, as one of this member."""
+    value = build.unwrapped(value) if isinstance(value.type, t.Option) else value
     members = of(symbols, value.type)
     if isinstance(value, ir.Construct) and isinstance(own := value.fields[1 + [*members].index(case)], ir.Lift):
         return own.operand

@@ -147,8 +147,7 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         otherwise = "elements have names only in instances: use a quantifier, or declare a constant"
         if word.span.source.host is not None:
             otherwise = quantifier_hint(word.span.source, sorts, symbols.names)
-    own = scope.role.members if scope.role is not None else {}
-    of_role = [n for n, known in own.items() if not isinstance(known, Procedure)]
+    of_role = [n for n, known in scope.members.items() if not isinstance(known, Procedure)]
     if what == "name":
         values = EnumValue | ir.ConstantDecl | ir.VariableDecl | Definition
         near = [*scope.names, *(n for n, known in symbols.names.items() if isinstance(known, values))]
@@ -244,9 +243,7 @@ def _moved(ex: Expressions, role: Role, word: s.Word, scope: Scope, node: ir.Exp
     """
     if word.text != "moved" or word.text in role.members or not Rounds(ex.symbols).exist:
         return None
-    scope.reads.mark("state", word.span)
-    if not is_self(node, role, scope):
-        scope.reads.mark("nodes", word.span)
+    _mark_read(node, role, scope, word.span)
     return Rounds(ex.symbols).has_moved(role, node)
 
 
@@ -315,14 +312,18 @@ def is_self(node: ir.Expr, role: Role | None, scope: Scope) -> bool:
     return role is not None and scope.role is role and isinstance(node, ir.Local) and node.name == "self"
 
 
+def _mark_read(node: ir.Expr, role: Role, scope: Scope, span: Span) -> None:
+    scope.reads.mark("state", span)
+    if not is_self(node, role, scope):
+        scope.reads.mark("nodes", span)
+
+
 def _member(ex: Expressions, word: s.Word, span: Span, symbol: Member, scope: Scope, node: ir.Expr) -> ir.Expr:
     """The field of a node, or the value of a definition without parameters."""
     match symbol:
         case ir.VariableDecl():
             assert isinstance(symbol.type, t.Map) and symbol.role is not None
-            scope.reads.mark("state", span)
-            if not is_self(node, ex.symbols.roles[symbol.role], scope):
-                scope.reads.mark("nodes", span)
+            _mark_read(node, ex.symbols.roles[symbol.role], scope, span)
             if symbol.kind == "ghost":
                 scope.reads.mark("ghost", span)
             whole = ir.Read(type=symbol.type, span=span, name=symbol.name)
@@ -398,8 +399,7 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
 
 def _built_in(ex: Expressions, name: str, scope: Scope) -> collections.Function | None:
     """The built-in function with this name. A variable `head` does not hide `head(s)`, but a definition does."""
-    own = scope.role.members if scope.role is not None else {}
-    match own.get(name) or ex.symbols.names.get(name):
+    match scope.members.get(name) or ex.symbols.names.get(name):
         case Definition() | TypeName(t.Record()) | EnumValue(t.Record()) | Broken():
             return collections.BUILTIN_FUNCTIONS.get(name)
         case _:
@@ -436,9 +436,7 @@ def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     if word.text == "reaches" and word.text not in role.members:
         return reaches(ex, tree.span, node, tree.arguments, scope)
     if word.text == "queued" and word.text not in role.members:
-        scope.reads.mark("state", tree.span)
-        if not is_self(node, role, scope):
-            scope.reads.mark("nodes", tree.span)
+        _mark_read(node, role, scope, tree.span)
         return messages.queued(ex, tree.span, node, tree.arguments)
     symbol = role_member(ex, role, word)
     match symbol:

@@ -265,7 +265,7 @@ def _of_union(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr | None
 def _union_in_range(ex: Expressions, tree: s.Comparison, value: ir.Expr, scope: Scope) -> ir.Expr:
     """`u in low..high`. It is false for the members that are not numbers."""
     case = members.of_kind(ex.symbols, plain(value.type), members.NUMBERS) or ex.mismatch(value, "Int")
-    number = members.content(ex.symbols, build.unwrapped(value) if isinstance(value.type, t.Option) else value, case)
+    number = members.content(ex.symbols, value, case)
     low, high = ex.checks([(bound, number.type) for bound in tree.operands[::2]], scope)
     within = build.compare(low, "<=", number), build.compare(freshened(number), "<=", high)
     return ir.And((members.test(ex.symbols, value, case), *within), type=t.Bool(), span=tree.span)
@@ -352,9 +352,7 @@ def _contains(ex: Expressions, span: Span, left: s.ExprTree, container: ir.Expr,
     if not isinstance(wanted, t.Option):
         for case, member in members.of(ex.symbols, plain(item.type)).items():
             if fits(member, wanted):
-                own = members.content(
-                    ex.symbols, build.unwrapped(item) if isinstance(item.type, t.Option) else item, case
-                )
+                own = members.content(ex.symbols, item, case)
                 tests = members.test(ex.symbols, item, case), _has_item(ex, span, container, own)
                 return ir.And(tests, type=t.Bool(), span=span)
     if (both := members.joined(ex.symbols, wanted, item.type)) is not None:

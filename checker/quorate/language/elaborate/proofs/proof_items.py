@@ -88,13 +88,10 @@ class Proofs:
         named = self.steps.actions[self.steps.find(item.step, "by", self.steps.positions)] if is_one else None
         if goal is None or goal.asserted is None:
             return named, goal.clauses if goal else ()
-        for each in statements(self.steps.after_any):
-            if isinstance(each, ir.Assign) and each.variable == goal.asserted:
-                return named, (each.value,)
-        for action in self.steps.actions:
-            for each in statements(action.ghost_updates):
+        for action, updates in [(named, self.steps.after_any), *((a, a.ghost_updates) for a in self.steps.actions)]:
+            for each in statements(updates):
                 if isinstance(each, ir.Assign) and each.variable == goal.asserted:
-                    if named not in (None, action):
+                    if action is not None and named not in (None, action):
                         message = f"`{goal.name}` is asserted after `{action.qualified}`, not after this step"
                         span = item.step[0].span.to(item.step[-1].span)
                         self.symbols.report.error("Q0427", message, span, f"write `by {action.qualified}`")
