@@ -75,13 +75,13 @@ class _Sizes:
         stored: list[ir.VariableDecl | ir.ConstantDecl] = [*self.spec.variables, *self.spec.constants]
         for decl in stored:
             if self.sets(decl.type) > MOST_SETS:
-                self.too_nested(decl.span)
+                self.report_nesting(decl.span)
         for definition in self.spec.definitions:
             self.definition(definition.name)
         for procedure in self.spec.procedures:
-            self.body(procedure.name, procedure.body, procedure.span)
+            self.measure_body(procedure.name, procedure.body, procedure.span)
         for action in self.spec.actions:
-            self.body(action.qualified, (*action.body, *action.ghost_updates), action.span)
+            self.measure_body(action.qualified, (*action.body, *action.ghost_updates), action.span)
         for property_ in self.spec.properties:
             for clause in property_.clauses:
                 if self.uses(clause).total() > self.most:
@@ -126,7 +126,7 @@ class _Sizes:
                 return self.expanded(self.uses(body), [(binder, value)])
             case _:
                 if isinstance(expr, ir.SetLiteral | ir.SetOf) and self.sets(expr.type) == MOST_SETS + 1:
-                    self.too_nested(expr.span)
+                    self.report_nesting(expr.span)
                 uses = _ONE.copy()
                 for part in children(expr):
                     uses.update(self.uses(part))
@@ -155,7 +155,7 @@ class _Sizes:
 
     # --- statements
 
-    def body(self, name: str, statements: tuple[ir.Statement, ...], span: Span) -> None:
+    def measure_body(self, name: str, statements: tuple[ir.Statement, ...], span: Span) -> None:
         try:
             _, paths = self.block(statements, {})
         except _TooLarge:
@@ -215,7 +215,7 @@ class _Sizes:
             return self.nested[name]
         return isinstance(type_, t.Set) + max(map(self.sets, t.component_types(type_)), default=0)
 
-    def too_nested(self, span: Span) -> None:
+    def report_nesting(self, span: Span) -> None:
         message = f"sets are nested more than {MOST_SETS} deep"
         self.problems.append(Diagnostic("Q0417", message, span, "use one set of records instead of inner sets"))
 

@@ -28,7 +28,7 @@ def check(name: s.Word | None, condition: ir.Expr, span: Span) -> ir.Let:
     return ir.Let(ir.Binder("asserted", t.Bool(), None, span), ir.Unwrap(result, title, type=t.Bool(), span=span), span)
 
 
-def never_disable(symbols: Symbols, spec: ir.Spec) -> None:
+def report_disabling(symbols: Symbols, spec: ir.Spec) -> None:
     """Report the assertions that could disable their step, because they pass the end of an order."""
     bodies = [action.body for action in spec.actions] + [procedure.body for procedure in spec.procedures]
     lines = (line for body in bodies for line in statements(body))

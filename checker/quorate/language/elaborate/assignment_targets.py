@@ -82,7 +82,7 @@ def _variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> Assig
         case ir.VariableDecl():
             if symbol.role is not None:
                 return _at_node(ex, word.span, symbol, scope.node, after)
-            _assignable(ex, symbol, word.span, after)
+            _check_assignable(ex, symbol, word.span, after)
             scope.reads.mark("state", word.span)
             if symbol.kind == "state":
                 scope.reads.mark("shared", word.span)
@@ -100,7 +100,7 @@ def _report_no_variable(ex: Expressions, word: s.Word, declared: Span) -> NoRetu
     ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
 
 
-def _assignable(ex: Expressions, decl: ir.VariableDecl, span: Span, after: bool) -> None:
+def _check_assignable(ex: Expressions, decl: ir.VariableDecl, span: Span, after: bool) -> None:
     note = ("it is declared here", decl.span)
     short = decl.short_name
     if decl.kind == "fault":
@@ -141,7 +141,7 @@ def _field_of_node(
 
 
 def _at_node(ex: Expressions, span: Span, decl: ir.VariableDecl, node: ir.Expr, after: bool) -> AssignmentTarget:
-    _assignable(ex, decl, span, after)
+    _check_assignable(ex, decl, span, after)
     assert isinstance(decl.type, t.Map)
     whole = ir.Read(type=decl.type, span=span, name=decl.name)
     here = ir.At(type=value_of(decl.type.value), span=span, operand=whole, key=node)

@@ -373,7 +373,7 @@ class Symbols:
 
     def declare(self, word: s.Word, symbol: Symbol) -> bool:
         """Add a top-level name, and return whether it was added. A second declaration is reported and ignored."""
-        if self.reserved(word) or self._counts(word):
+        if self.reserved(word) or self._report_counter(word):
             self.names.setdefault(word.text, Broken(word.span))
             return False
         if (old := self.names.get(word.text)) is not None:
@@ -389,7 +389,7 @@ class Symbols:
             self.report.add("Q0204", message, word.span, "choose another name")
         return word.text in RESERVED
 
-    def _counts(self, word: s.Word) -> bool:
+    def _report_counter(self, word: s.Word) -> bool:
         """Report the name of a variable that instances add, and return whether it is one."""
         if word.text in COUNTERS:
             message = f"`{word.text}` is the name of a limit of instances and cannot be declared"

@@ -18,7 +18,7 @@ from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system.network_lines import enter_networks
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
-from quorate.language.elaborate.type_trees import expanded, named_type, storable, type_of
+from quorate.language.elaborate.type_trees import check_storable, expanded, named_type, type_of
 from quorate.language.elaborate.type_unions import enter_union
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -41,23 +41,23 @@ class Declarations:
     def enter(self) -> None:
         """Enter sorts, orders and enums first, then the declarations that use them."""
         self.symbols.abbreviations = {i.name.text: i.body for i in self._of(s.DefineItem) if not i.parameters}
-        self._names()
-        self._single_roles()
-        self._roles_have_sorts()
-        self._plain_aliases()
+        self._enter_names()
+        self._enter_single_roles()
+        self._check_sorts_of_roles()
+        self._enter_plain_aliases()
         for item in self._of(s.QuorumItem):
-            self._quorum(item)
-        self._constants()
-        self._records()
-        self._messages()
-        self._network()
+            self._enter_quorum(item)
+        self._enter_constants()
+        self._enter_records()
+        self._enter_messages()
+        self._enter_network()
 
     def _of(self, kind: type[_I]) -> Iterator[_I]:
         return (item for item in self.items if isinstance(item, kind))
 
     # --- types --------------------------------------------------------------------------------------
 
-    def _names(self) -> None:
+    def _enter_names(self) -> None:
         declare = self.symbols.declare
         for item in self.items:
             match item:
@@ -68,7 +68,7 @@ class Declarations:
                     if declare(name, TypeName(t.Order(name.text), name.span)):
                         self.symbols.orders[name.text] = ir.OrderDecl(name.text, name.span, from_zero)
                 case s.EnumItem():
-                    self._enum(item)
+                    self._enter_enum(item)
                 case s.QuorumItem(_, name):
                     declare(name, TypeName(t.Quorum(name.text), name.span))
                 case s.TypeItem(_, name, (_,)):
@@ -80,7 +80,7 @@ class Declarations:
                 case s.MessageItem(_, name):
                     declare(name, TypeName(t.Message(name.text), name.span))
 
-    def _enum(self, item: s.EnumItem) -> None:
+    def _enter_enum(self, item: s.EnumItem) -> None:
         name = item.name
         type_ = t.Record(name.text) if item.fields else t.Enum(name.text)
         if self.symbols.declare(name, TypeName(type_, name.span)):
@@ -91,15 +91,15 @@ class Declarations:
                 self.reject_built_in(value)
             self.symbols.declare(value, EnumValue(type_, position, value.span))
 
-    def _plain_aliases(self) -> None:
+    def _enter_plain_aliases(self) -> None:
         """Enter the aliases that are only another name, which quorums can use. The others may need constants."""
         trees = {name: item.members[0] for name, item in self.aliases.items()}
         others = {name: [tree.name] for name, tree in trees.items() if isinstance(tree, s.NamedType)}
         for name in ordered(others)[0]:
             if isinstance(self.symbols.names.get(others[name][0]), TypeName):
-                self._alias(self.aliases[name])
+                self._enter_alias(self.aliases[name])
 
-    def _alias(self, item: s.TypeItem) -> None:
+    def _enter_alias(self, item: s.TypeItem) -> None:
         self._break(item.name)
         with self.symbols.report.recovering():
             type_ = type_of(self.expressions, item.members[0])
@@ -113,7 +113,7 @@ class Declarations:
     def _break(self, name: s.Word) -> None:
         self.symbols.names[name.text] = Broken(name.span)
 
-    def _single_roles(self) -> None:
+    def _enter_single_roles(self) -> None:
         """Give each single role a sort with one element. The sort can be declared too, as in a base."""
         for name in (item.name for item in self._of(s.RoleItem) if item.single):
             match self.symbols.names.get(name.text):
@@ -128,7 +128,7 @@ class Declarations:
                     if self.symbols.declare(name, TypeName(t.Sort(name.text), name.span, single=True)):
                         self.sorts.append(ir.SortDecl(name.text, name.span, single=True))
 
-    def _roles_have_sorts(self) -> None:
+    def _check_sorts_of_roles(self) -> None:
         """Report roles without a sort, and add one, so that the rest of the file can be checked."""
         for item in self._of(s.RoleItem):
             name = item.name
@@ -145,7 +145,7 @@ class Declarations:
             if symbol is None:
                 self.symbols.names[name.text] = TypeName(t.Sort(name.text), name.span)
 
-    def _quorum(self, item: s.QuorumItem) -> None:
+    def _enter_quorum(self, item: s.QuorumItem) -> None:
         report, name = self.symbols.report, item.name
         if self._entered(name) != t.Quorum(name.text) or name.text in self.symbols.quorums:
             return
@@ -178,7 +178,7 @@ class Declarations:
 
     # --- constants ----------------------------------------------------------------------------------
 
-    def _constants(self) -> None:
+    def _enter_constants(self) -> None:
         """Enter each constant and alias after those that its type depends on."""
         items: dict[str, s.ConstantItem] = {}
         for item in self._of(s.ConstantItem):
@@ -203,18 +203,18 @@ class Declarations:
                 self.symbols.declare(item.name, Broken(item.name.span))
         for name in order:
             if name in items:
-                self._constant(items[name])
+                self._enter_constant(items[name])
             else:
-                self._alias(self.aliases[name])
+                self._enter_alias(self.aliases[name])
         places = {name: place for place, name in enumerate(items)}
         self.constants.sort(key=lambda c: places[c.name])
 
-    def _constant(self, item: s.ConstantItem) -> None:
+    def _enter_constant(self, item: s.ConstantItem) -> None:
         name = item.name
         try:
             type_ = type_of(self.expressions, item.type)
             if not isinstance(type_, t.Int):
-                storable(self.symbols.report, type_, item.type.span, f"the constant `{name.text}`")
+                check_storable(self.symbols.report, type_, item.type.span, f"the constant `{name.text}`")
         except Failed:
             self.symbols.declare(name, Broken(name.span))
             return
@@ -224,7 +224,7 @@ class Declarations:
 
     # --- records ------------------------------------------------------------------------------------
 
-    def _records(self) -> None:
+    def _enter_records(self) -> None:
         items = [i for i in self._of(s.RecordItem) if self._entered(i.name) == t.Record(i.name.text)]
         for item in items:
             name = item.name
@@ -242,13 +242,13 @@ class Declarations:
                 self.symbols.records[union.name.text] = self._union(union)
             except Failed:
                 self._break(union.name)
-        self._unions_of_types()
-        self._recursive_records()
+        self._enter_unions_of_types()
+        self._report_recursive_records()
         for alias in self.aliases.values():
             if (type_ := self._entered(alias.name)) and not _contained(type_) <= self.symbols.records.keys():
                 self._break(alias.name)
 
-    def _unions_of_types(self) -> None:
+    def _enter_unions_of_types(self) -> None:
         items = [i for i in self._of(s.TypeItem) if self._entered(i.name) == t.Record(i.name.text)]
         for item in items:
             try:
@@ -281,13 +281,13 @@ class Declarations:
                 continue
             with self.symbols.report.recovering():
                 type_ = type_of(self.expressions, parameter.type)
-                storable(self.symbols.report, type_, parameter.type.span, f"{what}, field `{name.text}`,")
+                check_storable(self.symbols.report, type_, parameter.type.span, f"{what}, field `{name.text}`,")
                 fields[name.text] = (type_, name.span)
         if len(fields) < len(parameters):
             raise Failed
         return tuple((name, type_) for name, (type_, _) in fields.items())
 
-    def _recursive_records(self) -> None:
+    def _report_recursive_records(self) -> None:
         """Report records that contain themselves, and mark them and all records that contain them as broken."""
         records = self.symbols.records
         inside = {name: {c for _, type_ in decl.fields for c in _contained(type_)} for name, decl in records.items()}
@@ -305,15 +305,15 @@ class Declarations:
 
     # --- messages -----------------------------------------------------------------------------------
 
-    def _messages(self) -> None:
+    def _enter_messages(self) -> None:
         for item in self._of(s.MessageItem):
             if self._entered(item.name) == t.Message(item.name.text):
                 try:
-                    self._message(item)
+                    self._enter_message(item)
                 except Failed:
                     self._break(item.name)
 
-    def _message(self, item: s.MessageItem) -> None:
+    def _enter_message(self, item: s.MessageItem) -> None:
         report = self.symbols.report
         for word in (parameter.name for parameter in item.fields):
             if word.text in ("from", "to"):
@@ -338,7 +338,7 @@ class Declarations:
 
     # --- the network --------------------------------------------------------------------------------
 
-    def _network(self) -> None:
+    def _enter_network(self) -> None:
         symbols = self.symbols
         handlers = [m for role in self._of(s.RoleItem) for m in role.members if isinstance(m, s.HandlerItem)]
         symbols.handled = frozenset(h.message.text for h in handlers)

@@ -46,7 +46,7 @@ class StepFairness:
         declared = action.fairness or ir.Fairness("weak", None, network.span or action.span)
         return replace(action, fairness=replace(declared, strength="strong"))
 
-    def may_be_fair(self, action: ir.ActionDecl, span: Span) -> None:
+    def check_may_be_fair(self, action: ir.ActionDecl, span: Span) -> None:
         """Report a step to which a line at `span` cannot give fairness."""
         if action.kind in ("crash", "stop", "lie", "lose", "partition"):
             hint = "delete the line: a fault may happen, but never has to"
@@ -57,7 +57,7 @@ class StepFairness:
         first, *more = sorted((*action.fairness_conditions, fairness), key=lambda each: each.choice is not None)
         return replace(action, fairness=replace(first, more=tuple(more)))
 
-    def only_once(self, action: ir.ActionDecl, span: Span) -> None:
+    def check_only_once(self, action: ir.ActionDecl, span: Span) -> None:
         """Report a step that has a fairness of its own already."""
         if action.fairness is not None and action.is_fair_alone:
             note = ("it is declared here", action.fairness.span)

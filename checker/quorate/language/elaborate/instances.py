@@ -72,8 +72,8 @@ class _Instance:
     def run(self) -> ir.InstanceDecl:
         for line in self.item.lines:
             with self.report.recovering():
-                self._line(line)
-        self._consistent()
+                self._enter_line(line)
+        self._check_expectations()
         lines = self.lines
         return ir.InstanceDecl(
             self.item.name.text,
@@ -92,22 +92,22 @@ class _Instance:
             allow_unchecked_errors=lines.allow_unchecked_errors,
         )
 
-    def _line(self, line: s.InstanceLine) -> None:
+    def _enter_line(self, line: s.InstanceLine) -> None:
         lines = self.lines
         match line:
             case s.Setting():
-                self._setting(line)
+                self._enter_setting(line)
             case s.QuorumOfSize(span, name):
                 match self.symbols.lookup(name):
                     case ir.ConstantDecl(type=t.Set(item)):
-                        self._once(name)
+                        self._check_once(name)
                         lines.constants[name.text] = self._of_size(line, item)
                     case ir.ConstantDecl(type=other):
-                        self._no_value(span, other)
+                        self._reject(span, other)
                     case _:
                         lines.quorums[name.text] = self._of_size(line, self._quorum(name).of)
             case s.QuorumListed():
-                self._listed(line)
+                self._enter_listed(line)
             case s.Limit(_, name, value):
                 if name.text not in LIMITS:
                     hint = "use `crashes`, `timeouts`, `partitions` or `messages`"
@@ -116,7 +116,7 @@ class _Instance:
                     self.symbols.not_among(
                         name, Alternatives(LIMITS), "Q0210", f"`{name.text}` is not a limit of an instance", hint
                     )
-                self._once(name)
+                self._check_once(name)
                 lines.limits[name.text] = value
             case s.ExpectLine():
                 lines.expected.append(self._expect(line))
@@ -134,12 +134,12 @@ class _Instance:
             case s.AllowUncheckedErrors():
                 lines.allow_unchecked_errors = True
             case s.EngineLine(span, name):
-                self._once(s.Word(span, "engine"))
+                self._check_once(s.Word(span, "engine"))
                 lines.engine = self._engine(name)
             case s.ConstraintLine(_, condition):
                 lines.constraints.append(self._constraint(condition))
             case s.ViewLine() | s.ViewWithoutLine():
-                self._once(s.Word(line.span, "view"), "is written")
+                self._check_once(s.Word(line.span, "view"), "is written")
                 lines.view = view(line, self.expressions)
             case _:
                 assert_never(line)
@@ -160,7 +160,7 @@ class _Instance:
             self.report.error("Q0404", "a constraint cannot depend on ghost state", ghost.at, hint, *ghost.notes)
         return replace(found, span=tree.span)
 
-    def _once(self, word: s.Word, said: str = "is set") -> None:
+    def _check_once(self, word: s.Word, said: str = "is set") -> None:
         """Report a second line for the same name. `said` describes the line in the message."""
         if (first := self.lines.places.get(word.text + said)) is not None:
             note = ("the first one is here", first)
@@ -169,12 +169,12 @@ class _Instance:
 
     # --- sizes, quorums and constants ---------------------------------------------------------------
 
-    def _setting(self, line: s.Setting) -> None:
+    def _enter_setting(self, line: s.Setting) -> None:
         name, value = line.name, line.value
         symbol = self.symbols.resolve(name)
         match symbol:
             case TypeName(t.Sort() | t.Order(), alias=False):
-                self._once(name)
+                self._check_once(name)
                 if not isinstance(value, s.Number) or value.value == 0:
                     message = f"the size of `{name.text}` must be a number greater than 0"
                     self.report.error("Q0212", message, value.span, f"write, for example, `{name.text} = 3`")
@@ -190,7 +190,7 @@ class _Instance:
                     self.report.error("Q0212", f"`{value.span.text}` is not a family of quorums", value.span, hint)
                 self.lines.quorums[name.text] = ir.Majorities()
             case ir.ConstantDecl():
-                self._once(name)
+                self._check_once(name)
                 self.lines.constants[name.text] = self._given(value, symbol.type)
             case None if name.text in LIMITS:
                 self.report.error(
@@ -210,7 +210,7 @@ class _Instance:
             raise Failed
         if word.text not in self.symbols.quorums:
             self.symbols.unknown(word, "quorum", list(self.symbols.quorums), "Q0210")
-        self._once(word)
+        self._check_once(word)
         return self.symbols.quorums[word.text]
 
     def _of_size(self, line: s.QuorumOfSize, item: t.Type) -> ir.OfSize:
@@ -220,7 +220,7 @@ class _Instance:
         self.symbols.lookup(line.of)
         return ir.OfSize(constant_integer(self.expressions, line.size, Scope(), f"the size of `{line.name.text}`"))
 
-    def _listed(self, line: s.QuorumListed) -> None:
+    def _enter_listed(self, line: s.QuorumListed) -> None:
         """Sets of elements: the quorums of a family, or the value of a constant."""
         name = line.name
         symbol = self.symbols.lookup(name)
@@ -228,7 +228,7 @@ class _Instance:
         if symbol is not None and not family and len(line.members) == 1:
             items = tuple(_as_written(word) for word in line.members[0])
             braces = items[0].span.to(items[-1].span)
-            self._setting(s.Setting(line.span, name, s.SetDisplay(braces, items)))
+            self._enter_setting(s.Setting(line.span, name, s.SetDisplay(braces, items)))
             return
         decl = self._quorum(name)
         sets: list[tuple[int, ...]] = []
@@ -257,7 +257,7 @@ class _Instance:
             case s.MapDisplay(span, entries), t.Map(key, value):
                 return ir.Entries(tuple((self._value(e.key, key), self._given(e.value, value)) for e in entries), span)
             case s.MapDisplay(span), _:
-                self._no_value(span, type_)
+                self._reject(span, type_)
             case _:
                 return self._value(tree, type_)
 
@@ -299,13 +299,13 @@ class _Instance:
             case s.MapImage(), t.Map():
                 pass
             case _, t.Map() | t.Seq() | t.Quorum() | t.Sort() | t.Order():
-                self._no_value(span, type_)
+                self._reject(span, type_)
             case s.Name(_, text), _ if text not in self.symbols.names and text not in ("true", "false", "zero"):
-                self._no_value(span, type_)
+                self._reject(span, type_)
         scope = Scope()
         found = self.expressions.check(tree, type_, scope)
         if any(isinstance(e, ir.Read | ir.Call) for e in subterms(found)):
-            self._no_value(span, type_)
+            self._reject(span, type_)
         return found
 
     def _member(self, tree: s.ExprTree, type_: t.Type) -> t.Type:
@@ -320,7 +320,7 @@ class _Instance:
                         return member
         return members.suggested(self.symbols, tree, type_) or type_
 
-    def _no_value(self, span: Span, type_: t.Type) -> NoReturn:
+    def _reject(self, span: Span, type_: t.Type) -> NoReturn:
         match type_:
             case t.Sort(name):
                 hint = f"use an element of `{name}`: {self._example(name)}, …"
@@ -359,26 +359,26 @@ class _Instance:
     def _expect(self, line: s.ExpectLine) -> ir.Expected:
         match line.kind, line.name, line.number:
             case "states" | "states up to symmetry", None, int(number):
-                self._once(s.Word(line.span, "expect states"), "is written")
+                self._check_once(s.Word(line.span, "expect states"), "is written")
                 return ir.ExpectStates(number, line.span, up_to_symmetry=line.kind != "states")
             case "violated" | "hunted", s.Word(text=text) as word, steps:
                 self._checkable(word)
                 if any(p.name == text and p.kind == "reachable" for p in self.properties):
                     message = f"`{text}` is a `reachable`, which cannot be violated"
                     self.report.error("Q0207", message, word.span, f"write `expect unreachable {text}`")
-                self._once(word, "is expected to fail")
+                self._check_once(word, "is expected to fail")
                 return ir.ExpectViolated(text, steps, line.span, by_hunt=line.kind == "hunted")
             case "unreachable", s.Word(text=text) as word, None:
                 names = [p.name for p in self.properties if p.kind == "reachable"]
                 if text not in names:
                     self.symbols.unknown(word, "`reachable` property", names, "Q0207")
                 self.symbols.uses.record(word, "property")
-                self._once(word, "is expected to be unreachable")
+                self._check_once(word, "is expected to be unreachable")
                 return ir.ExpectUnreachable(text, line.span)
             case _:
                 raise AssertionError(line)
 
-    def _consistent(self) -> None:
+    def _check_expectations(self) -> None:
         """Report expectations about properties that this instance does not check or decide."""
         hunted = any(isinstance(e, ir.ExpectViolated) and e.by_hunt for e in self.lines.expected)
         for expected in self.lines.expected:

@@ -50,16 +50,16 @@ class LivenessProperties:
         """Elaborate all formulas. Names of steps are resolved later, because formulas decide which steps there are."""
         for item in self.items:
             if isinstance(item, s.LivenessItem):
-                self._property(item)
+                self._enter_property(item)
         for item in self.items:
             if isinstance(item, s.ProofItem) and about_liveness(item, self.items):
                 with self.symbols.report.recovering():
-                    self._proof(item)
-        self._circular()
+                    self._enter_proof(item)
+        self._report_cycles()
 
     # --- properties ---------------------------------------------------------------------------------
 
-    def _property(self, item: s.LivenessItem) -> None:
+    def _enter_property(self, item: s.LivenessItem) -> None:
         clauses: list[ir.LeadsTo] = []
         assumed: list[ir.Expr] = []
         excluded: list[str] = []
@@ -140,10 +140,10 @@ class LivenessProperties:
     def _formula(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
         own = replace(scope, reads=Reads())
         found = self.expressions.boolean(tree, own)
-        self._without_ghosts(own)
+        self._report_ghosts(own)
         return found
 
-    def _without_ghosts(self, scope: Scope) -> None:
+    def _report_ghosts(self, scope: Scope) -> None:
         if (ghost := scope.reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role; only lemmas can read ghost state"
             message = "a liveness property and its proof cannot depend on ghost state"
@@ -151,10 +151,10 @@ class LivenessProperties:
 
     # --- proofs -------------------------------------------------------------------------------------
 
-    def _proof(self, item: s.ProofItem) -> None:
+    def _enter_proof(self, item: s.ProofItem) -> None:
         name = item.name
         decl = self._named(name)
-        self._only_ranking(item, decl)
+        self._check_is_ranking(item, decl)
         if (first := next((r for r in self.rankings if r.name == name.text), None)) is not None:
             hint, note = "write all lines in one proof", ("the first one is here", first.span)
             self.symbols.report.error("Q0202", f"`{name.text}` has two proofs", name.span, hint, note)
@@ -177,7 +177,7 @@ class LivenessProperties:
         self.symbols.uses.record(word, "property")
         return known[word.text]
 
-    def _only_ranking(self, item: s.ProofItem, decl: ir.Liveness) -> None:
+    def _check_is_ranking(self, item: s.ProofItem, decl: ir.Liveness) -> None:
         """Report a proof without a ranking, with parts of an inductive proof, or of several clauses."""
         report, name = self.symbols.report, item.name
         inductive = (*item.step, *item.premises) or item.unfolded or item.induction
@@ -199,22 +199,22 @@ class LivenessProperties:
         """The proof with one more line."""
         match line:
             case s.DecreasesLine(span, trees):
-                self._once(span, "decreases", ranking.sets)
+                self._check_once(span, "decreases", ranking.sets)
                 sets: list[ir.RankingSet] = []
                 for tree in trees:
                     with self.symbols.report.recovering():
                         sets.append(self._set(tree, scope))
                 return replace(ranking, sets=tuple(sets))
             case s.WhileLine(span, condition):
-                self._once(span, "while", ranking.condition)
+                self._check_once(span, "while", ranking.condition)
                 return replace(ranking, condition=self._formula(condition, scope))
             case s.LeastLine():
                 return replace(ranking, least=(*ranking.least, self._least(line, scope)))
             case s.ByStrongLine(span):
-                self._once(span, "by strong", ranking.strong)
+                self._check_once(span, "by strong", ranking.strong)
                 return replace(ranking, strong=self._strong(line, scope))
 
-    def _once(self, span: Span, keyword: str, known: object) -> None:
+    def _check_once(self, span: Span, keyword: str, known: object) -> None:
         if known:
             message = f"this proof has two lines `{keyword}`"
             self.symbols.report.error("Q0202", message, span, "combine them in one line")
@@ -228,13 +228,13 @@ class LivenessProperties:
                 pass
             case _:
                 found = ex.value(tree, own)
-                _is_set(ex, found)
-                self._without_ghosts(own)
+                _reject_number(ex, found)
+                self._report_ghosts(own)
                 element = ir.Binder("x", item_type(ex, found), found, tree.span)
                 return ir.RankingSet((element,), None, tree.span)
         binders, inner = bind_all(ex, bindings, own)
         where = ex.boolean(condition, inner)
-        self._without_ghosts(own)
+        self._report_ghosts(own)
         if len(binders) < len(bindings):
             raise Failed
         return ir.RankingSet(binders, where, span)
@@ -248,7 +248,7 @@ class LivenessProperties:
         if len(binders) < 2:
             raise Failed
         order = self.expressions.boolean(line.order, inner)
-        self._without_ghosts(own)
+        self._report_ghosts(own)
         return ir.Least(binders[0], binders[1], order, line.span)
 
     def _strong(self, line: s.ByStrongLine, scope: Scope) -> ir.StrongStep:
@@ -267,7 +267,7 @@ class LivenessProperties:
             self.symbols.report.error("Q0409", message, state.at, hint, *state.notes)
         return ir.StrongStep(action.qualified, arguments, source.name, line.span)
 
-    def _circular(self) -> None:
+    def _report_cycles(self) -> None:
         sources = {r.name: [r.strong.source] if r.strong is not None else [] for r in self.rankings}
         spans = {r.name: r.span for r in self.rankings}
         for cycle in ordered(sources)[1]:
@@ -298,7 +298,7 @@ class LivenessProperties:
                                 self.steps.unknown(step, "assuming no", [*found])
                             self.symbols.uses.step(step)
         found = {name: self.steps.fairness.in_network(action) for name, action in found.items()}
-        self._strongly_fair(found)
+        self._check_strong_steps(found)
         for i, property_ in enumerate(self.declared):
             within = [a.qualified for a in actions if a.interrupts and a.family in property_.excluded]
             with self.symbols.report.recovering():
@@ -315,8 +315,8 @@ class LivenessProperties:
 
     def _fair(self, item: s.FairItem, action: ir.ActionDecl) -> ir.ActionDecl:
         report, span = self.symbols.report, item.target[0].span.to(item.target[-1].span)
-        self.steps.fairness.may_be_fair(action, span)
-        self.steps.fairness.only_once(action, span)
+        self.steps.fairness.check_may_be_fair(action, span)
+        self.steps.fairness.check_only_once(action, span)
         scope = parameter_scope(self.expressions, action, item.names, item.span)
         links = len(self.symbols.links)
         fairness = self.steps.fairness.declared(item, scope)
@@ -325,7 +325,7 @@ class LivenessProperties:
             report.error("Q0423", "the condition of this declaration cannot use `reaches`", span, hint)
         return self.steps.fairness.added(action, fairness)
 
-    def _strongly_fair(self, actions: dict[str, ir.ActionDecl]) -> None:
+    def _check_strong_steps(self, actions: dict[str, ir.ActionDecl]) -> None:
         """Report proofs by the strong fairness of a step that is not strongly fair."""
         for ranking in self.rankings:
             strong = ranking.strong
@@ -337,7 +337,7 @@ class LivenessProperties:
                 self.symbols.report.add("Q0425", message, strong.span, hint, note)
 
 
-def _is_set(ex: Expressions, found: ir.Expr) -> None:
+def _reject_number(ex: Expressions, found: ir.Expr) -> None:
     """Report a number or an element of an order, which cannot be a ranking itself."""
     text = found.span.text
     match found:

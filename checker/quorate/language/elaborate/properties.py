@@ -27,14 +27,14 @@ class Properties:
         seen: dict[str, s.Word] = {}
         for item in self.items:
             if isinstance(item, s.PropertyItem | s.LivenessItem) and item.name is not None:
-                self._named(item.name, seen)
+                self._check_name(item.name, seen)
             if isinstance(item, s.PropertyItem):
-                self._property(item, of_step() if item.kind == "step" else Scope())
+                self._enter_property(item, of_step() if item.kind == "step" else Scope())
             for name, condition in assertions.within(item):
-                self._named(name, seen)
+                self._check_name(name, seen)
                 self.declared.append(assertions.lemma(name, condition))
 
-    def _named(self, name: s.Word, seen: dict[str, s.Word]) -> None:
+    def _check_name(self, name: s.Word, seen: dict[str, s.Word]) -> None:
         """Report a name that is already declared."""
         if name.text == DEADLOCK:
             message = f"`{DEADLOCK}` is the name of a built-in property"
@@ -47,7 +47,7 @@ class Properties:
             self.symbols.reserved(name)
         seen.setdefault(name.text, name)
 
-    def _property(self, item: s.PropertyItem, scope: Scope) -> None:
+    def _enter_property(self, item: s.PropertyItem, scope: Scope) -> None:
         report = self.symbols.report
         clauses: list[ir.Expr] = []
         for clause in item.clauses:

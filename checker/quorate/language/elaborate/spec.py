@@ -48,7 +48,7 @@ from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.partitions import Partitions
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.system.taken_formulas import Draft, TakenFormulas, has_taken_formulas
-from quorate.language.elaborate.type_trees import storable, type_of
+from quorate.language.elaborate.type_trees import check_storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
 from quorate.language.passes.peeks import with_sent_for_flying
@@ -144,8 +144,8 @@ class _Elaborator:
 
     def run(self) -> tuple[ir.Spec | None, tuple[Diagnostic, ...]]:
         self.declarations.enter()
-        self._values()
-        self._roles()
+        self._enter_values()
+        self._enter_roles()
         self.partitions.check()
         self.steps.failures.settle()
         for definition in self.definitions:
@@ -156,11 +156,11 @@ class _Elaborator:
                 self.bodies.procedure(procedure, procedure.span)
         for variable in self.variables:
             with self.report.recovering():
-                self._initial(variable)
+                self._enter_initial_value(variable)
         for variable in self.recovered:
             with self.report.recovering():
-                self._from_durable(variable)
-        self._initially()
+                self._start_from_durable(variable)
+        self._enter_initially()
         self.steps.enter()
         self.refinements.enter(self.properties, self.liveness)
         self.properties.enter(self._scope_of_step)
@@ -182,7 +182,7 @@ class _Elaborator:
         if self.symbols.reads_transit:
             report_misplaced_peeks(self.symbols, spec)
             spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec
-        assertions.never_disable(self.symbols, spec)
+        assertions.report_disabling(self.symbols, spec)
         return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
 
     def _scope_of_step(self) -> Scope:
@@ -235,7 +235,7 @@ class _Elaborator:
 
     # --- state, definitions, procedures -------------------------------------------------------------
 
-    def _values(self) -> None:
+    def _enter_values(self) -> None:
         for item in self.file.items:
             match item:
                 case s.VariableItem() | s.DefineItem() | s.ActionItem(_, "procedure"):
@@ -243,7 +243,7 @@ class _Elaborator:
                     if self.symbols.declare(item.name, member):
                         self._keep(member, item, None)
 
-    def _roles(self) -> None:
+    def _enter_roles(self) -> None:
         for item in self.file.items:
             if not isinstance(item, s.RoleItem):
                 continue
@@ -258,13 +258,13 @@ class _Elaborator:
             for tree in item.members:
                 match tree:
                     case s.VariableItem() | s.DefineItem() | s.ActionItem(_, "procedure"):
-                        self._enter(role, tree)
+                        self._enter_member(role, tree)
                     case s.FaultItem():
-                        self._fault(role, tree)
+                        self._enter_fault(role, tree)
             Disks(self.symbols).enter(role)
             Outbox(self.symbols, role).enter(self.file.items)
 
-    def _enter(self, role: Role, tree: s.VariableItem | s.DefineItem | s.ActionItem) -> None:
+    def _enter_member(self, role: Role, tree: s.VariableItem | s.DefineItem | s.ActionItem) -> None:
         member, word = self._member(tree, role), tree.name
         first = role.members.get(word.text) or self.symbols.names.get(word.text)
         if first is not None:
@@ -275,7 +275,7 @@ class _Elaborator:
             role.members[word.text] = member
             self._keep(member, tree, role)
 
-    def _fault(self, role: Role, tree: s.FaultItem) -> None:
+    def _enter_fault(self, role: Role, tree: s.FaultItem) -> None:
         """Add a fault to a role. The fault `stop` adds the field `stopped`."""
         if not is_sound(self.symbols, role, tree):
             return
@@ -311,7 +311,7 @@ class _Elaborator:
 
     def _variable(self, item: s.VariableItem, name: str, role: Role | None) -> ir.VariableDecl:
         type_ = type_of(self.expressions, item.type)
-        storable(self.report, type_, item.type.span, f"`{item.name.text}`")
+        check_storable(self.report, type_, item.type.span, f"`{item.name.text}`")
         if role is None:
             return ir.VariableDecl(name, item.name.span, type_, None, item.kind)
         return ir.VariableDecl(name, item.name.span, t.Map(role.type, type_), None, item.kind, role.name)
@@ -330,7 +330,7 @@ class _Elaborator:
             case _:
                 assert_never(member)
 
-    def _initial(self, variable: _Variable) -> None:
+    def _enter_initial_value(self, variable: _Variable) -> None:
         """Elaborate the initial value. For a field of a role, it is a map from the nodes."""
         tree, decl, role = variable.initial, variable.decl, variable.role
         if tree is None:
@@ -355,7 +355,7 @@ class _Elaborator:
             value = ir.MapOf(type=decl.type, span=value.span, binder=node[0], body=value)
         variable.decl = replace(decl, initial=value)
 
-    def _initially(self) -> None:
+    def _enter_initially(self) -> None:
         for item in self.file.items:
             if isinstance(item, s.InitiallyItem):
                 for clause in item.clauses:
@@ -363,7 +363,7 @@ class _Elaborator:
                         self.start.formulas.append(self.expressions.boolean(clause, Scope()))
                 self.start.sends += self.bodies.body(item.sends, Scope(), BodyKind())
 
-    def _from_durable(self, variable: _Variable) -> None:
+    def _start_from_durable(self, variable: _Variable) -> None:
         assert variable.role is not None and variable.decl.initial is not None
         declared = [other.decl for other in self.variables]
         initial = Disks(self.symbols).initially(variable.decl.initial, variable.role, declared)

@@ -24,10 +24,10 @@ from quorate.language.elaborate.context import (
 )
 from quorate.language.elaborate.formulas.binders import (
     bind_all,
+    check_unshadowed,
     local,
     poisoned,
     self_binder,
-    unshadowed,
     value_parameters,
 )
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -93,7 +93,7 @@ class Bodies:
                 hint = "move it to the first line of an `action`, `timeout` or `on`, before any `require`"
                 self.report.error("Q0423", "`fair` is not the first line of a step", span, hint)
             case s.RequireStatement(span, condition):
-                self._guard(span, kind, "require")
+                self._note_guard(span, kind, "require")
                 return [ir.Require(self.expressions.boolean(condition, scope), span)], scope
             case s.LetStatement(span, name, value):
                 return self._let(span, name, value, scope)
@@ -102,7 +102,7 @@ class Bodies:
             case s.AssignStatement(span, target, value):
                 return [self._assign(span, target, value, scope, kind)], scope
             case s.SendStatement(span):
-                self._sends(span, kind)
+                self._check_may_send(span, kind)
                 return messages.at_once(self.symbols, messages.send(self.expressions, tree, scope)), scope
             case s.ForallStatement():
                 return self._forall(tree, scope, kind), scope
@@ -150,13 +150,13 @@ class Bodies:
                 raise Failed
             for word, binder in zip(tree.names, kind.parameters, strict=True):
                 with self.report.recovering():
-                    unshadowed(self.expressions, word, own)
+                    check_unshadowed(self.expressions, word, own)
                 own = self.symbols.bind(word, local(binder, word.span), own, binder.type)
         return self.body(tree.body, own, replace(kind, inherited=(tree.inherited, scope)))
 
     # --- guards and choices -------------------------------------------------------------------------
 
-    def _guard(self, span: Span, kind: BodyKind, what: str, *notes: Note) -> None:
+    def _note_guard(self, span: Span, kind: BodyKind, what: str, *notes: Note) -> None:
         if kind.after:
             hint = "ghost updates cannot disable a step; move it into the action, or use `if`"
             self.report.error("Q0412", f"`{what}` is not allowed in ghost updates", span, hint)
@@ -168,13 +168,13 @@ class Bodies:
 
     def _let(self, span: Span, name: s.Word, tree: s.ExprTree, scope: Scope) -> tuple[list[ir.Statement], Scope]:
         _, value = self.report.both(
-            lambda: unshadowed(self.expressions, name, scope), lambda: self.expressions.value(tree, scope)
+            lambda: check_unshadowed(self.expressions, name, scope), lambda: self.expressions.value(tree, scope)
         )
         binder = ir.Binder(name.text, value.type, None, name.span)
         return [ir.Let(binder, value, span)], self.symbols.bind(name, build.use(binder), scope)
 
     def _pick(self, tree: s.PickStatement, scope: Scope, kind: BodyKind) -> tuple[list[ir.Statement], Scope]:
-        self._guard(tree.span, kind, "pick")
+        self._note_guard(tree.span, kind, "pick")
         binders, inner = bind_all(self.expressions, (tree.binding,), scope)
         if not binders:
             raise Failed
@@ -218,7 +218,7 @@ class Bodies:
             self.report.error("Q0412", "procedures cannot be called in ghost updates", span, hint)
         decl = self.procedure(symbol, span)
         if symbol.guard is not None:
-            self._guard(span, kind, f"{name.text}(…)", ("the procedure has a guard here", symbol.guard))
+            self._note_guard(span, kind, f"{name.text}(…)", ("the procedure has a guard here", symbol.guard))
         if symbol.syncs:
             kind.progress.sync = kind.progress.sync or span
         scope.reads.add(symbol.reads, span)
@@ -304,14 +304,14 @@ class Bodies:
 
     # --- effects ------------------------------------------------------------------------------------
 
-    def _sends(self, span: Span, kind: BodyKind) -> None:
+    def _check_may_send(self, span: Span, kind: BodyKind) -> None:
         if kind.after:
             hint = "send the message in the action itself"
             self.report.error("Q0412", "`send` is not allowed in ghost updates", span, hint)
 
     def _forall(self, tree: s.ForallStatement, scope: Scope, kind: BodyKind) -> list[ir.Statement]:
         if isinstance(tree.statement, s.SendStatement):
-            self._sends(tree.span, kind)
+            self._check_may_send(tree.span, kind)
             return messages.at_once(self.symbols, forall_statements.send(self.expressions, tree, tree.statement, scope))
         return [forall_statements.assign(self.expressions, tree, tree.statement, scope, kind.after)]
 

@@ -108,7 +108,7 @@ def _check_keys(symbols: Symbols, type_: t.Type, span: Span) -> None:
             symbols.report.error("Q0311", f"`{t.show(key)}` cannot be the key type of a map", span, hint)
 
 
-def storable(report: Diagnostics, type_: t.Type, span: Span, what: str) -> None:
+def check_storable(report: Diagnostics, type_: t.Type, span: Span, what: str) -> None:
     """Report a type whose values cannot be part of a state: unbounded integers and messages."""
     for part in t.types_in(type_):
         if isinstance(part, t.Int):

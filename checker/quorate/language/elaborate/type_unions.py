@@ -8,7 +8,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.members import INDEXED, NUMBERS, SETS
-from quorate.language.elaborate.type_trees import storable, type_of
+from quorate.language.elaborate.type_trees import check_storable, type_of
 from quorate.language.element_names import position, prefixes
 from quorate.language.syntax import tree as s
 
@@ -20,7 +20,7 @@ def enter_union(ex: Expressions, item: s.TypeItem, enum: t.Enum, unions: Contain
     name, members = item.name, dict[str, t.Type]()
     for tree in item.members:
         type_ = type_of(ex, tree)
-        storable(ex.report, type_, tree.span, f"the union `{name.text}`")
+        check_storable(ex.report, type_, tree.span, f"the union `{name.text}`")
         if isinstance(type_, t.Option):
             hint = f"delete the `?`, and write `{name.text}?` where the value can be none"
             ex.report.error("Q0321", "an option cannot be a member of a union", tree.span, hint)

@@ -40,13 +40,13 @@ class Refinements:
 
     def enter(self, properties: Properties, liveness: LivenessProperties) -> None:
         """Add the generated properties, so that proofs and instances can name them. Definitions must be complete."""
-        self._mappings()
+        self._enter_mappings()
         for each in self.found:
             properties.declared += each.properties
             liveness.declared += each.liveness
             liveness.scopes |= {p.name: _scope(p.clauses[0].binders) for p in each.liveness}
 
-    def _mappings(self) -> None:
+    def _enter_mappings(self) -> None:
         """If a refinement has an error, the names of its properties are broken: their uses are not reported."""
         named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
         named += [name for item in self.items for name, _ in assertions.within(item)]

@@ -55,17 +55,17 @@ class RefinementMapping:
         enums = (each for each in spec.enums if t.Enum(each.name) not in cases)
         sorts: list[_Mapped] = [*spec.sorts, *spec.orders]
         types: list[_Mapped] = [*spec.records, *enums, *spec.constants]
-        self.report.each(self._line, self.item.lines)
-        self.report.each(self._declaration, sorts)
-        self.report.each(self._declaration, spec.quorums)
-        self.report.each(self._meets, spec.quorums)
+        self.report.each(self._enter_line, self.item.lines)
+        self.report.each(self._map_declaration, sorts)
+        self.report.each(self._map_declaration, spec.quorums)
+        self.report.each(self._check_meets, spec.quorums)
         needs = {d.name: [getattr(part, "name", "") for part in everything(d) if part is not d] for d in types}
         by_name = {d.name: d for d in types}
         for name in ordered({name: [n for n in named if n in needs and n != name] for name, named in needs.items()})[0]:
-            self._declaration(by_name[name])
-        self.report.each(self._declaration, spec.variables)
+            self._map_declaration(by_name[name])
+        self.report.each(self._map_declaration, spec.variables)
 
-    def _line(self, line: s.MappingLine) -> None:
+    def _enter_line(self, line: s.MappingLine) -> None:
         spec, word = self.abstract, s.Word(line.target[0].span.to(line.target[-1].span), target(line))
         types: tuple[ir.Declared, ...] = (*spec.sorts, *spec.orders, *spec.quorums, *spec.enums, *spec.records)
         known = tuple(d.name for d in (*types, *spec.constants, *spec.variables))
@@ -80,7 +80,7 @@ class RefinementMapping:
         """The line that maps a name of the abstract spec, or else the name of the refinement."""
         return self.lines[name].span if name in self.lines else self.item.name.span
 
-    def _declaration(self, decl: _Mapped) -> None:
+    def _map_declaration(self, decl: _Mapped) -> None:
         types = self.translation.types
         match decl:
             case ir.SortDecl(single=True):
@@ -100,12 +100,12 @@ class RefinementMapping:
             case ir.VariableDecl():
                 self.images[decl.name] = self._image(decl)
 
-    def _missing(self, decl: _Mapped, what: str) -> NoReturn:
+    def _report_missing(self, decl: _Mapped, what: str) -> NoReturn:
         message = f"the refinement does not say what `{decl.name}` of `{self.item.abstract.text}` is in this spec"
         hint = f"add an indented line `{decl.name} = …` with {what}"
         self.report.error("Q0462", message, self.item.name.span, hint, ("it is declared here", decl.span))
 
-    def _unfit(self, decl: _Mapped, why: str, hint: str) -> NoReturn:
+    def _fail(self, decl: _Mapped, why: str, hint: str) -> NoReturn:
         message = f"`{decl.name}` of `{self.item.abstract.text}` {why}"
         self.report.error("Q0463", message, self.place(decl.name), hint, ("it is declared here", decl.span))
 
@@ -115,13 +115,13 @@ class RefinementMapping:
         """The type that a type of the abstract spec stands for, which must be of one of the kinds."""
         symbol: Symbol | None
         if (line := self.lines.get(decl.name)) is None:
-            symbol = self.symbols.names.get(decl.name) or self._missing(decl, f"{what} of this spec")
+            symbol = self.symbols.names.get(decl.name) or self._report_missing(decl, f"{what} of this spec")
         else:
             symbol = self.symbols.lookup(line.value) if isinstance(line.value, s.Name) else None
         if isinstance(symbol, Broken):
             raise Failed
         if not isinstance(symbol, TypeName) or not isinstance(symbol.type, kinds):
-            self._unfit(
+            self._fail(
                 decl, f"must be mapped to {what}", f"write `{decl.name} = …` with the name of {what} of this spec"
             )
         return symbol.type
@@ -129,16 +129,16 @@ class RefinementMapping:
     def _single(self, decl: ir.SortDecl) -> t.Type:
         name = t.show(found := self._type(decl, "a single role", t.Sort))
         if not (isinstance(symbol := self.symbols.names[name], TypeName) and symbol.single):
-            self._unfit(decl, f"has one node, but `{name}` can have more", f"write `single role {name}`")
+            self._fail(decl, f"has one node, but `{name}` can have more", f"write `single role {name}`")
         return found
 
     def _order(self, decl: ir.OrderDecl) -> t.Type:
         found = self._type(decl, "an order", t.Order)
         if decl.from_zero and not self.symbols.orders[t.show(found)].from_zero:
-            self._unfit(decl, f"has `zero`, but `{t.show(found)}` does not", f"write `order {t.show(found)} from zero`")
+            self._fail(decl, f"has `zero`, but `{t.show(found)}` does not", f"write `order {t.show(found)} from zero`")
         return found
 
-    def _meets(self, decl: ir.QuorumDecl) -> None:
+    def _check_meets(self, decl: ir.QuorumDecl) -> None:
         """Report a quorum family that does not guarantee what the abstract spec relies on."""
 
         def family(name: str) -> ir.QuorumDecl:
@@ -147,11 +147,11 @@ class RefinementMapping:
         own, members = family(decl.name), self.translation.copy(decl.of)
         if own.of != members:
             why = f"has sets of `{t.show(members)}`, but `{own.name}` has sets of `{t.show(own.of)}`"
-            self._unfit(decl, why, f"name a quorum of `{t.show(members)}`")
+            self._fail(decl, why, f"name a quorum of `{t.show(members)}`")
         for name in decl.meets:
             if (other := family(name)).name not in own.meets and own.name not in other.meets:
                 why = f"meets `{name}`, but `{own.name}` need not meet `{other.name}`"
-                self._unfit(decl, why, f"add `{other.name}` after `meets` in the declaration of `{own.name}`")
+                self._fail(decl, why, f"add `{other.name}` after `meets` in the declaration of `{own.name}`")
 
     def _data(self, decl: ir.EnumDecl | ir.RecordDecl) -> t.Type:
         """The enum or record of this spec that is declared alike, or else a copy."""
@@ -163,7 +163,7 @@ class RefinementMapping:
             return kind(name)
         if decl.name in self.lines:
             hint = "delete the line: the other lines can then use the type of the abstract spec"
-            self._unfit(decl, f"is not declared like `{name}`", hint)
+            self._fail(decl, f"is not declared like `{name}`", hint)
         own = kind(self.translation.named(decl.name))
         self.copied[decl.name] = TypeName(own, decl.span)
         for each in self._copies(decl, own.name):
@@ -213,7 +213,7 @@ class RefinementMapping:
     def _value(self, decl: ir.ConstantDecl | ir.VariableDecl, scope: Scope) -> ir.Expr:
         wanted, line = self.translation.copy(decl.type), self.lines.get(decl.name)
         if line is None and decl.name not in self.symbols.names:
-            self._missing(decl, f"a value of type `{t.show(wanted)}`")
+            self._report_missing(decl, f"a value of type `{t.show(wanted)}`")
         tree = s.Name(self.item.name.span, decl.name) if line is None else line.value
         with self._declared({name: each for name, each in self.copied.items() if name not in self.own}):
             return self.expressions.check(tree, wanted, scope, (f"`{decl.name}` is declared here", decl.span))

@@ -90,7 +90,7 @@ class _Relation:
                 case Define(_, value):
                     self._defined(value)
                 case Check(variable, value):
-                    self._assigned(variable, value)
+                    self._require_assignable(variable, value)
                 case Choose(binder, where):
                     self._choose(binder)
                     if where is not None:
@@ -122,7 +122,7 @@ class _Relation:
         self._require(*filter(None, [definedness_test(self.abstract, expr)]))
         return expr
 
-    def _assigned(self, name: str, value: ir.Expr) -> None:
+    def _require_assignable(self, name: str, value: ir.Expr) -> None:
         """Require that a value is defined and in range. The last one of a variable is the image, which is tested."""
         if name in self.updates and self.updates[name].value == substitute(value, self.named):
             self._evaluated(value)

@@ -289,13 +289,13 @@ class _Merging:
             case s.ReplaceItem(_, new):
                 self._replace(new, item.span)
             case s.RoleItem():
-                self._role(item)
+                self._add_role(item)
             case s.ExtendItem():
                 self._extend(item)
             case _:
                 self.items.append(item)
 
-    def _role(self, role: s.RoleItem) -> None:
+    def _add_role(self, role: s.RoleItem) -> None:
         """Adds the members to those that the role has in the base."""
         position = next(iter(self._positions(role)), None) if key(role) not in self.taken else None
         known = self.items[position] if position is not None else None
@@ -315,7 +315,7 @@ class _Merging:
         wanted = key(item)
         shown, position = _shown(wanted), next(iter(self._positions(item)), None)
         if wanted in self.taken:
-            self._changed_twice(wanted, item.span)
+            self._report_twice(wanted, item.span)
         elif position is None or _in_one_file(self.items[position], item):
             self._say("Q0219", f"`{shown}` cannot be extended: it is not inherited", item.span, self._meant(item))
         else:
@@ -341,7 +341,7 @@ class _Merging:
         step = steps[near]
         return f"write `extend {step.kind if isinstance(step, s.ActionItem) else 'on'} {near}`"
 
-    def _changed_twice(self, wanted: Key, span: Span) -> None:
+    def _report_twice(self, wanted: Key, span: Span) -> None:
         note = ("it is first changed here", self.taken[wanted])
         self._say("Q0202", f"`{_shown(wanted)}` is changed twice", span, "combine both in one declaration", note)
 
@@ -369,7 +369,7 @@ class _Merging:
             hint = f"it is declared as `{other}`: write `replace {other} {shown}`"
             self._say("Q0216", message, span, hint if other else "delete `replace`, or correct the name")
         elif wanted in self.taken:
-            self._changed_twice(wanted, span)
+            self._report_twice(wanted, span)
         else:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)

@@ -112,7 +112,7 @@ def _bind(
     ex: Expressions, word: s.Word, type_: t.Type, over: ir.Expr | None, binders: list[ir.Binder], scope: Scope
 ) -> Scope:
     try:
-        unshadowed(ex, word, scope)
+        check_unshadowed(ex, word, scope)
     except Failed:
         return scope if word.text in scope.names else scope.bind(word.text, None, word.span)
     if over is not None and binders and over is binders[-1].domain:
@@ -129,7 +129,7 @@ def poisoned(words: tuple[s.Word, ...], scope: Scope) -> Scope:
     return scope
 
 
-def unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
+def check_unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
     """Report a bound name that is reserved or shadows another one."""
     if ex.symbols.reserved(word):
         raise Failed
@@ -197,7 +197,7 @@ def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, 
         case _:
             expr = members.as_kind(ex.symbols, ex.value(tree, scope), members.SETS | t.Seq)
             return item_type(ex, expr), expr
-    enumerable(ex, type_, tree.span)
+    check_enumerable(ex, type_, tree.span)
     return type_, None
 
 
@@ -219,7 +219,7 @@ def _is_known(ex: Expressions, name: str, scope: Scope) -> bool:
     return name in scope.names or name in scope.members or name in ex.symbols.names or name in RESERVED
 
 
-def enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
+def check_enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
     for part in t.types_in(type_):
         if isinstance(part, t.Int):
             ex.report.error("Q0306", "`Int` is infinite", span, "write a range, such as `0..N`")

@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import NeedsType, Scope
-from quorate.language.elaborate.formulas.binders import Iteration, bind_one, iteration, local, unshadowed
+from quorate.language.elaborate.formulas.binders import Iteration, bind_one, check_unshadowed, iteration, local
 from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
 from quorate.language.elaborate.formulas.collections import item_of
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -36,7 +36,7 @@ def fold(ex: Expressions, tree: s.Fold, scope: Scope, wanted: t.Type | None) -> 
     """`fold x in D from a = initial: body`"""
     names = _in_order(ex, tree.binding, scope, "`fold`", "write `sum`, a quantifier or a set comprehension")
     initial = item_of(ex, tree.initial, scope, wanted)
-    unshadowed(ex, tree.accumulator, names.scope)
+    check_unshadowed(ex, tree.accumulator, names.scope)
     accumulator = ir.Binder(tree.accumulator.text, initial.type, None, tree.accumulator.span)
     inner = ex.symbols.bind(tree.accumulator, local(accumulator, accumulator.span), names.scope)
     body = names.closed(ex, ex.check(tree.body, initial.type, inner))

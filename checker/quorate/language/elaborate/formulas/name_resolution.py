@@ -21,7 +21,7 @@ from quorate.language.elaborate.context import (
     TypeName,
 )
 from quorate.language.elaborate.formulas import collections, members, unions
-from quorate.language.elaborate.formulas.binders import enumerable, local, self_binder, value_parameters
+from quorate.language.elaborate.formulas.binders import check_enumerable, local, self_binder, value_parameters
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, plain, value_of
 from quorate.language.elaborate.formulas.copies import after, copied
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -121,7 +121,7 @@ def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | N
     if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
         hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
         ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
-    enumerable(ex, type_, tree.span)
+    check_enumerable(ex, type_, tree.span)
     each = ir.Binder("member", type_, None, tree.span)
     return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
 

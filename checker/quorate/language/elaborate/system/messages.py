@@ -48,7 +48,7 @@ def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
 def message_set(ex: Expressions, span: Span, word: s.Word, scope: Scope, flying: bool) -> ir.Expr:
     """The set of all messages of a kind sent so far, or of those in transit."""
     decl, networking = declared(ex, word), Networking(ex.symbols)
-    _read(ex, decl, span, scope, flying)
+    _mark_read(ex, decl, span, scope, flying)
     if not flying:
         return networking.sent(decl, span)
     if Rounds(ex.symbols).exist:
@@ -57,7 +57,7 @@ def message_set(ex: Expressions, span: Span, word: s.Word, scope: Scope, flying:
     return ir.BagItems(bag, type=t.Set(t.Message(decl.name)), span=span)
 
 
-def _read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, flying: bool) -> None:
+def _mark_read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, flying: bool) -> None:
     """Record that a formula reads the messages of a kind. Reports if it needs those in transit, which are not known."""
     scope.reads.mark("sent", span)
     scope.reads.mark("state", span)
@@ -87,7 +87,7 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
         case _:
             hint = "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"
             ex.report.error("Q0422", "`copies` counts messages in transit", tree.span, hint)
-    _read(ex, decl, tree.span, scope, flying=True)
+    _mark_read(ex, decl, tree.span, scope, flying=True)
     return ir.QueueLength(Networking(ex.symbols).in_transit(decl, fields, tree.span), type=t.Int(), span=tree.span)
 
 
@@ -125,7 +125,7 @@ def _pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) 
     )
     for end_tree, type_, end in ends:
         if end_tree is not None and type_ is None:
-            no_end(ex, decl, end, end_tree.span)
+            _report_no_end(ex, decl, end, end_tree.span)
     given: list[s.ExprTree | None] = [*(tree.arguments or (None,) * len(decl.fields))]
     given += [end_tree for end_tree, type_, _ in ends if type_ is not None]
     constrained = [(a, type_) for a, (_, type_) in zip(given, decl.layout, strict=True) if a and _has_value(a)]
@@ -222,11 +222,11 @@ def _ends(
     if decl.sender is not None:
         ends.append(_sender(ex, tree, decl, decl.sender, scope))
     elif tree.sender is not None:
-        no_end(ex, decl, "from", tree.sender.span)
+        _report_no_end(ex, decl, "from", tree.sender.span)
     if decl.receiver is not None:
         ends.append(_receiver(ex, tree, decl, decl.receiver, inner, each))
     elif tree.receiver is not None or tree.each is not None:
-        no_end(ex, decl, "to", (tree.receiver or tree.each or tree).span)
+        _report_no_end(ex, decl, "to", (tree.receiver or tree.each or tree).span)
     return ends
 
 
@@ -280,7 +280,7 @@ def _sender(ex: Expressions, tree: s.SendStatement, decl: ir.MessageDecl, type_:
 Side = Literal["from", "to"]
 
 
-def no_end(ex: Expressions, decl: ir.MessageDecl, end: Side, span: Span) -> NoReturn:
+def _report_no_end(ex: Expressions, decl: ir.MessageDecl, end: Side, span: Span) -> NoReturn:
     """Report a sender or receiver in a message that is declared without one."""
     who = "sender" if end == "from" else "receiver"
     hint = f"declare one: `message {decl.name} {end} R`, where `R` is a sort"

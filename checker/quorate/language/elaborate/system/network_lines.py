@@ -31,7 +31,7 @@ def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proof
             if network.synchronous and others:
                 message = "a `synchronous` network must carry all messages, because all nodes share the rounds"
                 report.error("Q0441", message, others[0].span, "keep only one `network` line, without `for`")
-            _strict(symbols, network, network.messages or rest)
+            _check_ends(symbols, network, network.messages or rest)
             network = _for_proofs(network) if for_proofs else network
             if item.messages:
                 symbols.other_networks += (network,)
@@ -94,7 +94,7 @@ def _of_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
     return ir.Network(kind, fair or "lossy" in flags, span, "breaking" in flags, fair=fair)
 
 
-def _strict(symbols: Symbols, network: ir.Network, kinds: Collection[str]) -> None:
+def _check_ends(symbols: Symbols, network: ir.Network, kinds: Collection[str]) -> None:
     """Report messages without a receiver if the network does not duplicate, and without a sender if it is fifo."""
     if network.kind == "set":
         return

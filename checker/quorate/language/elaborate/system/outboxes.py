@@ -39,7 +39,7 @@ class Outbox(Networking):
     def _enter(self, tree: s.WaitItem | s.SendStatement, items: Sequence[s.Declaration]) -> None:
         report, role, name = self.symbols.report, self.role, tree.message.text
         if isinstance(tree, s.WaitItem):
-            self._applies(tree, items)
+            self._check_wait_line(tree, items)
         if name not in self.symbols.messages:
             return  # reported at the `send`
         role.queued.setdefault(name, tree.span)
@@ -52,7 +52,7 @@ class Outbox(Networking):
                 "Q0431", f"`{name}` waits for a sync, but `{role.name}` has no buffered fields", tree.span, hint
             )
 
-    def _applies(self, line: s.WaitItem, items: Sequence[s.Declaration]) -> None:
+    def _check_wait_line(self, line: s.WaitItem, items: Sequence[s.Declaration]) -> None:
         """Check the line `send M after sync` of a role. It must apply to all that the role sends of this kind."""
         report, word = self.symbols.report, line.message
         if self.symbols.lookup(word) is None:

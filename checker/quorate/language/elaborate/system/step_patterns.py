@@ -49,7 +49,7 @@ class StepPatterns:
         actions = [self._action(pattern, "fair any") for pattern in item.steps]
         binders, scope = bind_all(ex, item.bindings, Scope())
         condition = ex.optional(item.condition, scope)
-        self._constant(scope, "the choice of these names")
+        self._check_constant(scope, "the choice of these names")
         if len(binders) < sum(len(binding.names) for binding in item.bindings):
             raise Failed
         fairness = self.steps.fairness.declared(item, scope)
@@ -63,7 +63,7 @@ class StepPatterns:
 
         found: list[tuple[str, ir.Fairness]] = []
         for pattern, action in zip(item.steps, actions, strict=True):
-            self._may_join(pattern, action)
+            self._check_may_join(pattern, action)
             positions = tuple(self._position(pattern, action, binder) for binder in binders)
             matches, part = self._selection(pattern, action, scope, "fairness")
             outcome = for_the_names(matches, part) if part is not None and is_about_steps(part) else None
@@ -71,7 +71,7 @@ class StepPatterns:
             choice = ir.FairChoice(tuple(each.qualified for each in actions), positions, number)
             own = None if isinstance(where, ir.Const) and where.value else where
             found.append((action.qualified, replace(fairness, where=own, choice=choice, outcome=outcome)))
-            self._same_types(pattern, replace(actions[0], fairness=found[0][1]), replace(action, fairness=found[-1][1]))
+            self._check_fit(pattern, replace(actions[0], fairness=found[0][1]), replace(action, fairness=found[-1][1]))
         return found
 
     def _action(self, pattern: s.StepPattern, keyword: str) -> ir.ActionDecl:
@@ -97,7 +97,7 @@ class StepPatterns:
                 own = symbols.bind(s.Word(argument.span, argument.text), value, own, parameter.type)
             elif not isinstance(argument, s.Wildcard):
                 tests.append(build.compare(value, "==", self.ex.check(argument, parameter.type, own)))
-        self._constant(own, "the arguments of a step")
+        self._check_constant(own, "the arguments of a step")
         links = len(symbols.links)
         part = self.steps.fairness.condition(pattern.where, own, subject)
         if len(symbols.links) > links:  # the steps that change the state of links are complete
@@ -108,14 +108,14 @@ class StepPatterns:
     def _is_new(self, name: s.Name, scope: Scope) -> bool:
         return not (name.text in RESERVED or name.text in scope.names or self.ex.symbols.sees(name.span, name.text))
 
-    def _constant(self, scope: Scope, what: str) -> None:
+    def _check_constant(self, scope: Scope, what: str) -> None:
         if (state := scope.reads.state) is not None:
             hint = "use constants, `_`, and names from `forall`"
             self.ex.report.error("Q0409", f"{what} cannot depend on the state here", state.at, hint, *state.notes)
 
-    def _may_join(self, pattern: s.StepPattern, action: ir.ActionDecl) -> None:
+    def _check_may_join(self, pattern: s.StepPattern, action: ir.ActionDecl) -> None:
         """Report a fault, and a handler of fair-lossy links."""
-        self.steps.fairness.may_be_fair(action, pattern.span)
+        self.steps.fairness.check_may_be_fair(action, pattern.span)
         if (implied := self.steps.fairness.in_network(replace(action, fairness=None)).fairness) is not None:
             message = f"`{action.qualified}` is already fair, because the network is `fair lossy`"
             self.ex.report.error("Q0202", message, pattern.span, "delete it", ("it is declared here", implied.span))
@@ -129,7 +129,7 @@ class StepPatterns:
         hint = "each step of the choice must have each name from `forall` as an argument"
         self.ex.report.error("Q0423", message, pattern.span, hint)
 
-    def _same_types(self, pattern: s.StepPattern, first: ir.ActionDecl, other: ir.ActionDecl) -> None:
+    def _check_fit(self, pattern: s.StepPattern, first: ir.ActionDecl, other: ir.ActionDecl) -> None:
         for wanted, found in zip(first.fair_parameters, other.fair_parameters, strict=True):
             if wanted.type != found.type:
                 message = f"`{found.name}` of `{other.qualified}` must have the type `{t.show(wanted.type)}`"
