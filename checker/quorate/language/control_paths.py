@@ -211,7 +211,7 @@ class _Lowering:
         return tuple(done)
 
     def execute(self, statement: Statement, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
-        """The ways to go on: the statements that are left on each, and the progress after this one."""
+        """Executes one statement. Returns for each path through it the statements that are left, and the progress."""
         match statement:
             case Require(condition, span):
                 passed = self.guard(condition, span, at)

@@ -145,7 +145,7 @@ def _item(type_: t.Type | None) -> t.Type | None:
 
 
 def _always_there(type_: t.Type, spec: ir.Spec) -> Iterator[t.Type]:
-    """Types of which each value of this type has a value. So no such range is empty."""
+    """The types of the parts that every value of this type has. So a range among them is not empty."""
     yield type_
     match type_:
         case t.Map(t.Sort() | t.Order(), value):

@@ -89,7 +89,7 @@ class ValueOrder:
         return build.quantified("exists", [here], build.all_of(decides))
 
     def _as_maps(self, a: ir.Expr, b: ir.Expr, entry: ty.Entry) -> ir.Expr:
-        """The order of maps, for their sets of entries. Those with an entry for every key have it as sets."""
+        """The comparison of two sparse maps. Maps with an entry for every key are compared as sets instead."""
         value, span = ty.erased(entry.value), self.span
         differing = build.set_operation("union", build.set_operation("minus", a, b), build.set_operation("minus", b, a))
         here, other = self._name(entry, differing), self._name(entry, differing)

@@ -1,4 +1,4 @@
-"""What a spec says about its protocol, as values that two specs can be compared by.
+"""The meaning of a spec, as values by which two specs can be compared.
 
 The meaning is the whole typed form, apart from a list of parts that only serve proofs and instances. Definitions,
 types and ghost variables are part of it as far as the rest uses them.

@@ -62,7 +62,7 @@ class _Evaluated(OrderBounds):
         return (*domain, build.quantified("forall", (first,), build.all_of(inner)))
 
     def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
-        """A condition that needs the accumulator is evaluated only up to the first element for which it is false."""
+        """The conditions of a fold. One that needs the accumulator stops at the first element for which it is false."""
         *first, last = super()._folded(expr)
         if expr.binders[1].uid not in free(self._for_each(expr.binders[:1], expr.where, expr.body)[-1]):
             return (*first, last)

@@ -21,7 +21,7 @@ _STRICT = groups.TOTAL | groups.PARTIAL | groups.CHOOSE | groups.SENT | groups.I
 
 
 class Preconditions(ABC):
-    """A subclass says what a single operation `needs`. Operands that are not evaluated need nothing."""
+    """Computes conditions from what each single operation `needs`. Operands that are not evaluated need nothing."""
 
     def __init__(self, analysis: Analysis) -> None:
         self.analysis = analysis

@@ -17,7 +17,7 @@ Options: TypeAlias = frozenset[ir.Expr]
 
 
 class Protection:
-    """The analysis for one spec. Caches results for its definitions."""
+    """Decides whether expressions of one spec are always defined. Caches results for its definitions."""
 
     def __init__(self, analysis: Analysis) -> None:
         self._analysis = analysis

@@ -482,8 +482,8 @@ class Scope:
     """The bound names at one point of a body, and the accesses of the body to state.
 
     `role` is the role that contains the body. `old` is true where `old(e)` is allowed, `inside_old` within one.
-    `copies` is the number of times that an expression here occurs in the typed form, since `a < b < c` and `max(a, b)`
-    duplicate their operands. `recursive` is the definition around this point, if it may call itself.
+    `copies` is the number of times that an expression here occurs in the typed form, since `a < b < c` duplicates
+    its operands. `recursive` is the definition around this point, if it may call itself.
     """
 
     role: Role | None = None

@@ -46,7 +46,7 @@ def on_steps(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
 
 
 def or_unchanged(constraint: ir.Expr, spec: ir.Spec, assigned: Collection[str] | None = None) -> ir.Expr:
-    """A constraint on steps does not cut one that changes nothing, which would then count as enabled for fairness."""
+    """The constraint, but true for a step that changes nothing. If cut, it would count as enabled for fairness."""
     span = constraint.span
     return ir.Or((build.not_(changes(spec, assigned, span)), constraint), type=t.Bool(), span=span)
 

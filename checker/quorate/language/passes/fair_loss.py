@@ -217,7 +217,7 @@ class _InTransit:
         )
 
     def _initially(self, formula: ir.Expr) -> Iterator[ir.Expr]:
-        """An equation that gives the initial messages also puts them in transit."""
+        """The formulas that replace an initial one. An equation for the initial messages puts them in transit."""
         match formula:
             case ir.Binary("==", ir.Read(name), value) if name in self.links and self._starts_open(name):
                 for each in self.links[name]:
@@ -262,7 +262,7 @@ class _InTransit:
 
 
 def _excluding(property_: ir.Liveness, losses: Iterable[ir.ActionDecl]) -> ir.Liveness:
-    """`assuming no lose M` also excludes the losses for the nodes of each role."""
+    """The property in which `assuming no lose M` also excludes the losses for the nodes of each role."""
     more = (loss.qualified for loss in losses if loss.role is not None and loss.label in property_.excluded)
     return replace(property_, excluded=(*property_.excluded, *more))
 

@@ -93,7 +93,7 @@ def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
         return (variable.kind == "sent") is (spec.network_of(variable.message).kind == "set")
 
     def is_store(type_: t.Type) -> bool:
-        """A message that waits for a `fifo` network is in a bag and in a queue."""
+        """Whether its messages count. One that waits for a `fifo` network is in a bag and in a queue."""
         if isinstance(type_, t.Bag):
             return spec.network_of(t.show(type_.item)).kind != "fifo"
         return isinstance(type_, t.Queue)

@@ -92,7 +92,7 @@ def _alone(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
 
 
 def _with_chosen_names(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
-    """Each bound name becomes a variable that starts with any value and keeps it. Its type must have all its values."""
+    """The spec and clause with a constant observer for each bound name, whose type must have all its values."""
     names: dict[int, ir.Expr] = {
         b.uid: ir.Read(CHOSEN + b.name, type=t.erased(b.type), span=b.span) for b in clause.binders
     }
@@ -133,7 +133,7 @@ def _watching(
 
 
 def _without_fairness(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
-    """For `always`. Each run can stop, so a violation needs no fair run within the bounds."""
+    """The spec and clause for `always`. Each run can stop, so a violation needs no fair run within the bounds."""
     missed = build.not_(clause.goal)
     if clause.taken:
         missed = _flag(_TOGGLE, spec)
@@ -143,7 +143,7 @@ def _without_fairness(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.Le
 
 
 def _with_last_step(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
-    """Variables say whether the last step was the trigger, and whether it was the goal."""
+    """The spec and clause with variables for whether the last step was the trigger, and whether it was the goal."""
     triggered, goal = _flag("trigger taken", spec), clause.goal
     spec = _watching(spec, triggered, StepTests(spec, clause.trigger).recording)
     if clause.taken:
@@ -153,7 +153,7 @@ def _with_last_step(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.Lead
 
 
 def _with_toggle(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
-    """Each step of the goal negates a truth value, so the goal is that this value changes."""
+    """The spec in which each step of the goal negates a variable, and the clause that this variable changes."""
     span, toggle = clause.span, _flag(_TOGGLE, spec)
     observed = _watching(spec, toggle, StepTests(spec, clause.taken).toggling, origin=ir.Origin.TOGGLE)
     if clause.premise is None:

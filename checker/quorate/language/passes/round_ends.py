@@ -1,4 +1,4 @@
-"""Faults cannot keep a synchronous round from ending: only finitely many happen while its messages are delivered.
+"""The end of the faults in a synchronous round: only finitely many happen while its messages are delivered.
 
 Fairness of the steps of a round cannot say this, because ever new lies or cuts can disable them. So a fair step ends
 the faults of the round. It is added here, for the fair runs alone.

@@ -49,7 +49,7 @@ class StepTests:
         return changes(self._spec, written(self._spec, action), action.span)
 
     def _matches(self, action: ir.ActionDecl) -> ir.Expr:
-        """No step has an argument past the end of an order. Such an argument must not disable the step."""
+        """The condition that a step matches. An argument past the end of an order is no match, and disables nothing."""
         cases = [
             build.all_of([false_past_the_end(step.where, self._analysis), *filter(None, [step.condition])])
             for step in self._steps
@@ -58,8 +58,8 @@ class StepTests:
         return freshened(build.any_of(cases or [build.truth(False, action.span)]))
 
     def _defined(self, action: ir.ActionDecl) -> tuple[ir.Statement, ...]:
-        """A condition that passes the end of an order must be undefined, as in a property, and not disable the step.
-        So a bound that is always true evaluates it first."""
+        """A bound that is always true and evaluates the condition first, if that can pass the end of an order.
+        The condition must then be undefined, as in a property, and not disable the step."""
         if not passed_orders(self._spec, [step.condition for step in self._steps if step.is_of(action)]):
             return ()
         return (

@@ -43,7 +43,7 @@ def hidden_variables(spec: ir.Spec, view: ir.View | None) -> frozenset[str]:
 
 
 def _visible_ghosts(spec: ir.Spec, view: ir.View | None) -> tuple[ir.Expr, ...]:
-    """The other ghost variables. An assumed view must store them, since one may stand in for a hidden variable."""
+    """The ghost variables that are not hidden. An assumed view stores them: one may stand in for a hidden one."""
     hidden = hidden_variables(spec, view)
     ghosts = (v for v in spec.variables if v.kind == "ghost" and v.name not in hidden)
     return tuple(ir.Read(v.name, type=erased(v.type), span=v.span) for v in ghosts)

@@ -47,7 +47,7 @@ class Refinements:
             liveness.scopes |= {p.name: _scope(p.clauses[0].binders) for p in each.liveness}
 
     def _enter_mappings(self) -> None:
-        """If a refinement has an error, the names of its properties are broken: their uses are not reported."""
+        """Elaborate each refinement. After an error, uses of the names of its properties are not reported."""
         named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
         named += [name for item in self.items for name, _ in assertions.within(item)]
         taken = {name: symbol.span for name, symbol in self.symbols.names.items()}
@@ -85,7 +85,7 @@ class Refinements:
         )
 
     def _checked(self, instance: ir.InstanceDecl) -> ir.InstanceDecl:
-        """An instance that checks the steps of a refinement also checks its initial states."""
+        """The instance that also checks the initial states of each refinement whose steps it checks."""
         if instance.only is None:
             return instance
         starts = (start_of(each.name) for each in self.found if each.name in instance.only)
@@ -214,7 +214,7 @@ class _Refinement:
         return (p for p in self.abstract.properties if p.kind in ("invariant", "lemma") and p.name not in starts)
 
     def _invariant(self, p: ir.Property) -> ir.Property:
-        """A lemma is inherited as an invariant, because only a spec with lemmas of its own is meant to be proved."""
+        """The inherited property. It is never a lemma: only a spec with lemmas of its own is meant to be proved."""
         return ir.Property(self.translation.named(p.name), p.span, "invariant", self._copy(p.clauses))
 
     def _is_mappable(self, p: ir.Liveness) -> bool:

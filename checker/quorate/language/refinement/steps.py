@@ -136,7 +136,7 @@ class _Relation:
         self._require(*conditions)
 
     def _without_last(self, expr: ir.Expr) -> ir.Expr:
-        """A comparison with the last element of an order, which has no name in a spec, in other words."""
+        """An equivalent of a comparison with the last element of an order, which has no name in a spec."""
         match expr:
             case ir.Binary("<", element, Last()):
                 return has_elements_after(element, 1)

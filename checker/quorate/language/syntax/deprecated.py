@@ -76,7 +76,7 @@ class _Names:
                 self.declarations.setdefault(name, []).append(item)
 
     def scope(self, item: s.Tree) -> frozenset[str]:
-        """The head sees only the bases: a file can leave out a name, and then declare it."""
+        """The files that an item sees. The head sees only the bases: a file can leave out a name, and declare it."""
         line = self.lines[_path(item)]
         return line - {_path(item)} if isinstance(item, s.SpecHead) else line
 

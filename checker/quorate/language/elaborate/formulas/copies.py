@@ -15,7 +15,7 @@ _SMALL = 400  # operations
 
 
 def shared(first: ir.Expr, second: ir.Expr, body: Callable[[ir.Expr, ir.Expr], ir.Expr]) -> ir.Expr:
-    """What `body` makes of two operands, which it evaluates in this order, and then uses again.
+    """The expression that `body` builds from two operands, which it evaluates in this order, and then uses again.
 
     It gets names for them, unless copies are harmless. Analyses see more in a copy, and equal ranges stay equal.
     """

@@ -17,7 +17,7 @@ from quorate.language.traverse import leading
 
 @dataclass
 class ClauseScopes:
-    """The `clauses` that a proof is about. `step` has the parameters of its step.
+    """Elaborates the hints for the `clauses` that a proof is about. `step` has the parameters of its step.
 
     A hint applies to each clause whose leading `forall`s bind all names of the goal that it uses.
     """
@@ -58,7 +58,7 @@ class ClauseScopes:
         return found
 
     def _scope(self, clause: int) -> Scope:
-        """The names of the clause hide parameters of the step, unless the proof has chosen their names."""
+        """The scope of a hint. Names of the clause hide parameters of the step, unless the proof has named these."""
         scope = self.step
         for binder in leading(self.clauses[clause]):
             if (word := next((word for word in self.item.names if word.text == binder.name), None)) is not None:

@@ -43,7 +43,7 @@ class Draft:
 
 @frozen
 class TakenFormulas:
-    """`draft` is None during the first elaboration."""
+    """Elaborates `taken` as a formula. `draft` is None during the first elaboration."""
 
     ex: Expressions
     steps: Steps

@@ -26,7 +26,7 @@ _T = TypeVar("_T")
 
 
 class Rewriting:
-    """`stored` has the erased types of the maps to replace, each with whether it is `Entry.complete`."""
+    """Replaces the maps whose erased types are in `stored`, which says for each whether it is `Entry.complete`."""
 
     def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool]) -> None:
         self._stored, self._analysis = stored, Analysis(spec)
