@@ -11,7 +11,6 @@ from dataclasses import field, replace
 from typing import TypeAlias, assert_never
 
 from quorate.bounds import Constraint, Limit
-from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.ir import (
     ActionDecl,
@@ -29,7 +28,6 @@ from quorate.language.ir import (
     Lift,
     Local,
     NoneValue,
-    Not,
     Old,
     Pick,
     Read,
@@ -42,7 +40,7 @@ from quorate.language.ir import (
     build,
     new_uid,
 )
-from quorate.language.traverse import bottom_up, children, free, rebuild, subterms
+from quorate.language.traverse import bottom_up, children, expressions, free, rebuild, statements, subterms
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -197,7 +195,7 @@ class _Lowering:
         self.fallible_types = {v.name: has_range(v.type, spec) for v in spec.variables}
         self.ghosts = frozenset(v.name for v in spec.variables if v.kind == "ghost")
         # A bound can be evaluated after the step only if nothing that follows it can fail.
-        self.bounds_come_last = not any(map(self.may_fail, action.ghost_updates))
+        self.bounds_come_last = not any(map(self.may_fail, statements(action.ghost_updates)))
         self.has_parameter_domains = any(binder.domain is not None for binder in action.parameters)
 
     def run(self, body: tuple[Statement, ...], start: _Progress) -> tuple[_Progress, ...]:
@@ -213,7 +211,7 @@ class _Lowering:
         return tuple(done)
 
     def execute(self, statement: Statement, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
-        """The ways to go on: the statements that are left on each, and the progress after this one."""
+        """Executes one statement. Returns for each path through it the statements that are left, and the progress."""
         match statement:
             case Require(condition, span):
                 passed = self.guard(condition, span, at)
@@ -247,17 +245,10 @@ class _Lowering:
         return self.bounds_come_last and is_same and self.analysis.total(bound)
 
     def may_fail(self, update: Statement) -> bool:
-        """Whether a ghost update may contain an undefined operation or a value out of range."""
-        match update:
-            case Assign(variable, value):
-                return self.fallible_types[variable] or not self.analysis.total(value)
-            case Choice(branches, otherwise):
-                inner = (*otherwise, *(each for _, body in branches for each in body))
-                return any(not self.analysis.total(test) for test, _ in branches) or any(map(self.may_fail, inner))
-            case Let(_, value):
-                return not self.analysis.total(value)
-            case _:
-                raise AssertionError("ghost updates neither choose nor guard")
+        """Whether a ghost update may have an undefined operation or a value out of range, outside of its branches."""
+        assert isinstance(update, Assign | Choice | Let), "ghost updates neither choose nor guard"
+        has_limits = isinstance(update, Assign) and self.fallible_types[update.variable]
+        return has_limits or not self.analysis.total(*expressions(update))
 
     def guard(self, condition: Expr, span: Span, at: _Progress) -> _Progress | None:
         """Adds a guard. Returns None if it is the constant false."""
@@ -270,7 +261,7 @@ class _Lowering:
         """A path that ends at a guard which is false by form, if something comes before that may be undefined."""
         if not at.items and not at.pending and not self.has_parameter_domains:
             return []
-        false = Const(False, type=ty.Bool(), span=span)
+        false = build.truth(False, span)
         return [((), replace(_with_item(self.settle(at), Guard(false, span, at.is_ghost)), written={}))]
 
     def choice(self, choice: Choice, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
@@ -280,7 +271,7 @@ class _Lowering:
             taken = self.guard(condition, condition.span, _with_branch(at, text, condition.span))
             if taken is not None:
                 ways.append((body + rest, taken))
-            negated = Not(condition, type=ty.Bool(), span=condition.span)
+            negated = build.not_(condition)
             skipped = self.guard(negated, condition.span, _with_branch(at, f"not ({text})", condition.span))
             if skipped is None:
                 return ways
@@ -305,8 +296,7 @@ class _Lowering:
         if binder.domain is not None:
             at, domain = self.value(binder.domain, at)
         fresh = replace(binder, uid=new_uid(), domain=domain)
-        local = Local(binder.name, fresh.uid, type=binder.type, span=binder.span)
-        at = replace(self.settle(at), names={**at.names, binder.uid: local})
+        at = replace(self.settle(at), names={**at.names, binder.uid: build.use(fresh)})
         condition = None
         if where is not None:
             at, condition = self.value(where, at)
@@ -380,7 +370,7 @@ class _Lowering:
             case _:
                 binder = Binder(name, value.type, None, value.span)
                 names.append(Define(binder, value, value.span, name in self.ghosts))
-                return Local(name, binder.uid, type=value.type, span=value.span)
+                return build.use(binder)
 
     def is_atom(self, value: Expr) -> bool:
         """Whether the value is cheap to duplicate and cannot fail."""

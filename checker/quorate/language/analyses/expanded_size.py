@@ -72,17 +72,16 @@ class _Sizes:
     def measure(self) -> None:
         for record in self.spec.records:
             self.record(record.name)
-        for type_, span in [(d.type, d.span) for d in self.spec.variables] + [
-            (c.type, c.span) for c in self.spec.constants
-        ]:
-            if self.sets(type_) > MOST_SETS:
-                self.too_nested(span)
+        stored: list[ir.VariableDecl | ir.ConstantDecl] = [*self.spec.variables, *self.spec.constants]
+        for decl in stored:
+            if self.sets(decl.type) > MOST_SETS:
+                self.report_nesting(decl.span)
         for definition in self.spec.definitions:
             self.definition(definition.name)
         for procedure in self.spec.procedures:
-            self.body(procedure.name, procedure.body, procedure.span)
+            self.measure_body(procedure.name, procedure.body, procedure.span)
         for action in self.spec.actions:
-            self.body(action.qualified, (*action.body, *action.ghost_updates), action.span)
+            self.measure_body(action.qualified, (*action.body, *action.ghost_updates), action.span)
         for property_ in self.spec.properties:
             for clause in property_.clauses:
                 if self.uses(clause).total() > self.most:
@@ -127,7 +126,7 @@ class _Sizes:
                 return self.expanded(self.uses(body), [(binder, value)])
             case _:
                 if isinstance(expr, ir.SetLiteral | ir.SetOf) and self.sets(expr.type) == MOST_SETS + 1:
-                    self.too_nested(expr.span)
+                    self.report_nesting(expr.span)
                 uses = _ONE.copy()
                 for part in children(expr):
                     uses.update(self.uses(part))
@@ -156,7 +155,7 @@ class _Sizes:
 
     # --- statements
 
-    def body(self, name: str, statements: tuple[ir.Statement, ...], span: Span) -> None:
+    def measure_body(self, name: str, statements: tuple[ir.Statement, ...], span: Span) -> None:
         try:
             _, paths = self.block(statements, {})
         except _TooLarge:
@@ -181,11 +180,8 @@ class _Sizes:
 
     def statement(self, statement: ir.Statement, known: dict[int | str, int]) -> tuple[int, int]:
         match statement:
-            case ir.Assign(variable, value):
-                known[variable] = self.written_out(value, known)
-                return self.uses(value).total(), 1
-            case ir.Let(binder, value):
-                known[binder.uid] = self.written_out(value, known)
+            case ir.Assign(target, value) | ir.Let(ir.Binder(uid=target), value):
+                known[target] = self.written_out(value, known)
                 return self.uses(value).total(), 1
             case ir.Require(value) | ir.Within(value):
                 return self.as_is(value, known), 1
@@ -219,7 +215,7 @@ class _Sizes:
             return self.nested[name]
         return isinstance(type_, t.Set) + max(map(self.sets, t.component_types(type_)), default=0)
 
-    def too_nested(self, span: Span) -> None:
+    def report_nesting(self, span: Span) -> None:
         message = f"sets are nested more than {MOST_SETS} deep"
         self.problems.append(Diagnostic("Q0417", message, span, "use one set of records instead of inner sets"))
 

@@ -52,8 +52,8 @@ def _is_strict(analysis: Analysis, expr: ir.Expr) -> bool:
     match expr:
         case ir.Binary(operator="union" | "intersect" | "minus" | "+" | "-"):
             return True
-        case ir.At(operand) | ir.WithAt(operand):
-            return isinstance(operand.type, t.Map) and not has_range(operand.type.key, analysis.spec)
+        case ir.At() | ir.WithAt():
+            return analysis.total_root(expr)
         case _:
             return isinstance(expr, _STRICT)
 
@@ -145,7 +145,7 @@ def _item(type_: t.Type | None) -> t.Type | None:
 
 
 def _always_there(type_: t.Type, spec: ir.Spec) -> Iterator[t.Type]:
-    """Types of which each value of this type has a value. So no such range is empty."""
+    """The types of the parts that every value of this type has. So a range among them is not empty."""
     yield type_
     match type_:
         case t.Map(t.Sort() | t.Order(), value):

@@ -62,7 +62,7 @@ class _Evaluated(OrderBounds):
         return (*domain, build.quantified("forall", (first,), build.all_of(inner)))
 
     def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
-        """A condition that needs the accumulator is evaluated only up to the first element for which it is false."""
+        """The conditions of a fold. One that needs the accumulator stops at the first element for which it is false."""
         *first, last = super()._folded(expr)
         if expr.binders[1].uid not in free(self._for_each(expr.binders[:1], expr.where, expr.body)[-1]):
             return (*first, last)
@@ -98,7 +98,7 @@ def false_past_the_end(formula: ir.Expr, analysis: Analysis) -> ir.Expr:
 def has_elements_after(element: ir.Expr, count: int) -> ir.Expr:
     """The condition that an order has at least `count` elements after this one."""
     later = ir.Binder("later", element.type, None, element.span)
-    is_later = ir.Binary("<", element, build.use(later), type=ty.Bool(), span=element.span)
+    is_later = build.compare(element, "<", build.use(later))
     more = [has_elements_after(build.use(later), count - 1)] if count > 1 else []
     return build.quantified("exists", (later,), build.all_of([is_later, *more]))
 

@@ -5,7 +5,7 @@ All mutable state of elaboration is here. It is discarded when the `Spec` is com
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
@@ -83,6 +83,16 @@ class Diagnostics:
                 second()
             raise
         return left, second()
+
+    def each(self, function: Callable[[A], B], parts: Sequence[A]) -> tuple[B, ...]:
+        """The result for each part. All parts report their errors before Failed is raised."""
+        found: list[B] = []
+        for part in parts:
+            with self.recovering():
+                found.append(function(part))
+        if len(found) < len(parts):
+            raise Failed
+        return tuple(found)
 
 
 @frozen
@@ -236,7 +246,8 @@ class Broken:
 NodeType = t.Sort | t.Order
 """The type of a node that sends or receives."""
 Member = ir.VariableDecl | Definition | Procedure | Broken
-Symbol = TypeName | EnumValue | ir.ConstantDecl | ir.MessageDecl | Member
+ValidSymbol = TypeName | EnumValue | ir.ConstantDecl | ir.MessageDecl | ir.VariableDecl | Definition | Procedure
+Symbol = ValidSymbol | Broken
 
 MAX_HINTS = 50  # unknown names for which a similar name is searched, which takes time in large files
 MAX_DEPTH = 100  # nesting of operations and statements, including those of definitions and procedures in use
@@ -362,7 +373,7 @@ class Symbols:
 
     def declare(self, word: s.Word, symbol: Symbol) -> bool:
         """Add a top-level name, and return whether it was added. A second declaration is reported and ignored."""
-        if self.reserved(word) or self._counts(word):
+        if self.reserved(word) or self._report_counter(word):
             self.names.setdefault(word.text, Broken(word.span))
             return False
         if (old := self.names.get(word.text)) is not None:
@@ -378,7 +389,7 @@ class Symbols:
             self.report.add("Q0204", message, word.span, "choose another name")
         return word.text in RESERVED
 
-    def _counts(self, word: s.Word) -> bool:
+    def _report_counter(self, word: s.Word) -> bool:
         """Report the name of a variable that instances add, and return whether it is one."""
         if word.text in COUNTERS:
             message = f"`{word.text}` is the name of a limit of instances and cannot be declared"
@@ -420,6 +431,12 @@ class Symbols:
         symbol = self.names.get(word.text)
         if symbol is not None:
             self.uses.record(word)
+        return symbol
+
+    def resolve(self, word: s.Word | s.Name, role: Role | None = None) -> ValidSymbol | None:
+        """Like `lookup`, but raises Failed if the declaration has an error."""
+        if isinstance(symbol := self.lookup(word, role), Broken):
+            raise Failed
         return symbol
 
     def member(self, word: s.Word | s.Name, role: Role) -> Member | None:
@@ -465,8 +482,8 @@ class Scope:
     """The bound names at one point of a body, and the accesses of the body to state.
 
     `role` is the role that contains the body. `old` is true where `old(e)` is allowed, `inside_old` within one.
-    `copies` is the number of times that an expression here occurs in the typed form, since `a < b < c` and `max(a, b)`
-    duplicate their operands. `recursive` is the definition around this point, if it may call itself.
+    `copies` is the number of times that an expression here occurs in the typed form, since `a < b < c` duplicates
+    its operands. `recursive` is the definition around this point, if it may call itself.
     """
 
     role: Role | None = None
@@ -480,6 +497,10 @@ class Scope:
 
     def bind(self, name: str, expr: ir.Expr | None, span: Span) -> Scope:
         return replace(self, names={**self.names, name: BoundName(expr, span)})
+
+    @property
+    def members(self) -> dict[str, Member]:
+        return {} if self.role is None else self.role.members
 
     @property
     def node(self) -> ir.Expr:

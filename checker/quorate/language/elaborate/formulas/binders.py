@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 
 from quorate.language import ir
@@ -31,24 +31,19 @@ def local(binder: ir.Binder, span: Span) -> ir.Expr:
 # --- binding ----------------------------------------------------------------------------------------
 
 
-def bind_all(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> tuple[Binders, Scope]:
+def bind_all(
+    ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope, *, keep_sequences: bool = False
+) -> tuple[Binders, Scope]:
     """The binders of the names in order, and the scope that contains them.
 
     An error in a domain is reported. Its names are then bound to an unknown value, and have no binders.
     """
-    return _bind_all(ex, bindings, scope, domain)
-
-
-def _bind_all(
-    ex: Expressions,
-    bindings: tuple[s.Binding, ...],
-    scope: Scope,
-    domain_of: Callable[[Expressions, s.DomainTree, Scope], tuple[t.Type, ir.Expr | None]],
-) -> tuple[Binders, Scope]:
     binders: list[ir.Binder] = []
     for binding in bindings:
         try:
-            type_, over = domain_of(ex, binding.domain, scope)
+            type_, over = _domain(ex, binding.domain, scope)
+            if over is not None and isinstance(over.type, t.Seq) and not keep_sequences:
+                over = positions.items(ex, over)
         except Failed:
             scope = poisoned(binding.names, scope)
             continue
@@ -99,7 +94,7 @@ class Iteration:
 
 def iteration(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> Iteration:
     """The names of a sum, a fold or a `send`. Raises Failed if one has an error."""
-    written, inner = _bind_all(ex, bindings, scope, _collection)
+    written, inner = bind_all(ex, bindings, scope, keep_sequences=True)
     if len(written) < sum(len(binding.names) for binding in bindings):
         raise Failed
     found = Iteration((), {}, written, inner)
@@ -117,7 +112,7 @@ def _bind(
     ex: Expressions, word: s.Word, type_: t.Type, over: ir.Expr | None, binders: list[ir.Binder], scope: Scope
 ) -> Scope:
     try:
-        unshadowed(ex, word, scope)
+        check_unshadowed(ex, word, scope)
     except Failed:
         return scope if word.text in scope.names else scope.bind(word.text, None, word.span)
     if over is not None and binders and over is binders[-1].domain:
@@ -134,20 +129,13 @@ def poisoned(words: tuple[s.Word, ...], scope: Scope) -> Scope:
     return scope
 
 
-def unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
+def check_unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
     """Report a bound name that is reserved or shadows another one."""
     if ex.symbols.reserved(word):
         raise Failed
-    if word.text in scope.names:
-        first = scope.names[word.text].span
-    elif word.text in ex.symbols.names:
-        first = ex.symbols.names[word.text].span
-    elif scope.role is not None and word.text in scope.role.members:
-        first = scope.role.members[word.text].span
-    else:
-        return
-    note = ("it is declared here", first)
-    ex.report.error("Q0203", f"`{word.text}` is already declared", word.span, "choose another name", note)
+    if first := scope.names.get(word.text) or ex.symbols.names.get(word.text) or scope.members.get(word.text):
+        note = ("it is declared here", first.span)
+        ex.report.error("Q0203", f"`{word.text}` is already declared", word.span, "choose another name", note)
 
 
 def self_binder(role: Role | None, scope: Scope) -> tuple[Binders, Scope]:
@@ -193,14 +181,8 @@ def _parameter_type(ex: Expressions, tree: s.DomainTree) -> t.Type:
 # --- domains ----------------------------------------------------------------------------------------
 
 
-def domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
-    """The domain after `in`: the type of its elements, and the set or quorum. The latter is None for a whole type."""
-    type_, over = _collection(ex, tree, scope)
-    return type_, positions.items(ex, over) if over is not None and isinstance(over.type, t.Seq) else over
-
-
-def _collection(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
-    """Like `domain`, but a sequence stays a sequence."""
+def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
+    """The domain after `in`: the type of its elements, and the set, quorum or sequence, or None for a whole type."""
     match tree:
         case s.RangeType() if not (is_constant(ex, tree.low, scope) and is_constant(ex, tree.high, scope)):
             expr = _interval(ex, tree, scope)
@@ -210,13 +192,12 @@ def _collection(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Ty
         case s.Name(span, text) if text not in scope.names and (text in BUILTIN_TYPES or _is_type(ex, text)):
             type_ = named_type(ex.symbols, s.Word(span, text))
         case s.Name(span, text) if not _is_known(ex, text, scope):
-            own = scope.role.members if scope.role is not None else {}
-            near = [*scope.names, *own, *ex.symbols.names, *BUILTIN_TYPES]
+            near = [*scope.names, *scope.members, *ex.symbols.names, *BUILTIN_TYPES]
             ex.symbols.unknown(s.Word(span, text), "type or set", near, "Q0201")
         case _:
             expr = members.as_kind(ex.symbols, ex.value(tree, scope), members.SETS | t.Seq)
             return item_type(ex, expr), expr
-    enumerable(ex, type_, tree.span)
+    check_enumerable(ex, type_, tree.span)
     return type_, None
 
 
@@ -235,11 +216,10 @@ def _is_type(ex: Expressions, name: str) -> bool:
 
 
 def _is_known(ex: Expressions, name: str, scope: Scope) -> bool:
-    own = scope.role.members if scope.role is not None else {}
-    return name in scope.names or name in own or name in ex.symbols.names or name in RESERVED
+    return name in scope.names or name in scope.members or name in ex.symbols.names or name in RESERVED
 
 
-def enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
+def check_enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
     for part in t.types_in(type_):
         if isinstance(part, t.Int):
             ex.report.error("Q0306", "`Int` is infinite", span, "write a range, such as `0..N`")

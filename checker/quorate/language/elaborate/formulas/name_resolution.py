@@ -21,7 +21,7 @@ from quorate.language.elaborate.context import (
     TypeName,
 )
 from quorate.language.elaborate.formulas import collections, members, unions
-from quorate.language.elaborate.formulas.binders import enumerable, local, self_binder, value_parameters
+from quorate.language.elaborate.formulas.binders import check_enumerable, local, self_binder, value_parameters
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, plain, value_of
 from quorate.language.elaborate.formulas.copies import after, copied
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -82,7 +82,7 @@ def _zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
 
 def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     text, span = tree.text, tree.span
-    symbol = ex.symbols.lookup(tree)
+    symbol = ex.symbols.resolve(tree)
     match symbol:
         case EnumValue(t.Record()):
             return _case(ex, span, s.Word(span, text), symbol, (), scope)
@@ -96,8 +96,6 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             return ir.Read(type=value_of(symbol.type), span=span, name=text)
         case Definition():
             return call(ex, span, symbol, (), scope, node=None)
-        case Broken():
-            raise Failed
         case TypeName(type_, single=True) if not isinstance(plain(wanted), t.Set) and (
             wanted is not None or ex.symbols.is_node(tree)
         ):
@@ -121,15 +119,11 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
 def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | None) -> ir.Expr:
     """The name of a type as the set of its values."""
     if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
-        _only_a_type(ex, tree)
-    enumerable(ex, type_, tree.span)
+        hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
+        ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
+    check_enumerable(ex, type_, tree.span)
     each = ir.Binder("member", type_, None, tree.span)
     return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
-
-
-def _only_a_type(ex: Expressions, tree: s.Name) -> NoReturn:
-    hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
-    ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
 
 
 def _no_value(ex: Expressions, text: str, span: Span) -> NoReturn:
@@ -153,8 +147,7 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         otherwise = "elements have names only in instances: use a quantifier, or declare a constant"
         if word.span.source.host is not None:
             otherwise = quantifier_hint(word.span.source, sorts, symbols.names)
-    own = scope.role.members if scope.role is not None else {}
-    of_role = [n for n, known in own.items() if not isinstance(known, Procedure)]
+    of_role = [n for n, known in scope.members.items() if not isinstance(known, Procedure)]
     if what == "name":
         values = EnumValue | ir.ConstantDecl | ir.VariableDecl | Definition
         near = [*scope.names, *(n for n, known in symbols.names.items() if isinstance(known, values))]
@@ -250,9 +243,7 @@ def _moved(ex: Expressions, role: Role, word: s.Word, scope: Scope, node: ir.Exp
     """
     if word.text != "moved" or word.text in role.members or not Rounds(ex.symbols).exist:
         return None
-    scope.reads.mark("state", word.span)
-    if not is_self(node, role, scope):
-        scope.reads.mark("nodes", word.span)
+    _mark_read(node, role, scope, word.span)
     return Rounds(ex.symbols).has_moved(role, node)
 
 
@@ -273,8 +264,6 @@ def no_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
             hint = f"declare fields in a `role {sort}`"
         case t.Map() | t.Seq():
             hint = "select an entry first: `…[k]`"
-        case _:
-            pass
     message = f"a value of type `{t.show(type_)}` has no field `{word.text}`"
     allowed = [name for name in ("next", "prev") if isinstance(type_, t.Order) and name != word.text]
     ex.symbols.not_among(word, Alternatives(allowed, owner=t.show(type_)), "Q0206", message, hint)
@@ -283,14 +272,9 @@ def no_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
 def fields_of(ex: Expressions, type_: t.Record | t.Message) -> tuple[tuple[str, t.Type], ...]:
     """The fields of a record or message, including `from` and `to`. Raises Failed if the declaration has an error."""
     known = ex.symbols.records if isinstance(type_, t.Record) else ex.symbols.messages
-    decl = known.get(type_.name)
-    match decl:
-        case None:
-            raise Failed
-        case ir.MessageDecl():
-            return decl.layout
-        case _:
-            return decl.fields
+    if (decl := known.get(type_.name)) is None:
+        raise Failed
+    return decl.layout if isinstance(decl, ir.MessageDecl) else decl.fields
 
 
 def field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word) -> ir.Expr:
@@ -328,14 +312,18 @@ def is_self(node: ir.Expr, role: Role | None, scope: Scope) -> bool:
     return role is not None and scope.role is role and isinstance(node, ir.Local) and node.name == "self"
 
 
+def _mark_read(node: ir.Expr, role: Role, scope: Scope, span: Span) -> None:
+    scope.reads.mark("state", span)
+    if not is_self(node, role, scope):
+        scope.reads.mark("nodes", span)
+
+
 def _member(ex: Expressions, word: s.Word, span: Span, symbol: Member, scope: Scope, node: ir.Expr) -> ir.Expr:
     """The field of a node, or the value of a definition without parameters."""
     match symbol:
         case ir.VariableDecl():
             assert isinstance(symbol.type, t.Map) and symbol.role is not None
-            scope.reads.mark("state", span)
-            if not is_self(node, ex.symbols.roles[symbol.role], scope):
-                scope.reads.mark("nodes", span)
+            _mark_read(node, ex.symbols.roles[symbol.role], scope, span)
             if symbol.kind == "ghost":
                 scope.reads.mark("ghost", span)
             whole = ir.Read(type=symbol.type, span=span, name=symbol.name)
@@ -364,7 +352,6 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
         return run(ex, collections.Use(span, word.text, arguments), scope, wanted)
     symbol = ex.symbols.lookup(word, scope.role)
     if word.text in scope.names:
-        symbol = None
         message = f"`{word.text}` is a bound name, which does not take arguments"
         ex.report.error("Q0304", message, word.span, f"to read a map or sequence, write `{word.text}[…]`")
     match symbol:
@@ -412,8 +399,7 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
 
 def _built_in(ex: Expressions, name: str, scope: Scope) -> collections.Function | None:
     """The built-in function with this name. A variable `head` does not hide `head(s)`, but a definition does."""
-    own = scope.role.members if scope.role is not None else {}
-    match own.get(name) or ex.symbols.names.get(name):
+    match scope.members.get(name) or ex.symbols.names.get(name):
         case Definition() | TypeName(t.Record()) | EnumValue(t.Record()) | Broken():
             return collections.BUILTIN_FUNCTIONS.get(name)
         case _:
@@ -450,9 +436,7 @@ def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     if word.text == "reaches" and word.text not in role.members:
         return reaches(ex, tree.span, node, tree.arguments, scope)
     if word.text == "queued" and word.text not in role.members:
-        scope.reads.mark("state", tree.span)
-        if not is_self(node, role, scope):
-            scope.reads.mark("nodes", tree.span)
+        _mark_read(node, role, scope, tree.span)
         return messages.queued(ex, tree.span, node, tree.arguments)
     symbol = role_member(ex, role, word)
     match symbol:
