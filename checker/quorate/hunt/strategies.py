@@ -16,7 +16,7 @@ from quorate.explore.problem import Problem
 from quorate.hunt.features import Aspect, StateLeaf
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.native.compiler.lower.functions.gates import is_fault
+from quorate.native.compiler.lower.functions.gates import is_disruptive
 from quorate.native.compiler.state_packing import Layout
 from quorate.support.frozen import frozen
 
@@ -175,7 +175,7 @@ def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -
         FeatureView(ViewScope.WHOLE, everything),
     )
     finer = tuple(view for view in dict.fromkeys(ladder) if view not in views)
-    weights = tuple(_RARE_WEIGHT if is_fault(a) or a.kind == "lose" else _USUAL_WEIGHT for a in facts.actions)
+    weights = tuple(_RARE_WEIGHT if is_disruptive(a) or a.kind == "lose" else _USUAL_WEIGHT for a in facts.actions)
     return Strategy(
         views,
         finer,

@@ -18,7 +18,7 @@ from quorate.native.compiler.nodes import Nodes
 from quorate.support.frozen import frozen
 
 
-def is_fault(action: ir.ActionDecl) -> bool:
+def is_disruptive(action: ir.ActionDecl) -> bool:
     """Whether each step of the action is a timeout, a crash or a partition."""
     return any(action.kind in kinds for kinds in LIMITED.values())
 
@@ -67,7 +67,7 @@ class Gates:
 
     def _is_costly(self, path: cp.Path) -> bool:
         """Whether the step is a fault, or uses up an element of an order without being asked by a message."""
-        if is_fault(self.action) or self.counters & path.writes:
+        if is_disruptive(self.action) or self.counters & path.writes:
             return True
         values = (part.value for part in (*path.items, *path.updates) if isinstance(part, cp.Define | cp.Update))
         terms = (term for value in values for term in subterms(value))
