@@ -99,7 +99,7 @@ def test_vacuity_check_that_ran_out_of_time_is_not_cached(monkeypatch):
 
     def slow_for_guards(check, facts, *rest, **options):
         is_guarded = any(f.name.startswith("guard") for f in facts)
-        return FiniteUnknown("timeout", 0.0) if is_guarded else decide(check, facts, *rest, **options)
+        return FiniteUnknown(0.0) if is_guarded else decide(check, facts, *rest, **options)
 
     with monkeypatch.context() as patch:
         patch.setattr(FiniteCheck, "decide", slow_for_guards)

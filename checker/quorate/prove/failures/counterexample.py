@@ -54,7 +54,6 @@ _MOST_STATES = 3_000  # of each such instance; a count, so that the report is th
 class Counterexample:
     """A counterexample that the interpreter confirmed. `after` is None if the goal fails in `before` itself."""
 
-    instance: Instance
     interpreter: Interpreter
     before: State
     after: State | None
@@ -81,8 +80,8 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         if claim is not None:
             names = {b.uid: decoder.decode(instance.worlds[0].domains, b.type, value) for b, value in o.names}
             broken = RankingInState(claim, interpreter, names).refutes(o, state)
-            return None if broken is None else Counterexample(instance, interpreter, state, *broken)
-        return _confirm(plan, o, instance, interpreter, state)
+            return None if broken is None else Counterexample(interpreter, state, *broken)
+        return _confirm(plan, o, interpreter, state)
     except (SpecError, NotInLogic, NotARun, EvaluationError, IndexError, KeyError, ValueError):
         return None  # the structure does not represent a state; a number may be outside its range, for example
 
@@ -93,21 +92,19 @@ def _with_initial_values(interpreter: Interpreter, state: State) -> State:
     return (*(x if v.initial is None else interpreter.evaluate(v.initial, state) for v, x in values), state[-1])
 
 
-def _confirm(
-    plan: ProofPlan, o: Obligation, instance: Instance, interpreter: Interpreter, state: State
-) -> Counterexample | None:
+def _confirm(plan: ProofPlan, o: Obligation, interpreter: Interpreter, state: State) -> Counterexample | None:
     clauses = _clauses(plan, o)
     if o.kind in ("initially", "derived"):
         why = _why(interpreter, clauses, state)
-        return Counterexample(instance, interpreter, state, None, why) if why else None
+        return Counterexample(interpreter, state, None, why) if why else None
     if o.kind in ("defined", "range"):
         error = _no_ghost_value(interpreter, state, o) or _error(interpreter, state, o, clauses)
-        return Counterexample(instance, interpreter, state, None, error) if error else None
+        return Counterexample(interpreter, state, None, error) if error else None
     for taken in _steps(interpreter, state, o.action):
         old = state if o.kind == "step" else None
         why = _why(interpreter, clauses, taken.state, old)
         if why:
-            return Counterexample(instance, interpreter, state, taken.state, why)
+            return Counterexample(interpreter, state, taken.state, why)
     return None
 
 
@@ -201,7 +198,7 @@ def failure(
     reachable, run = classify(plan, o, found, budget.explore)
     larger: Sizes = ()
     if reachable is False:
-        run, larger = _at_larger_sizes(plan, o, found.instance, budget.explore)
+        run, larger = _at_larger_sizes(plan, o, found.interpreter.instance, budget.explore)
         reachable = run is not None
     sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
     restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas

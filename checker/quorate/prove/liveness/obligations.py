@@ -14,6 +14,7 @@ from functools import cached_property
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path
+from quorate.language.ir import build
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps, fair_step
 from quorate.prove.liveness.ranking import FiniteSets, unrestricted
@@ -135,31 +136,29 @@ class RankingObligations:
         """All formulas have a value in the states in which the proof uses them."""
         clause, ranking = self.claim.clause, self.claim.ranking
         always = (*self.plan.ranges, *self.names)
-        self.defined(None, self.claim.liveness, clause.binders, self.here, self.plan.ranges)
+        self.defined(None, self.claim.liveness, clause.binders, self.plan.ranges)
         for expr in (clause.initially, clause.premise, clause.goal, *self.claim.liveness.assumed, ranking.condition):
             if expr is not None:
-                self.defined(expr, expr, (), self.here, always)
+                self.defined(expr, expr, (), always)
         for argument in ranking.strong.arguments if ranking.strong is not None else ():
-            self.defined(argument, argument, (), self.here, self.situation)
+            self.defined(argument, argument, (), self.situation)
         for each in ranking.sets:
-            self.defined(each.where, each, each.binders, self.here, self.situation)
+            self.defined(each.where, each, each.binders, self.situation)
         for hint in ranking.least:
-            self.defined(hint.order, hint, (hint.least, hint.other), self.here, self.situation)
+            self.defined(hint.order, hint, (hint.least, hint.other), self.situation)
 
     def defined(
         self,
         expr: ir.Expr | None,
         at: ir.Expr | ir.RankingSet | ir.Least | ir.Liveness,
         binders: tuple[ir.Binder, ...],
-        env: Environment,
         facts: Facts,
     ) -> None:
         """Add the obligation that an expression over some names is defined, and that the domains of these names are."""
-        truth = ir.Const(True, type=ty.Bool(), span=at.span)
-        whole = ir.Quantified("forall", binders, None, expr or truth, type=ty.Bool(), span=at.span) if binders else expr
+        whole = build.quantified("forall", binders, expr or build.truth(True, at.span)) if binders else expr
         if whole is not None and not self.e.analysis.total(whole):
             with placed(at.span):
-                condition = has_value(whole, env, self.e)
+                condition = has_value(whole, self.here, self.e)
             self.add("defined", f"line {at.span.line} is defined", at.span, condition, facts)
 
     def start(self) -> None:

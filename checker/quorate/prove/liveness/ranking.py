@@ -39,10 +39,6 @@ class FiniteSets:
         """The formula stating that the set contains the elements that `env` binds."""
         return t.and_(*(condition.holds(env) for condition in self._conditions(each)))
 
-    def element(self, each: ir.RankingSet, env: Environment, body: Callable[[Environment], Term]) -> Term:
-        """The formula stating that `body` is true for some element of the set."""
-        return self._some(each, env, lambda inner: t.and_(self.contains(each, inner), body(inner)))
-
     def loses(self, each: ir.RankingSet, before: Environment, after: Environment, writes: AbstractSet[str]) -> Term:
         """The formula stating that an element of the set in one state is not in it in another."""
         conditions = self._conditions(each)
@@ -53,10 +49,8 @@ class FiniteSets:
             still = t.and_(*(condition.holds(later) for condition in changed))
             return t.and_(*(condition.holds(inner) for condition in conditions), t.not_(still))
 
-        return simplified(self._some(each, before, lost)) if changed else t.FALSE
-
-    def _some(self, each: ir.RankingSet, env: Environment, body: Callable[[Environment], Term]) -> Term:
-        return self.e.over("exists", [unrestricted(binder) for binder in each.binders], env, body)
+        binders = map(unrestricted, each.binders)
+        return simplified(self.e.over("exists", binders, before, lost)) if changed else t.FALSE
 
     def _conditions(self, each: ir.RankingSet) -> list[_Condition]:
         reads = self.e.analysis.reads

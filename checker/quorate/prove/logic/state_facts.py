@@ -6,7 +6,6 @@ The text follows the path of a symbol through the type of its variable. Symbols 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field
 from typing import assert_never
 
 from quorate.interpret.display import element
@@ -25,7 +24,7 @@ class FactWriter:
     """
 
     spec: ir.Spec
-    objects: Mapping[tuple[Sort, int], str] = field(default_factory=dict)
+    objects: Mapping[tuple[Sort, int], str]
 
     def fact(self, name: Name, sorts: Sequence[Sort], values: Sequence[int], sort: Sort, value: int) -> str:
         """The text for the value of a symbol at some arguments; empty if the symbol is not part of the state."""
@@ -47,9 +46,7 @@ class FactWriter:
                 return next(e.values[value] for e in self.spec.enums if e.name == name)
             case ty.Sort():
                 return element(self.spec, sort, value)
-            case ty.Order():
-                return str(value)
-            case ty.Int() | ty.Quorum() | Objects():
+            case ty.Int() | ty.Order() | ty.Quorum() | Objects():
                 return self.objects.get((sort, value), str(value))
             case _:
                 assert_never(sort)

@@ -58,7 +58,6 @@ class FiniteModel:
 
 @frozen
 class FiniteUnknown:
-    reason: str
     seconds: float
 
 
@@ -93,11 +92,10 @@ class FiniteCheck:
         facts: Sequence[Assumption],
         goal: Term,
         smallest: bool = True,
-        own: str = "",
         model: bool = True,
         work: float | None = None,
     ) -> FiniteResult:
-        """Whether the goal follows from the facts in this scope. Facts whose source is `own` stay in the core.
+        """Whether the goal follows from the facts in this scope.
 
         Without `model`, a counterexample has no literals, which saves the time to read them. `work`: a lower limit
         for this query, in seconds.
@@ -106,8 +104,7 @@ class FiniteCheck:
             with self.profile.phase("grounding"):
                 literals = self.literals(facts)
                 against = -self.grounder.literal(goal)
-            kept = [x for x, f in zip(literals, facts, strict=True) if own and f.source == own]
-            answer = self.solve([*literals, against], smallest, kept, model, work)
+            answer = self.solve([*literals, against], smallest, model=model, work=work)
         seconds = float(answer["seconds"])
         if answer["answer"] == "sat":
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
@@ -119,7 +116,7 @@ class FiniteCheck:
                 tuple(i for i, x in enumerate(literals) if x in few or i in counting),
                 seconds,
             )
-        return FiniteUnknown(str(answer.get("reason", "")), seconds)
+        return FiniteUnknown(seconds)
 
     def literals(self, facts: Sequence[Assumption]) -> list[int]:
         """The literal of each fact. A scope counts, so unlike a proof for every size it needs no facts about sizes."""

@@ -29,10 +29,10 @@ class Profile:
     phases: dict[str, tuple[float, int]] = field(default_factory=dict)
     lock: Lock = field(default_factory=Lock)
 
-    def add(self, phase: str, seconds: float, calls: int = 1) -> None:
+    def add(self, phase: str, seconds: float) -> None:
         with self.lock:
             known = self.phases.get(phase, (0.0, 0))
-            self.phases[phase] = known[0] + seconds, known[1] + calls
+            self.phases[phase] = known[0] + seconds, known[1] + 1
 
     @contextmanager
     def phase(self, name: str) -> Iterator[None]:

@@ -33,9 +33,9 @@ class Slot:
     fields: tuple[Term, ...]
 
 
-def with_slots(scope: FiniteScope, spec: ir.Spec, least: int = 2) -> FiniteScope:
+def with_slots(scope: FiniteScope, spec: ir.Spec) -> FiniteScope:
     """The scope with a slot for each element of its largest sort, so that a whole quorum can have sent a message."""
-    count = max([least, *(size for sort, size in scope.sizes.items() if isinstance(sort, ty.Sort))])
+    count = max([2, *(size for sort, size in scope.sizes.items() if isinstance(sort, ty.Sort))])
     sets = (v.name for v in spec.variables if isinstance(v.type, ty.Set) and isinstance(v.type.item, ty.Message))
     return replace(scope, slots=dict.fromkeys(sets, count))
 

@@ -42,10 +42,10 @@ _SEARCH = ENCODINGS["plain"]
 
 
 class PinnedSolver:
-    """A solver process, which starts with the first query. `answers` counts the queries that it has decided."""
+    """A solver process, which starts with the first query."""
 
     def __init__(self, plan: ProofPlan, interpretation: Interpretation) -> None:
-        self.plan, self.interpretation, self.child, self.answers = plan, interpretation, SolverProcess(), 0
+        self.plan, self.interpretation, self.child = plan, interpretation, SolverProcess()
         self._writers: dict[Style, Writer] = {}
 
     def excludes(self, formula: Term) -> bool:
@@ -76,7 +76,6 @@ class PinnedSolver:
         if answer["answer"] == "error":
             raise RuntimeError(f"the solver rejected a query: {answer['reason']}")
         meter.spent_already(int(_SECONDS * PER_SECOND) if answer["answer"] == "unknown" else 0)
-        self.answers += answer["answer"] != "unknown"
         return answer["answer"] == "unsat"
 
     def close(self) -> None:

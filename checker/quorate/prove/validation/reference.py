@@ -50,10 +50,10 @@ class Reference:
             self._expressions[id(expr)] = expr, defined(self._evaluator.compile(expr))
         return self._expressions[id(expr)][1](state, {**(names or {}), OLD: old})
 
-    def truth(self, clause: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> bool | None:
+    def truth(self, clause: ir.Expr, state: State, old: State | None = None) -> bool | None:
         """Whether a clause is true in a state, or for the step from `old` to it. None if it is undefined."""
         try:
-            return bool(self.value(clause, state, names, old))
+            return bool(self.value(clause, state, old=old))
         except EvaluationError:
             return None
 
