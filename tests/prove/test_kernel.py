@@ -14,7 +14,6 @@ from quorate.prove.prove import planned, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.queries import QuerySession
 from quorate.prove.solver.results import Discharged
-from quorate.prove.solver.second_solver import Opinion
 from quorate.prove.solver.smtlib import Script
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
@@ -245,7 +244,7 @@ def test_headline_rows_and_outcome_come_from_the_kernel(monkeypatch):
 
 
 def test_no_row_is_proved_that_a_second_solver_contradicts(monkeypatch):
-    monkeypatch.setattr("quorate.prove.solver.second_solver._ask", lambda _, r: Opinion(r.obligation.name, "sat"))
+    monkeypatch.setattr("quorate.prove.solver.second_solver._ask", lambda *_: "sat")
     found = proof(STORE + EACH_HAS_ONE, options=replace(OPTIONS, recheck=True))
     assert found.assurance is Assurance.INCONCLUSIVE and not proved(found)
     assert any(note.startswith("cvc5 contradicts: EachHasOne") for note in found.notes)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 from quorate.cli import run
-from quorate.prove.solver.second_solver import Opinion
 
 TEXT = """spec S
 state x: 0..3 = 0
@@ -28,7 +27,7 @@ def command(tmp_path):
 @pytest.mark.parametrize("answer", ["unknown", "missing", "error", ""])
 def test_an_unconfirmed_obligation_fails_and_is_named(command, monkeypatch, capsys, answer, options):
     def ask(_, r):
-        return Opinion(r.obligation.name, answer if r.obligation.name == "Low by up" else "unsat")
+        return answer if r.obligation.name == "Low by up" else "unsat"
 
     monkeypatch.setattr("quorate.prove.solver.second_solver._ask", ask)
     assert run([*command, *options]) == 4
@@ -36,7 +35,7 @@ def test_an_unconfirmed_obligation_fails_and_is_named(command, monkeypatch, caps
 
 
 def test_a_confirmed_proof_passes(command, monkeypatch, capsys):
-    monkeypatch.setattr("quorate.prove.solver.second_solver._ask", lambda _, r: Opinion(r.obligation.name, "unsat"))
+    monkeypatch.setattr("quorate.prove.solver.second_solver._ask", lambda *_: "unsat")
     assert run(command) == 0
     assert "cvc5 agrees on 2 of 2 obligations" in capsys.readouterr().out
 

@@ -216,7 +216,7 @@ def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) ->
     """The verdict, after the interpreter has tested the network and the formulas behind it. Raises FalseProof."""
     if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
-    if not _exact(declared):
+    if declared.has_transit:
         validate_network(as_written(declared), plan.spec, seed)
     return with_validation(found, validate(plan, seed))
 
@@ -243,7 +243,7 @@ def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions, refused
     """Advice for the liveness properties that are not proved, but can be."""
     unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN} - refused
     for p in spec.liveness:
-        if p.name in unproved and _exact(spec) and not found.cut:
+        if p.name in unproved and not spec.has_transit and not found.cut:
             from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
 
             if flaw := ranking_flaw(spec, p, options.explore):
@@ -331,7 +331,7 @@ def _write(target: Path, results: tuple[Discharged, ...]) -> None:
 
 def _network_notes(spec: ir.Spec) -> tuple[str, ...]:
     """Notes on how the proof models the network, if that differs from the declaration."""
-    if _exact(spec):
+    if not spec.has_transit:
         return ()
     if spec.network is not None and spec.network.synchronous:
         return ("the proof lets each message of a round arrive once or more, which includes exactly once",)
@@ -344,12 +344,7 @@ def for_proof(spec: ir.Spec) -> ir.Spec:
     Each kind of proof starts from it. Raises SpecError (Q0221) if a private proof changes what is to be proved.
     """
     check_private_proofs(spec)
-    return as_written(spec) if _exact(spec) else reloaded(spec, "set").written
-
-
-def _exact(spec: ir.Spec) -> bool:
-    """Whether proofs use the network as it is declared."""
-    return not spec.has_transit
+    return reloaded(spec, "set").written if spec.has_transit else as_written(spec)
 
 
 def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, PropertyResult], ...]:

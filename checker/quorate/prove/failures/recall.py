@@ -18,7 +18,6 @@ from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import CachedProofs, seal
 from quorate.prove.solver.results import Discharged, result
 from quorate.support.digests import digest
-from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult
 
 
@@ -30,31 +29,27 @@ class FailureStore(Protocol):
     def keep_failure(self, key: str, failed: ObligationResult) -> None: ...
 
 
-@frozen
-class Effort:
-    """The options that can change whether and how an obligation fails. `in_part`: only some obligations are tried."""
+@dataclass
+class EarlierFailures:
+    """The stored failures of the obligations of one plan. Without a store, there are none.
 
+    The last four options can change whether and how an obligation fails. `in_part`: only some obligations are tried.
+    """
+
+    plan: ProofPlan
+    proofs: CachedProofs
+    store: FailureStore | None
     timeout: float
     seed: int
     budget: Budget
     in_part: bool
-
-
-@dataclass
-class EarlierFailures:
-    """The stored failures of the obligations of one plan. Without a store, there are none."""
-
-    plan: ProofPlan
-    effort: Effort
-    proofs: CachedProofs
-    store: FailureStore | None
 
     def find(self, o: Obligation) -> Discharged | None:
         """The counterexample to the obligation, or the result of an attempt with at least as much work."""
         for r in filter(None, map(self.store.failure, self._keys(o))) if self.store else ():
             if r.failure is not None:
                 return Discharged(o, "refuted", tried=r.tried, failure=r.failure, recalled=True)
-            if r.diagnosis is not None and r.diagnosis.work >= self.effort.timeout:
+            if r.diagnosis is not None and r.diagnosis.work >= self.timeout:
                 return Discharged(o, "unknown", tried=r.tried, reason=r.message, diagnosis=r.diagnosis, recalled=True)
         return None
 
@@ -62,24 +57,24 @@ class EarlierFailures:
         """Store a failure that was not cut short."""
         if self.store is not None:
             o = found.obligation
-            key = self._undecided(o, self.effort.in_part) if found.failure is None else self._refuted(o)
+            key = self._undecided(o, self.in_part) if found.failure is None else self._refuted(o)
             self.store.keep_failure(key, result(found))
 
     def _keys(self, o: Obligation) -> Iterator[str]:
         yield self._refuted(o)
         yield self._undecided(o, in_part=False)
-        if self.effort.in_part:  # not the other way round: a whole proof learns from its other obligations
+        if self.in_part:  # not the other way round: a whole proof learns from its other obligations
             yield self._undecided(o, in_part=True)
 
     def _refuted(self, o: Obligation) -> str:
-        return seal("refuted", self._query(o), self._files, repr(self.effort.budget))
+        return seal("refuted", self._query(o), self._files, repr(self.budget))
 
     def _undecided(self, o: Obligation, in_part: bool) -> str:
         return seal("undecided", self._query(o), str(in_part))
 
     def _query(self, o: Obligation) -> str:
         labels = "\n".join([o.name, str(o.named), *(fact.name for fact in o.facts)])
-        return digest(self.proofs.key(o), self._vocabulary, str(self.effort.seed), labels)
+        return digest(self.proofs.key(o), self._vocabulary, str(self.seed), labels)
 
     @cached_property
     def _files(self) -> str:

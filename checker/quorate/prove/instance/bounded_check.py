@@ -47,7 +47,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
         end=reached,
         states=0,
         transitions=0,
-        depth=search.depth if reached is End.DEPTH else search.covered,
+        depth=search.depth if reached is End.DEPTH else min(search.searched, default=0),
         frontier=0,
         taken=zeros,
         discovered=zeros,
@@ -67,11 +67,7 @@ class _BoundedSearch:
         self.problem, self.depth, self.budget = problem, depth, budget
         self.found: dict[int, tuple[State, ...]] = {}
         self.searched = [0] * len(problem.interpreter.instance.worlds)
-
-    @property
-    def covered(self) -> int:
-        """The number of steps up to which all runs of all worlds were searched."""
-        return min(self.searched, default=0)
+        """For each world, the number of steps up to which all its runs were searched."""
 
     @property
     def stopping(self) -> bool:

@@ -69,14 +69,11 @@ class Finiteness:
         """Whether the elements have finitely many keys. Integer keys always do: variables and maps hold only ranges."""
         return not self.endless_in(extreme.key.type) or not self.unbounded((extreme.binder,), extreme.where)
 
-    def inlined(self, expr: ir.Expr) -> ir.Expr:
-        """The expression without calls of definitions."""
-        return self.analysis.inlined(expr)
-
     def unbounded(self, binders: Sequence[ir.Binder], where: ir.Expr | None) -> list[ir.Binder]:
         """The names that may have infinitely many values for which `where` is true."""
-        binders = [b if b.domain is None else replace(b, domain=self.inlined(b.domain)) for b in binders]
-        loose = self._loose(binders, [] if where is None else [(self.inlined(where), True)], frozenset(), frozenset())
+        binders = [b if b.domain is None else replace(b, domain=self.analysis.inlined(b.domain)) for b in binders]
+        facts = [] if where is None else [(self.analysis.inlined(where), True)]
+        loose = self._loose(binders, facts, frozenset(), frozenset())
         return [binder for binder in binders if binder.uid in loose]
 
     def _loose(
@@ -203,7 +200,7 @@ class Finiteness:
             case ir.Read(name=name):
                 return name in known or self._stays_finite(name, known | {name})
             case ir.Local(uid=uid):
-                return uid in self._lets and of(self.inlined(self._lets[uid]))
+                return uid in self._lets and of(self.analysis.inlined(self._lets[uid]))
             case ir.SetLiteral():
                 return all(map(of, expr.items))
             case ir.At() | ir.FieldOf() | ir.Lift() | ir.Unwrap():
@@ -222,7 +219,7 @@ class Finiteness:
     def _stays_finite(self, name: str, known: frozenset[str]) -> bool:
         """Whether the sets in a variable are finite at first, and no assignment makes one infinite."""
         values = [self._initial.get(name), *(assign.value for assign in self._assigned if assign.variable == name)]
-        return all(value is not None and self._finite(self.inlined(value), frozenset(), known) for value in values)
+        return all(x is not None and self._finite(self.analysis.inlined(x), frozenset(), known) for x in values)
 
 
 def _memberships(binders: Sequence[ir.Binder]) -> Iterator[_Fact]:

@@ -46,7 +46,7 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
     The only allowed use is an assumed lower bound, which the natural numbers satisfy. Invariants do not restrict runs.
     """
     spec = finiteness.spec
-    assumed = (finiteness.inlined(clause) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
+    assumed = (finiteness.analysis.inlined(c) for p in spec.properties if p.kind == "assume" for c in p.clauses)
     rest = [part for clause in assumed for part in _without_lower_bounds(clause)]
     for part in reached(spec, (rest, _system(spec), *also)):
         if isinstance(part, ir.SizeOf) and (orders := finiteness.endless_in(part.of)):
@@ -107,7 +107,7 @@ def _needs_an_end(abstract: Finiteness) -> bool:
 def _missing(finiteness: Finiteness, roots: object) -> Iterator[str]:
     """The reason for each `max` in these parts of the spec, unless its keys or its set are evidently finite."""
     for outer in everything(roots) if finiteness.endless else ():
-        for part in subterms(finiteness.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
+        for part in subterms(finiteness.analysis.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
             if isinstance(part, ir.Extreme) and part.kind == "max" and not finiteness.has_greatest(part):
                 order = finiteness.endless_in(part.key.type)[0]
                 yield f"`max` in line {part.span.line} may have no value, since {order} has no end; bound its elements"

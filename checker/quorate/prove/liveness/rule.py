@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from itertools import repeat
 from typing import NamedTuple
 
 from quorate.language import ir
@@ -48,14 +49,14 @@ def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
     for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
         is_range = isinstance(binder.type, ty.Range) and binder.domain is None
         if not is_range and any(isinstance(part, ty.Int | ty.Range) for part in ty.types_in(binder.type, spec)):
-            yield from _times(2, "finite")  # from above and from below
+            yield from repeat("finite", 2)  # from above and from below
     for _ in ranking.least:
-        yield from _times(2, "order")  # total and transitive
+        yield from repeat("order", 2)  # total and transitive
     if ranking.strong is None:
         yield "helpful"
     else:
-        yield from _times(2, "strong")  # the premise of the source is true, and its goal enables the step
-        yield from _times(len(claims(spec)[ranking.strong.source].liveness.assumed), "strong")
+        yield from repeat("strong", 2)  # the premise of the source is true, and its goal enables the step
+        yield from repeat("strong", len(claims(spec)[ranking.strong.source].liveness.assumed))
 
 
 def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
@@ -68,12 +69,8 @@ def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[Ob
         return
     if claim.clause.form == "eventually always":
         yield "stable"
-    yield from _times(len(claim.ranking.sets), "ranking")
+    yield from repeat("ranking", len(claim.ranking.sets))
     if strong is None:
-        yield from _times(sum(fair.is_fair_alone and fair.qualified not in excluded for fair in spec.actions), "stays")
+        yield from repeat("stays", sum(fair.is_fair_alone and fair.qualified not in excluded for fair in spec.actions))
     elif strong.action == action.qualified:
         yield "strong"
-
-
-def _times(count: int, kind: ObligationKind) -> list[ObligationKind]:
-    return [kind] * count

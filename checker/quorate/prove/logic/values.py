@@ -96,13 +96,12 @@ class Signature:
     `bound` translates the limit of a range, which is an expression over constants, to a term.
     """
 
-    def __init__(self, spec: Spec) -> None:
-        self.spec = spec
+    def __init__(self, spec: Spec, bound: Callable[[Expr], Term]) -> None:
+        self.spec, self.bound = spec, bound
         self.records = {r.name: r.fields for r in spec.records}
         self.messages = {m.name: m.layout for m in spec.messages}
         self.counter: Iterator[int] = itertools.count()
         self.reified: list[Objects] = []
-        self.bound: Callable[[Expr], Term] = _no_bounds
 
     def fresh(self, sort: Sort) -> Term:
         return t.var(LogicVariable("v", next(self.counter)), sort)
@@ -408,10 +407,6 @@ def valid_case(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> Record
         has_it = t.or_(*(t.eq(case, _case(union, position)) for position in having))
         fields[name] = OptionV(t.and_(has_it, value.some) if option in having.values() else has_it, value.item)
     return RecordV(fields)
-
-
-def _no_bounds(_: Expr) -> Term:
-    raise RuntimeError("the bounds of ranges are not available yet")
 
 
 def choose(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue:

@@ -16,7 +16,7 @@ from typing import assert_never
 
 from quorate.explore.engine import Engine
 from quorate.explore.interpreted.reference import INTERPRETER
-from quorate.prove.failures.recall import EarlierFailures, Effort, FailureStore
+from quorate.prove.failures.recall import EarlierFailures, FailureStore
 from quorate.prove.failures.refutation import Refuter
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
@@ -78,8 +78,9 @@ class Discharger:
         self.plan, self.options = plan, options
         self.writer = QueryWriter(plan, options.profile)
         self.cache = CachedProofs(plan, self.writer, hints)
-        effort = Effort(options.timeout, options.seed, options.budget, in_part=bool(options.only))
-        self.earlier = EarlierFailures(plan, effort, self.cache, options.failures)
+        self.earlier = EarlierFailures(
+            plan, self.cache, options.failures, options.timeout, options.seed, options.budget, bool(options.only)
+        )
         self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
         self.checks = self.refuter.checks
         self.children = [SolverProcess(options.profile) for _ in range(options.jobs)]
@@ -211,7 +212,7 @@ class _Schedule:
         self.idle: LifoQueue[SolverProcess] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
-        self.pool: Threads[list[ObligationWork], list[Discharged | None]] = Threads(self.idle.qsize())
+        self.pool: Threads[list[Discharged | None]] = Threads(self.idle.qsize())
 
     def run(self, obligations: list[Obligation]) -> None:
         self.record(Discharged(o, "proved", how=o.decided) for o in obligations if o.decided)
@@ -235,7 +236,7 @@ class _Schedule:
         alone = phase.batch is None or self.discharger.is_small
         batches = [[work] for work in works] if alone else _batches(phase, works)
         tasks = zip(turns(len(batches)), batches, strict=True)
-        asked = {self.pool.submit(partial(self.batch, phase, turn), batch) for turn, batch in tasks}
+        asked = {self.pool.submit(partial(self.batch, phase, turn, batch)) for turn, batch in tasks}
         while asked:
             for future in self.pool.finished(asked):
                 asked.remove(future)

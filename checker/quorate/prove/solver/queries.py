@@ -186,17 +186,10 @@ class QuerySession:
         self, script: Script, query: Query, limit: int, statistics: bool = False, unlikely: Sequence[str] = ()
     ) -> SolverAnswer:
         """The solver's answer after at most `limit` steps."""
-        answer = self.child.ask(self._request(script, query, limit, statistics, unlikely), patience(limit))
-        if answer["answer"] == "error":
-            raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
-        return answer
-
-    def _request(
-        self, script: Script, query: Query, limit: int, statistics: bool, unlikely: Sequence[str]
-    ) -> Prove | Instantiate:
         encoding = ENCODINGS[query.encoding]
+        request: Prove | Instantiate
         if encoding.style.skolem:
-            return Instantiate(
+            request = Instantiate(
                 op="instantiate",
                 declarations=script.declarations,
                 assertions=script.assertions,
@@ -204,5 +197,10 @@ class QuerySession:
                 seed=query.seed,
                 steps=limit,
             )
-        fresh, self.fresh = self.fresh, False
-        return {**encoding.request(script, limit, query.seed, fresh=fresh), "statistics": statistics}
+        else:
+            request = encoding.request(script, limit, query.seed, fresh=self.fresh) | {"statistics": statistics}
+            self.fresh = False
+        answer = self.child.ask(request, patience(limit))
+        if answer["answer"] == "error":
+            raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
+        return answer

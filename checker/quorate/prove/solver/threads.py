@@ -12,7 +12,6 @@ from typing import Generic, TypeVar
 
 from quorate.support import host
 
-T = TypeVar("T")
 R = TypeVar("R")
 
 
@@ -44,26 +43,26 @@ def once(function: Callable[[], None]) -> Callable[[], None]:
     return call
 
 
-class Threads(Generic[T, R]):
+class Threads(Generic[R]):
     """A pool of `count` threads. In a browser there are none, and `finished` does the work, one item at a time."""
 
     def __init__(self, count: int) -> None:
         self.count = 0 if host.IN_BROWSER else count
-        self.waiting: SimpleQueue[tuple[Future[R], Callable[[T], R], T] | None] = SimpleQueue()
+        self.waiting: SimpleQueue[tuple[Future[R], Callable[[], R]] | None] = SimpleQueue()
         for _ in range(self.count):
             Thread(target=self._work, daemon=True).start()
 
-    def submit(self, work: Callable[[T], R], item: T) -> Future[R]:
-        """The future result of `work` for the item."""
+    def submit(self, work: Callable[[], R]) -> Future[R]:
+        """The future result of `work`."""
         future: Future[R] = Future()
-        self.waiting.put((future, work, item))
+        self.waiting.put((future, work))
         return future
 
     def finished(self, futures: Iterable[Future[R]]) -> set[Future[R]]:
         """The futures that are done, after a short wait for the first one."""
         if not self.count and not self.waiting.empty() and (task := self.waiting.get()) is not None:
-            future, work, item = task
-            future.set_result(work(item))
+            future, work = task
+            future.set_result(work())
         return wait(futures, timeout=0.2, return_when=FIRST_COMPLETED).done
 
     def close(self, discard: bool = True) -> None:
@@ -76,8 +75,8 @@ class Threads(Generic[T, R]):
 
     def _work(self) -> None:
         while (task := self.waiting.get()) is not None:
-            future, work, item = task
+            future, work = task
             try:
-                future.set_result(work(item))
+                future.set_result(work())
             except BaseException as error:
                 future.set_exception(error)
