@@ -343,7 +343,7 @@ def _is_extreme(x: Term) -> bool:
 def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[str, ...]:
     """The facts about the state that enable the step and make the goal false."""
     words = FactWriter(plan.spec, objects=_objects(plan, model, check))
-    grounder = check.grounder
+    grounder, structure = check.grounder, Structure(model, check.grounder)
     names: dict[int, str] = {}
     fixed: list[int] = []
     for (name, values), literal in grounder.truths.items():
@@ -354,8 +354,7 @@ def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
     for (name, values, sort), cases in grounder.scalars.items():
         sorts = grounder.sorts.get(name, ())
         for value, literal in cases.items():
-            held = literal in model.literals if literal > 0 else -literal not in model.literals
-            if held and len(cases) > 1:
+            if structure.holds(literal) and len(cases) > 1:
                 fixed.append(literal)
                 names[literal] = words.fact(name, sorts, values, sort, value)
     fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
@@ -363,7 +362,7 @@ def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
     guards = [f for f in o.givens if not f.source and f not in always]
     failing = t.and_(*(f.formula for f in guards), t.not_(o.goal))
     # The value of a `max` counts as chosen, like a parameter. Else each absent rival would be a fact.
-    chosen, structure = filter(_is_extreme, t.subterms(failing)), Structure(model, grounder)
+    chosen = filter(_is_extreme, t.subterms(failing))
     fixed = [*(grounder.scalar(x, {}).get(structure.value(x, {}), YES) for x in chosen), *fixed]
     answer = check.solve([*fixed, -grounder.literal(failing)], smallest=True)
     core = {names[x] for x in answer.get("smallest", ()) if names.get(x)}

@@ -17,6 +17,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import paths
+from quorate.prove.counting.linear import added
 from quorate.prove.instance.integers import named
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.logic import terms as t
@@ -69,7 +70,7 @@ class InstanceEvaluator(SymbolicEvaluator):
             for chosen in itertools.product(*(self.scope.elements(v.sort) for v in variables)):
                 elements = {v.name: _element(v.sort, i) for v, i in zip(variables, chosen, strict=True)}
                 found.append(t.substitute(term, elements))
-        return _sum(found)
+        return added(found)
 
     def nothing_whole(self) -> None:
         """Raise Unsupported if there are sets, maps or sequences inside elements, keys or messages."""
@@ -80,14 +81,6 @@ class InstanceEvaluator(SymbolicEvaluator):
 
 def _element(sort: Sort, number: int) -> Term:
     return t.integer(number) if sort == t.INT else t.app(Element(number, sort), (), sort)
-
-
-def _sum(terms: Sequence[Term]) -> Term:
-    """A balanced sum, so that the term is not deeply nested."""
-    if len(terms) < 2:
-        return terms[0] if terms else t.integer(0)
-    half = len(terms) // 2
-    return t.arithmetic("add", _sum(terms[:half]), _sum(terms[half:]))
 
 
 class _LimitedGrounder(Grounder):

@@ -64,9 +64,7 @@ class HelpfulSteps:
             found += [update.value for update in path.updates]
             for item in path.items:
                 match item:
-                    case Guard(condition) | Bound(condition):
-                        found.append(condition)
-                    case Define(_, value) | Check(_, value):
+                    case Guard(value) | Bound(value) | Define(_, value) | Check(_, value):
                         found.append(value)
                     case Choose(binder, where):
                         found += [binder.domain, where]

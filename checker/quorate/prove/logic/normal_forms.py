@@ -37,10 +37,8 @@ def negation_normal(term: Term, positive: bool = True) -> Term:
 def skolemized(term: Term, constant: Callable[[Sort], Term]) -> Term:
     """A formula in negation normal form, with constants for existential variables outside of all universal ones."""
     match term.op:
-        case "and":
-            return t.and_(*(skolemized(a, constant) for a in term.args))
-        case "or":
-            return t.or_(*(skolemized(a, constant) for a in term.args))
+        case "and" | "or":
+            return t.rebuild(term, tuple(skolemized(a, constant) for a in term.args))
         case "exists":
             values = {v.name: constant(v.sort) for v in term.bound}
             return skolemized(t.substitute(term.args[0], values), constant)

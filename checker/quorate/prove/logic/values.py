@@ -258,7 +258,7 @@ class Signature:
             case ty.Record() if union := ty.union(self.spec, type_):
                 return [shape for case in range(len(union.cases)) for shape in self._case_shapes(union, case)]
             case ty.Record() | ty.Message():
-                return self._record_shapes(type_)
+                return _records({name: self.shapes(field) for name, field in self.fields(type_)})
             case ty.Set() | ty.Map() | ty.Seq():
                 x = self.fresh(self.sort(type_))
                 return [ValuePattern((x,), self.symbol_of(type_, x))]
@@ -267,23 +267,13 @@ class Signature:
             case _:
                 assert_never(type_)
 
-    def _record_shapes(self, type_: ty.Record | ty.Message) -> list[ValuePattern]:
-        names = [name for name, _ in self.fields(type_)]
-        found = []
-        for part in itertools.product(*(self.shapes(field_type) for _, field_type in self.fields(type_))):
-            variables = tuple(v for s in part for v in s.variables)
-            found.append(ValuePattern(variables, RecordV({name: s.value for name, s in zip(names, part, strict=True)})))
-        return found  # alternatives may share variables, since they are never nested
-
-    def _case_shapes(self, union: UnionDecl, case: int) -> Iterator[ValuePattern]:
+    def _case_shapes(self, union: UnionDecl, case: int) -> list[ValuePattern]:
         """The patterns of one case of an enum with fields."""
-        choices = [[ValuePattern((), _case(union, case))]]
-        for (_, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
+        choices = {union.fields[0][0]: [ValuePattern((), _case(union, case))]}
+        for (name, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
             absent, *present = self.shapes(option)
-            choices.append([absent] if declared is None else [absent, *present] if declared == option else present)
-        for part in itertools.product(*choices):
-            fields = {name: shape.value for (name, _), shape in zip(union.fields, part, strict=True)}
-            yield ValuePattern(tuple(v for shape in part for v in shape.variables), RecordV(fields))
+            choices[name] = [absent] if declared is None else [absent, *present] if declared == option else present
+        return _records(choices)
 
     def filled(self, type_: ty.Type, pattern: SymbolicValue, values: Mapping[Name, Term]) -> SymbolicValue:
         """The value of a pattern, with these terms in place of its variables."""
@@ -390,6 +380,15 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
     """Whether values of the type can contain integers outside their ranges. The keys of a map cannot."""
     parts = (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, signature.spec)
     return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
+
+
+def _records(choices: Mapping[str, list[ValuePattern]]) -> list[ValuePattern]:
+    """The pattern of a record for each choice of patterns for its fields."""
+    found = []
+    for part in itertools.product(*choices.values()):
+        variables = tuple(v for s in part for v in s.variables)
+        found.append(ValuePattern(variables, RecordV({name: s.value for name, s in zip(choices, part, strict=True)})))
+    return found  # alternatives may share variables, since they are never nested
 
 
 def _case(union: UnionDecl, position: int) -> Term:

@@ -206,8 +206,7 @@ class Guide:
 
         def bound(position: int, inner: Environment) -> Term:
             if position == len(clause.binders):
-                where = t.TRUE if clause.where is None else e.truth(clause.where, inner)
-                return t.implies(where, self._at(clause.body, values[position:], inner, only))
+                return t.implies(e.where(clause, inner), self._at(clause.body, values[position:], inner, only))
             binder, value = clause.binders[position], values[position]
             if value is None:
                 return e.over("forall", (binder,), inner, lambda each: bound(position + 1, each))

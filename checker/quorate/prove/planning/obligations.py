@@ -212,7 +212,7 @@ class _Planner:
         self.equal_quorums()
         self.bounds()
         self.ranges = tuple(self.range_facts())
-        self.invariants = tuple(self.clauses(self.stated, self.here))
+        self.invariants = tuple(self.clauses())
         self.offered = self.offering(self.invariants) if self.explicit else self.invariants
         steps = [self.step(path) for action in self.spec.actions for path in paths(self.spec, action)]
         self.initial_state()
@@ -282,12 +282,11 @@ class _Planner:
 
     def assumptions(self) -> None:
         """Add each assumption as an axiom for later ones. It must be defined if the earlier ones hold."""
-        env = Environment({}, self.here.state)
         for p in self.spec.properties:
             for i, clause in enumerate(p.clauses if p.kind == "assume" and self.has(p) else ()):
                 with translating(p), placed(clause.span):
-                    fact = Assumption(clause_name(p, i), self.e.truth(clause, env))
-                    condition = has_value(clause, env, self.e)
+                    fact = Assumption(clause_name(p, i), self.e.truth(clause, self.here))
+                    condition = has_value(clause, self.here, self.e)
                 if condition.op != "true":
                     name = f"{fact.name} is defined"
                     self.add(Obligation(name, "defined", clause.span, condition, about=p.name, clause=i))
@@ -303,11 +302,11 @@ class _Planner:
                 name = f"the range in line {end.span.line} is defined"
                 self.add(Obligation(name, "defined", end.span, condition, initial=True))
 
-    def clauses(self, properties: Iterable[ir.Property], env: Environment) -> Iterable[Assumption]:
-        for p in properties:
+    def clauses(self) -> Iterable[Assumption]:
+        for p in self.stated:
             for i, clause in enumerate(p.clauses):
                 with translating(p), placed(clause.span):
-                    formula = self.e.truth(clause, env)
+                    formula = self.e.truth(clause, self.here)
                 yield Assumption(clause_name(p, i), formula, p.name, Basis.CURRENT, i)
 
     def offering(self, facts: Iterable[Assumption], *named: str) -> tuple[Assumption, ...]:

@@ -28,7 +28,6 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver import budget
-from quorate.prove.solver.process.requests import Prove
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
@@ -61,17 +60,9 @@ class PinnedSolver:
         script = writer.script(facts, goal)
         pins = _Pins(self.interpretation, script, style, self.plan)
         formulas = [choices.with_axioms(f) for f in (goal, *(fact.formula for fact in facts))]
-        request = Prove(
-            op="prove",
-            declarations="\n".join([script.declarations, *pins.declarations()]),
-            assertions=(*script.assertions, *(("state", pin) for pin in pins.assertions(formulas))),
-            options=_SEARCH.options(0),
-            simple=True,
-            shallow=False,
-            thorough=False,
-            fresh=False,
-            steps=limit,
-        )
+        declarations = "\n".join([script.declarations, *pins.declarations()])
+        assertions = (*script.assertions, *(("state", pin) for pin in pins.assertions(formulas)))
+        request = _SEARCH.request(Script(declarations, assertions), limit)
         answer = self.child.ask(request, budget.patience(limit))
         if answer["answer"] == "error":
             raise RuntimeError(f"the solver rejected a query: {answer['reason']}")
