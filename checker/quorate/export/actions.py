@@ -89,11 +89,9 @@ class Actions:
                     f"the parameter `{binder.name}`, whose values can pass the end of an order,", binder.span
                 )
         name = self.expressions.names[kind, action.qualified]
-        if not action.parameters:
-            return [name]
         head, scope = self.expressions.quantifiers("\\E", action.parameters, TlaScope())
         arguments = [Tla(scope.names[binder.uid]) for binder in action.parameters]
-        return [f"{head} {call(name, *arguments).text}"]
+        return [f"{head} {call(name, *arguments).text}".lstrip()]
 
     def _paths(self, action: ir.ActionDecl) -> tuple[Path, ...]:
         """The paths of an action, with one guard for each conjunct."""

@@ -10,7 +10,7 @@ allow its steps. It must then be fair without that action.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TypeAlias
 
@@ -94,7 +94,7 @@ class Temporal:
             binders = rigid(keys, self.expressions)[0]
         else:
             binders = [over_all_values(binder, self.expressions) for binder in keys]
-        head, scope = self._quantifiers("\\A", binders, scope)
+        head, scope = self.expressions.quantifiers("\\A", binders, scope)
         return head, [scope.names[binder.uid] for binder in binders], scope
 
     def _fair_step(self, action: ir.ActionDecl, keys: list[str], outer: TlaScope, unless: ir.Expr | None = None) -> Tla:
@@ -111,7 +111,7 @@ class Temporal:
             raise unsupported("fairness with `old` for a step that the instance limits", action.fairness.span)
         if unless is not None:
             (outcomes if is_about_steps(unless) else conditions).append(build.not_(unless))
-        head, scope = self._quantifiers("\\E", others, replace(outer, names={**outer.names, **fixed}))
+        head, scope = self.expressions.quantifiers("\\E", others, replace(outer, names={**outer.names, **fixed}))
         name, arguments = action.qualified, [Tla(scope.names[b.uid]) for b in action.parameters]
         step = call(self.expressions.names["action", name], *arguments)
         step = junction(AND, [step, *(self._of_change(each, scope) for each in outcomes)])
@@ -150,7 +150,7 @@ class Temporal:
         return junction(AND, [junction(OR, own), *([negation(junction(OR, others))] if others else [])])
 
     def _step(self, action: ir.ActionDecl, where: ir.Expr | None, outer: TlaScope) -> Tla:
-        head, scope = self._quantifiers("\\E", action.parameters, outer)
+        head, scope = self.expressions.quantifiers("\\E", action.parameters, outer)
         arguments = (Tla(scope.names[binder.uid]) for binder in action.parameters)
         step = call(self.expressions.names["action", action.qualified], *arguments)
         if where is not None and is_about_steps(where):
@@ -214,7 +214,7 @@ class Temporal:
     def _recurrence(self, recurrence: ir.Recurrence, avoided: Avoided, outer: TlaScope) -> Tla:
         """The assumption for a run that takes no avoided step."""
         binders, conditions = rigid(recurrence.binders, self.expressions)
-        head, scope = self._quantifiers("\\A", binders, outer)
+        head, scope = self.expressions.quantifiers("\\A", binders, outer)
         goal = build.any_of([*map(build.not_, conditions), recurrence.goal])
         cases = []
         if not recurrence.taken or not isinstance(goal, ir.Const):
@@ -236,7 +236,7 @@ class Temporal:
         if clause.trigger:
             raise unsupported("`old` before `leads to`, which TLC cannot check,", clause.span)
         binders, conditions = rigid(clause.binders, self.expressions)
-        head, scope = self._quantifiers("\\A", binders, TlaScope())
+        head, scope = self.expressions.quantifiers("\\A", binders, TlaScope())
         if clause.taken and clause.taken[0].action is None:
             formula = self._of_any_step(clause, scope, conditions)
         elif clause.taken:
@@ -293,9 +293,6 @@ class Temporal:
         if clause.premise is None or (isinstance(clause.premise, ir.Const) and clause.premise.value):
             return formula
         return infix(self.expressions.term(clause.premise, scope), "=>", formula)
-
-    def _quantifiers(self, symbol: str, binders: Sequence[ir.Binder], scope: TlaScope) -> tuple[str, TlaScope]:
-        return self.expressions.quantifiers(symbol, binders, scope) if binders else ("", scope)
 
 
 def _condition(step: ir.StepMatch) -> ir.Expr:
