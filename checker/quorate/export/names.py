@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
+from itertools import count
 
 from quorate.export.helpers import HELPERS
 from quorate.language import ir
@@ -92,10 +93,7 @@ def _unused(name_hints: Iterable[str], taken: Container[str]) -> str:
         name = identifier(name_hint)
         if name not in taken:
             return name
-    number = 2
-    while f"{name}_{number}" in taken:
-        number += 1
-    return f"{name}_{number}"
+    return next(numbered for n in count(2) if (numbered := f"{name}_{n}") not in taken)
 
 
 def names_of(spec: ir.Spec, module: str) -> Names:
