@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.finite_scope import (
     Core,
@@ -63,7 +63,7 @@ class Refuter:
 
     def elsewhere(self, work: ObligationWork) -> Iterator[Discharged | None]:
         """The result of each further scope, for an obligation that holds with two and with three elements."""
-        o = _plain(work.obligation)
+        o = work.obligation.unguided or work.obligation
         formulas = [*(f.formula for f in o.facts), o.goal]
         for other in (*without_slots(self.checks.values()), *further_scopes(self.plan, formulas)):
             yield self._within(other, work, _limit(work))[1]
@@ -76,7 +76,7 @@ class Refuter:
     def _within(
         self, other: FiniteScope, work: ObligationWork, limit: float | None
     ) -> tuple[FiniteResult, Discharged | None]:
-        o = _plain(work.obligation)
+        o = work.obligation.unguided or work.obligation
         with closing(FiniteCheck(other, self.seconds)) as check:
             outcome = check.decide(o.facts, o.goal, smallest=False, work=limit)
             work.seconds += outcome.seconds
@@ -87,7 +87,7 @@ class Refuter:
         from quorate.prove.failures.counterexample import failure  # most proofs do not need it
 
         o = work.obligation
-        broken = failure(self.plan, _plain(o), model, check, self.budget)
+        broken = failure(self.plan, o.unguided or o, model, check, self.budget)
         if broken is None:
             return None
         if broken.reachable is None and o.kind in ("kept", "step", "derived"):  # later searches rarely end either
@@ -97,7 +97,3 @@ class Refuter:
 
 def _limit(work: ObligationWork) -> float | None:
     return _AFTER_UNKNOWN if work.resists_scopes else None
-
-
-def _plain(o: Obligation) -> Obligation:
-    return o.unguided or o

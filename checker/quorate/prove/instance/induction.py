@@ -201,7 +201,7 @@ class _Induction:
         except NotARun:
             status, message = Status.UNKNOWN, "the counterexample could not be replayed"
         how = f"{self.k}-induction" if status is Status.HOLDS else ""
-        return _result(item, status, how, clock.seconds, message, failure)
+        return replace(_result(item, status, message), how=how, seconds=clock.seconds, failure=failure)
 
     def base(self, item: InductionClaim) -> InductionFailure | None:
         """A run from an initial state that violates the item within the first k states."""
@@ -267,14 +267,7 @@ class _Induction:
         return error, None if error is None else Clause(error.message, (), place(error.span))
 
 
-def _result(
-    item: InductionClaim,
-    status: Status,
-    how: str = "",
-    seconds: float = 0.0,
-    message: str = "",
-    failure: InductionFailure | None = None,
-) -> ObligationResult:
+def _result(item: InductionClaim, status: Status, message: str) -> ObligationResult:
     where = None if item.clause is None else place(item.clause.span)
     return ObligationResult(
         name=item.name,
@@ -282,11 +275,8 @@ def _result(
         property=item.property,
         action="",
         status=status,
-        how=how,
-        seconds=seconds,
         place=where,
         message=message,
-        failure=failure,
     )
 
 

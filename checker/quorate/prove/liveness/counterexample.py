@@ -5,6 +5,7 @@ This computes the sets and the helpful steps of concrete states, without the for
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
 
@@ -22,6 +23,7 @@ from quorate.language.control_paths import paths
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import Obligation
+from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause
 
@@ -49,7 +51,7 @@ class RankingInState:
         if o.kind == "helpful":
             stuck = self.is_assumed(state) and not self.helpful(state)
             what = "no fair step is enabled that always makes the ranking smaller"
-            return (None, self.clause(what, self.claim.ranking)) if stuck else None
+            return (None, self.clause(what, self.claim.ranking.span)) if stuck else None
         for taken in self.interpreter.steps(state):
             if isinstance(taken, Taken) and self.interpreter.spec.actions[taken.action].qualified == o.action:
                 found = self.violated(o, state, taken.state)
@@ -63,18 +65,18 @@ class RankingInState:
             return None
         if o.kind == "stable":
             goal, assumed = self.claim.clause.goal, self.is_assumed(before) and self.is_assumed(after)
-            return self.clause(f"not ({text(goal.span)})", goal) if assumed else None
+            return self.clause(f"not ({text(goal.span)})", goal.span) if assumed else None
         if o.kind == "pending":
             condition = self.claim.condition
             stopped = condition is not None and not self.true(condition, after)
-            return self.clause(f"not ({text(condition.span)})", condition) if condition and stopped else None
+            return self.clause(f"not ({text(condition.span)})", condition.span) if condition and stopped else None
         if not (self.is_assumed(before) and self.is_assumed(after)):
             return None
         if o.kind == "ranking":
             return self.grows(before, after)
         if o.kind == "stays" and not self.shrinks(before, after) and self.helpful(before) - self.helpful(after):
             return self.clause(
-                "a helpful step is no longer helpful, and the ranking is not smaller", self.claim.ranking
+                "a helpful step is no longer helpful, and the ranking is not smaller", self.claim.ranking.span
             )
         return None
 
@@ -88,7 +90,7 @@ class RankingInState:
             return None
         if not all(self.true(formula, state) for formula in (clause.initially, clause.premise) if formula is not None):
             return None
-        return None, self.clause(f"not ({text(condition.span)})", condition)
+        return None, self.clause(f"not ({text(condition.span)})", condition.span)
 
     # --- states
 
@@ -118,7 +120,7 @@ class RankingInState:
         for each in self.claim.ranking.sets:
             old, new = self.elements(each, before), self.elements(each, after)
             if new - old:
-                return self.clause(f"{text(each.span)} grows", each, each.binders, min(new - old, key=repr))
+                return self.clause(f"{text(each.span)} grows", each.span, each.binders, min(new - old, key=repr))
             if old - new:
                 return None
         return None
@@ -174,18 +176,12 @@ class RankingInState:
         names = {binder.uid: value for binder, value in taken.choices}
         return where is None or bool(self.interpreter.evaluate(where, state, names))
 
-    def clause(
-        self,
-        what: str,
-        at: ir.Expr | ir.Ranking | ir.RankingSet,
-        binders: tuple[ir.Binder, ...] = (),
-        values: tuple[Value, ...] = (),
-    ) -> Clause:
+    def clause(self, what: str, at: Span, binders: Sequence[ir.Binder] = (), values: Sequence[Value] = ()) -> Clause:
         """What fails, with the values of the names."""
         domains = self.interpreter.instance.worlds[0].domains
         names = {b: self.names[b.uid] for b in self.claim.clause.binders} | dict(zip(binders, values, strict=True))
         shown = tuple((b.name, to_value(domains, b.type, value)) for b, value in names.items())
-        return Clause(what, shown, place(at.span))
+        return Clause(what, shown, place(at))
 
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, paths
+from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.liveness.ranking import FiniteSets
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
@@ -37,13 +37,6 @@ class FairAction:
     def chooses(self) -> bool:
         """Whether the step has several outcomes for the same parameters."""
         return any(isinstance(item, Choose) for path in self.paths for item in path.items)
-
-
-def fair_step(spec: ir.Spec, action: ir.ActionDecl) -> FairAction | None:
-    """The action if it is fair."""
-    if action.fairness is None or not action.is_fair_alone:
-        return None
-    return FairAction(action, action.fairness, paths(spec, replace(action, ghost_updates=())))
 
 
 @frozen

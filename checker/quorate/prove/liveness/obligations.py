@@ -13,10 +13,10 @@ from functools import cached_property
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.control_paths import Path
+from quorate.language.control_paths import Path, paths
 from quorate.language.ir import build
 from quorate.prove.liveness.claim import Claim
-from quorate.prove.liveness.helpful import FairAction, HelpfulSteps, fair_step
+from quorate.prove.liveness.helpful import FairAction, HelpfulSteps
 from quorate.prove.liveness.ranking import FiniteSets, unrestricted
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
@@ -40,13 +40,11 @@ class RankingObligations:
         self.plan, self.claim, self.others = plan, claim, others
         self.e = plan.evaluator
         self.sets = FiniteSets(self.e)
-        names = {b.uid: self.symbol(b) for b in claim.clause.binders}
+        symbol = self.e.signature.symbol
+        names = {b.uid: symbol(b.type, Quantified(claim.liveness.name, b.name)) for b in claim.clause.binders}
         self.here = Environment(names, plan.state.__getitem__)
         self.helpful = HelpfulSteps(self.e, self.progress)
         self.found: list[Obligation] = []
-
-    def symbol(self, binder: ir.Binder) -> SymbolicValue:
-        return self.e.signature.symbol(binder.type, Quantified(self.claim.liveness.name, binder.name))
 
     def all(self) -> tuple[Obligation, ...]:
         self.definedness()
@@ -66,8 +64,9 @@ class RankingObligations:
     @cached_property
     def fair_steps(self) -> tuple[FairAction, ...]:
         """The fair steps that the proof uses. It does not use steps that the property assumes not to happen."""
-        usable = [a for a in self.plan.spec.actions if a.qualified not in self.claim.liveness.excluded]
-        return tuple(step for action in usable if (step := fair_step(self.plan.spec, action)) is not None)
+        spec = self.plan.spec
+        usable = [a for a in spec.actions if a.is_fair_alone and a.qualified not in self.claim.liveness.excluded]
+        return tuple(FairAction(a, a.fairness, paths(spec, replace(a, ghost_updates=()))) for a in usable if a.fairness)
 
     @cached_property
     def names(self) -> tuple[Assumption, ...]:
@@ -136,30 +135,24 @@ class RankingObligations:
         """All formulas have a value in the states in which the proof uses them."""
         clause, ranking = self.claim.clause, self.claim.ranking
         always = (*self.plan.ranges, *self.names)
-        self.defined(None, self.claim.liveness, clause.binders, self.plan.ranges)
+        self.defined(None, self.claim.liveness.span, clause.binders, self.plan.ranges)
         for expr in (clause.initially, clause.premise, clause.goal, *self.claim.liveness.assumed, ranking.condition):
             if expr is not None:
-                self.defined(expr, expr, (), always)
+                self.defined(expr, expr.span, (), always)
         for argument in ranking.strong.arguments if ranking.strong is not None else ():
-            self.defined(argument, argument, (), self.situation)
+            self.defined(argument, argument.span, (), self.situation)
         for each in ranking.sets:
-            self.defined(each.where, each, each.binders, self.situation)
+            self.defined(each.where, each.span, each.binders, self.situation)
         for hint in ranking.least:
-            self.defined(hint.order, hint, (hint.least, hint.other), self.situation)
+            self.defined(hint.order, hint.span, (hint.least, hint.other), self.situation)
 
-    def defined(
-        self,
-        expr: ir.Expr | None,
-        at: ir.Expr | ir.RankingSet | ir.Least | ir.Liveness,
-        binders: tuple[ir.Binder, ...],
-        facts: Facts,
-    ) -> None:
+    def defined(self, expr: ir.Expr | None, span: Span, binders: tuple[ir.Binder, ...], facts: Facts) -> None:
         """Add the obligation that an expression over some names is defined, and that the domains of these names are."""
-        whole = build.quantified("forall", binders, expr or build.truth(True, at.span)) if binders else expr
+        whole = build.quantified("forall", binders, expr or build.truth(True, span)) if binders else expr
         if whole is not None and not self.e.analysis.total(whole):
-            with placed(at.span):
+            with placed(span):
                 condition = has_value(whole, self.here, self.e)
-            self.add("defined", f"line {at.span.line} is defined", at.span, condition, facts)
+            self.add("defined", f"line {span.line} is defined", span, condition, facts)
 
     def start(self) -> None:
         """The condition of `while` is true when the premise is."""

@@ -20,6 +20,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.expressions import conjuncts
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
 from quorate.language.traverse import everything, reached, subterms
@@ -47,7 +48,7 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
     """
     spec = finiteness.spec
     assumed = (finiteness.analysis.inlined(c) for p in spec.properties if p.kind == "assume" for c in p.clauses)
-    rest = [part for clause in assumed for part in _without_lower_bounds(clause)]
+    rest = [_without_lower_bound(part) for clause in assumed for part in conjuncts(clause)]
     for part in reached(spec, (rest, _system(spec), *also)):
         if isinstance(part, ir.SizeOf) and (orders := finiteness.endless_in(part.of)):
             yield (
@@ -56,15 +57,13 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
             )
 
 
-def _without_lower_bounds(assumed: ir.Expr) -> list[ir.Expr]:
-    """The conjuncts of an assumption, with only `e` in place of `size(S) >= e`."""
+def _without_lower_bound(assumed: ir.Expr) -> ir.Expr:
+    """A conjunct of an assumption, with only `e` in place of `size(S) >= e`."""
     match assumed:
-        case ir.And():
-            return [part for item in assumed.items for part in _without_lower_bounds(item)]
         case ir.Binary(">" | ">=", ir.SizeOf(), bound) | ir.Binary("<" | "<=", bound, ir.SizeOf()):
-            return [bound]
+            return bound
         case _:
-            return [assumed]
+            return assumed
 
 
 def _system(spec: ir.Spec) -> ir.Spec:

@@ -450,11 +450,7 @@ class _Planner:
         env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
         condition = next((update.value for update in path.updates if update.variable == p.asserted), None)
         for i, clause in enumerate(p.clauses):
-            goal = (
-                ClauseGoal(p, i, clause, env, step)
-                if condition is None
-                else ClauseGoal(p, i, condition, step.inside, step)
-            )
+            goal = ClauseGoal(p, i, condition or clause, env if condition is None else step.inside, step)
             untouched = self.is_untouched(p, clause, path)
             with translating(p), placed(clause.span):
                 formula = t.TRUE if untouched else self.e.truth(goal.formula, goal.env)

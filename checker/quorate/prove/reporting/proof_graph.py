@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from quorate.language import ir
 from quorate.language.load import requested_invariants
@@ -19,17 +19,16 @@ def needs(results: Iterable[Discharged]) -> dict[str, tuple[str, ...]]:
         mine = found.setdefault(o.about, {})
         mine |= dict.fromkeys(o.rests_on)
         used = set(r.used)  # several facts may have one name
-        mine |= {f.source: None for f in (*o.givens, *o.hypotheses) if f.name in used and f.source not in ("", o.about)}
+        mine |= {f.source: None for f in o.facts if f.name in used and f.source not in ("", o.about)}
     return {name: tuple(used) for name, used in found.items()}
 
 
-def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
+def proof_graph(spec: ir.Spec, results: Sequence[Discharged]) -> ProofGraph:
     """The dependencies between the properties of the spec, and the unused lemmas.
 
     A lemma is unused if only the obligations of unused lemmas depend on it. This is only known when everything is
     proved. An inherited lemma is never unused, because its own spec may need it.
     """
-    results = tuple(results)
     rests = needs(results)
     names = [p.name for p in spec.provable]
     edges = tuple((name, tuple(n for n in names if n in rests.get(name, ()))) for name in names)
