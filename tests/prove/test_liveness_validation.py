@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.prove.liveness.helpful import HelpfulSteps, _Course
+from quorate.prove.liveness.helpful import HelpfulSteps, _Outcomes
 from quorate.prove.liveness.obligations import RankingObligations
 from quorate.prove.liveness.ranking import FiniteSets
 from quorate.prove.logic import terms as t
@@ -131,13 +131,13 @@ def unconditional(helpful, step, env):
 FAULTS = {
     "a lucky pick helps": (ONE_STEP, instead(HelpfulSteps, "all_help", lambda *_: t.TRUE)),
     "`fair where` is ignored": (ONE_STEP, with_arguments(HelpfulSteps, "condition", unconditional)),
-    "guards are ignored": (WEAK, (_Course, "under", lambda _, condition, rest: rest)),
+    "guards are ignored": (WEAK, (_Outcomes, "under", lambda _, condition, rest: rest)),
     "domains are ignored": (WEAK, instead(FiniteSets, "member", lambda *_: t.TRUE)),
     "each step is progress": (WEAK, instead(RankingObligations, "progress", lambda *_: t.TRUE)),
     "before and after are swapped": (WEAK, with_arguments(FiniteSets, "loses", lambda s, e, a, b, w: (s, e, b, a, w))),
     "a set reads nothing": (WEAK, with_arguments(FiniteSets, "loses", lambda s, e, a, b, _: (s, e, a, b, set()))),
     "a step changes nothing": (WEAK, (RankingObligations, "at", lambda proof, _: proof.here)),
-    "an obligation is missing": (WEAK, (RankingObligations, "kept", lambda *_: None)),
+    "an obligation is missing": (WEAK, (RankingObligations, "add_pending", lambda *_: None)),
     **{f"no {kind} goal": (WEAK, trivial(kind)) for kind in ("start", "pending", "order", "ranking", "helpful")},
     **{f"a wrong {kind} fact": (WEAK, last_fact_denied(kind)) for kind in ("start", "ranking", "helpful", "stays")},
     "no finite goal": (COUNTED, trivial("finite")),

@@ -154,23 +154,23 @@ class _PlanCheck:
         names = Counter(p.name for p in (*self.spec.properties, *self.spec.liveness))
         for p in self.spec.provable:
             _require(names[p.name] == 1, "two properties have this name", p.name)
-        self.steps_are_covered()
+        self.check_steps()
         for (name, i), clause in self.clauses.items():
-            self.clause_is_covered(self.safety[name], i, clause)
-        self.liveness_is_covered()
+            self.check_clause(self.safety[name], i, clause)
+        self.check_liveness()
         for o in self.plan.obligations:
             _require(self.has_reason(o), "it needs a solver", o.name)
             _require(not o.goal.free, "its goal has a free variable", o.name)
             for fact in () if o.decided else o.facts:
                 if fact.formula.free or not self.may_assume(o, fact):
                     _require(False, f"it may not assume `{fact.name}`", o.name)
-        self.has_no_cycle()
+        self.check_cycles()
 
     # --- coverage
 
-    def steps_are_covered(self) -> None:
+    def check_steps(self) -> None:
         """The plan has each control path, and an obligation for each of its conditions."""
-        _has_all_paths(self.spec, self.paths)
+        _require_all_paths(self.spec, self.paths)
         goals = {(o.about, _moment(o), id(o.goal)) for o in self.plan.obligations if o.kind in ("defined", "range")}
         for step in self.plan.transitions:
             for c in step.checks:
@@ -179,7 +179,7 @@ class _PlanCheck:
         is_partial = any(o.kind == "refused" and o.about not in self.safety for o in self.plan.obligations)
         _require(is_partial or not self.plan.left_out, "a path is left out without a refusal", self.spec.name)
 
-    def clause_is_covered(self, p: ir.Property, i: int, clause: ir.Expr) -> None:
+    def check_clause(self, p: ir.Property, i: int, clause: ir.Expr) -> None:
         """The clause is defined and true at each moment, or it is inherited."""
         steps: set[_Moment] = {id(path) for path in self.paths}
         needed = steps if p.kind == "step" else {_State.INITIAL} | (set() if p.name in self.starts else steps)
@@ -194,14 +194,14 @@ class _PlanCheck:
         for path in self.plan.left_out:
             _require(self.is_frame(path, (p.name, i)), f"{path.action} is left out, but can change it", p.name)
 
-    def liveness_is_covered(self) -> None:
+    def check_liveness(self) -> None:
         """Each liveness property has no obligation at all, or is refused, or has all that the proof rule demands."""
         for p in self.spec.liveness:
             own = Counter(Demand(o.kind, canonical_form(o.path)) for o in self.plan.obligations if o.about == p.name)
             if own and Demand("refused") not in own:
                 _require(demanded(self.spec, claims(self.spec)[p.name]) <= own, "a goal is missing", p.name)
         attempted = (r for r in self.spec.rankings if self.about[r.name, 0])
-        _is_acyclic({(r.name, 0): {(r.strong.source, 0)} for r in attempted if r.strong is not None})
+        _require_acyclic({(r.name, 0): {(r.strong.source, 0)} for r in attempted if r.strong is not None})
 
     def is_frame(self, path: Path, clause: _Clause) -> bool:
         return path.writes.isdisjoint(self.reads[clause])
@@ -256,7 +256,7 @@ class _PlanCheck:
 
     # --- cycles
 
-    def has_no_cycle(self) -> None:
+    def check_cycles(self) -> None:
         """At each moment, the clauses can be ordered so that each rests only on earlier ones."""
         graphs: dict[_Moment, dict[_Clause, set[_Clause]]] = defaultdict(lambda: defaultdict(set))
         for o in self.plan.obligations:
@@ -266,7 +266,7 @@ class _PlanCheck:
                     graphs[_moment(o)][clause] |= needs
         always = graphs[_State.ANY]
         for graph in graphs.values():
-            _is_acyclic({clause: graph.get(clause, set()) | always.get(clause, set()) for clause in (*graph, *always)})
+            _require_acyclic({c: graph.get(c, set()) | always.get(c, set()) for c in (*graph, *always)})
 
     def same_state(self, o: Obligation) -> Iterator[_Clause]:
         """The clauses that an obligation assumes about the state of its goal."""
@@ -286,7 +286,7 @@ def accept_instance(spec: ir.Spec, worlds: int, k: int, taken: Sequence[Path], p
     `worlds` counts the interpretations of its constants. The steps of the queries have the paths `taken`.
     A query is about the first failure of a run: in one of its first states, or else at the end of k steps.
     """
-    _has_all_paths(spec, taken)
+    _require_all_paths(spec, taken)
     safety = [p for p in spec.properties if p.kind in ("invariant", "lemma", "step")]
     clauses = {(p.name, i): int(p.kind == "step") for p in safety for i in range(len(p.clauses))}  # its first state
     graph: dict[_Clause, set[_Clause]] = defaultdict(set)
@@ -304,7 +304,7 @@ def accept_instance(spec: ir.Spec, worlds: int, k: int, taken: Sequence[Path], p
                 allowed = is_earlier and clauses.get(fact.clause) == 0
             _require(allowed, f"it may not assume {fact}", goal.clause[0] or DEFINEDNESS)
         covered.add((query.world, goal, is_base))
-    _is_acyclic(graph)
+    _require_acyclic(graph)
     _require(worlds > 0 and k > 0, "the induction is empty", spec.name)
     goals = [(Statement(Says.DEFINED, 0), 1), *((Statement(Says.CLAUSE, 0, c), first) for c, first in clauses.items())]
     for world, (goal, first) in product(range(worlds), goals):
@@ -313,13 +313,13 @@ def accept_instance(spec: ir.Spec, worlds: int, k: int, taken: Sequence[Path], p
     return Accepted(frozenset(p.name for p in safety), safe=True, complete=True)
 
 
-def _has_all_paths(spec: ir.Spec, taken: Sequence[Path]) -> None:
+def _require_all_paths(spec: ir.Spec, taken: Sequence[Path]) -> None:
     planned = Counter(path.action for path in {id(path): path for path in taken}.values())
     for action in spec.actions:
         _require(planned[action.qualified] == len(paths(spec, action)), "a path is missing", action.qualified)
 
 
-def _is_acyclic(graph: Mapping[_Clause, set[_Clause]]) -> None:
+def _require_acyclic(graph: Mapping[_Clause, set[_Clause]]) -> None:
     try:
         TopologicalSorter(graph).prepare()
     except CycleError as error:

@@ -35,7 +35,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
     try:
         with placed(problem.interpreter.spec.span):
             for world in range(len(problem.interpreter.instance.worlds)):
-                search.world(world)
+                search.search_world(world)
         reached = End.FOUND if search.stopping else End.DEPTH
     except (TimeoutError, TooCostly):
         reached = End.TIME
@@ -79,7 +79,7 @@ class _BoundedSearch:
         level = self.problem.last_level(self.found)
         return self.depth if level is None else min(self.depth, level)
 
-    def world(self, world: int) -> None:
+    def search_world(self, world: int) -> None:
         left = self.budget.seconds_left
         seconds = 60.0 if left is None else max(0.1, left)
         with closing(Unrolling(self.problem.interpreter, world, seconds)) as unrolling:

@@ -64,7 +64,7 @@ class InstanceEvaluator(SymbolicEvaluator):
 
     def total(self, summands: Sequence[tuple[tuple[Term, ...], Term]]) -> Term:
         """The sum of these terms for all values of their variables."""
-        self.nothing_whole()
+        self.refuse_objects()
         found: list[Term] = []
         for variables, term in summands:
             for chosen in itertools.product(*(self.scope.elements(v.sort) for v in variables)):
@@ -72,7 +72,7 @@ class InstanceEvaluator(SymbolicEvaluator):
                 found.append(t.substitute(term, elements))
         return added(found)
 
-    def nothing_whole(self) -> None:
+    def refuse_objects(self) -> None:
         """Raise Unsupported if there are sets, maps or sequences inside elements, keys or messages."""
         if self.signature.reified:
             kinds = ", ".join(f"`{kind}`" for kind in sorted(map(show_sort, self.signature.reified)))
@@ -264,7 +264,7 @@ class Unrolling:
 
     def literal(self, formula: Term) -> int:
         """The literal of a formula over these states. Raises TooCostly if its grounding takes too much work."""
-        self.e.nothing_whole()
+        self.e.refuse_objects()
         return self.check.grounder.literal(formula)
 
     # --- decoding to states of the interpreter

@@ -71,9 +71,9 @@ class HelpfulSteps:
         if step.fairness.where is not None:
             allowed += [has_value(step.fairness.where, env, self.e), self.e.truth(step.fairness.where, env)]
         if not step.chooses:  # the step follows exactly one path
-            ways = [_Course(self.e, every=False).of(path, env, self.progress) for path in step.paths]
+            ways = [_Outcomes(self.e, every=False).of(path, env, self.progress) for path in step.paths]
             return simplified(t.and_(*allowed, t.or_(*ways)))
-        possible = t.or_(*(_Course(self.e, every=False).of(path, env, _always) for path in step.paths))
+        possible = t.or_(*(_Outcomes(self.e, every=False).of(path, env, _always) for path in step.paths))
         return simplified(t.and_(*allowed, possible, self.all_help(step.paths, env)))
 
     def enabled(self, step: FairAction, env: Environment) -> Term:
@@ -82,12 +82,12 @@ class HelpfulSteps:
 
     def all_help(self, ways: Sequence[Path], env: Environment) -> Term:
         """The formula stating that every outcome makes progress."""
-        courses = [_Course(self.e, every=True) for _ in ways]
-        formula = t.and_(*(course.of(path, env, self.progress) for course, path in zip(courses, ways, strict=True)))
-        if len(ways) > 1 or courses[0].bounded:
+        outcomes = [_Outcomes(self.e, every=True) for _ in ways]
+        formula = t.and_(*(each.of(path, env, self.progress) for each, path in zip(outcomes, ways, strict=True)))
+        if len(ways) > 1 or outcomes[0].bounded:
             return formula
-        results = [simplified(result) for result in courses[0].results]
-        independent = all(result.free.isdisjoint(courses[0].chosen) for result in results)
+        results = [simplified(result) for result in outcomes[0].results]
+        independent = all(result.free.isdisjoint(outcomes[0].chosen) for result in results)
         return t.and_(*results) if independent else formula  # the path can be taken, so its conditions can be left out
 
 
@@ -101,7 +101,7 @@ def _always(path: Path, before: Environment, after: Environment) -> Term:
 
 
 @dataclass
-class _Course:
+class _Outcomes:
     """Translates a path to a formula about its outcomes: all of them if `every` is set, otherwise at least one.
 
     `chosen` has the names of the variables for choices, and `results` the formulas at the end of the path. `bounded`:

@@ -47,16 +47,16 @@ class RankingObligations:
         self.found: list[Obligation] = []
 
     def all(self) -> tuple[Obligation, ...]:
-        self.definedness()
-        self.start()
-        self.finite()
-        self.least_elements()
+        self.add_definedness()
+        self.add_start()
+        self.add_finite()
+        self.add_least_elements()
         if self.claim.ranking.strong is None:
-            self.some_step_helps()
+            self.add_helpful()
         else:
-            self.strong_fairness(self.claim.ranking.strong)
+            self.add_strong_fairness(self.claim.ranking.strong)
         for step in self.plan.transitions:
-            self.step(step)
+            self.add_step(step)
         return tuple(self.found)
 
     # --- facts
@@ -131,22 +131,22 @@ class RankingObligations:
         o = Obligation(name, kind, place, goal, givens, self.plan.offered, about, path=path, names=names)
         self.found.append(replace(o, decided="form") if goal.op == "true" else o)
 
-    def definedness(self) -> None:
+    def add_definedness(self) -> None:
         """All formulas have a value in the states in which the proof uses them."""
         clause, ranking = self.claim.clause, self.claim.ranking
         always = (*self.plan.ranges, *self.names)
-        self.defined(None, self.claim.liveness.span, clause.binders, self.plan.ranges)
+        self.add_defined(None, self.claim.liveness.span, clause.binders, self.plan.ranges)
         for expr in (clause.initially, clause.premise, clause.goal, *self.claim.liveness.assumed, ranking.condition):
             if expr is not None:
-                self.defined(expr, expr.span, (), always)
+                self.add_defined(expr, expr.span, (), always)
         for argument in ranking.strong.arguments if ranking.strong is not None else ():
-            self.defined(argument, argument.span, (), self.situation)
+            self.add_defined(argument, argument.span, (), self.situation)
         for each in ranking.sets:
-            self.defined(each.where, each.span, each.binders, self.situation)
+            self.add_defined(each.where, each.span, each.binders, self.situation)
         for hint in ranking.least:
-            self.defined(hint.order, hint.span, (hint.least, hint.other), self.situation)
+            self.add_defined(hint.order, hint.span, (hint.least, hint.other), self.situation)
 
-    def defined(self, expr: ir.Expr | None, span: Span, binders: tuple[ir.Binder, ...], facts: Facts) -> None:
+    def add_defined(self, expr: ir.Expr | None, span: Span, binders: tuple[ir.Binder, ...], facts: Facts) -> None:
         """Add the obligation that an expression over some names is defined, and that the domains of these names are."""
         whole = build.quantified("forall", binders, expr or build.truth(True, span)) if binders else expr
         if whole is not None and not self.e.analysis.total(whole):
@@ -154,7 +154,7 @@ class RankingObligations:
                 condition = has_value(whole, self.here, self.e)
             self.add("defined", f"line {span.line} is defined", span, condition, facts)
 
-    def start(self) -> None:
+    def add_start(self) -> None:
         """The condition of `while` is true when the premise is."""
         condition, premise = self.claim.ranking.condition, self.claim.clause.premise
         if condition is None:
@@ -170,14 +170,14 @@ class RankingObligations:
         no_goal = Assumption("no goal", t.not_(self.truth(self.claim.clause.goal, env)))
         self.add("start", text, condition.span, goal, (*facts, no_goal))
 
-    def finite(self) -> None:
+    def add_finite(self) -> None:
         """Each set is finite: sorts are, and integers and the elements of endless orders need a bound."""
         for number, each in enumerate(self.claim.ranking.sets, start=1):
-            self.bounded(each, f"set {number}")
+            self.add_bounded(each, f"set {number}")
         for hint in self.claim.ranking.least:
-            self.bounded(ir.RankingSet((hint.least,), None, hint.span), "the set of `least`")
+            self.add_bounded(ir.RankingSet((hint.least,), None, hint.span), "the set of `least`")
 
-    def bounded(self, each: ir.RankingSet, name: str) -> None:
+    def add_bounded(self, each: ir.RankingSet, name: str) -> None:
         for binder in each.binders:
             if isinstance(binder.type, ty.Range) and binder.domain is None:
                 continue
@@ -208,7 +208,7 @@ class RankingObligations:
         if variable.sort == t.INT:
             yield "a lower bound", every(t.le(limit, variable))
 
-    def least_elements(self) -> None:
+    def add_least_elements(self) -> None:
         """The order of each hint is total and transitive on its set."""
         for hint in self.claim.ranking.least:
 
@@ -237,7 +237,7 @@ class RankingObligations:
             some = self.e.over("exists", (hint.least,), self.here, lambda _: t.TRUE)
             yield Assumption(f"least {i}", t.implies(some, self.e.over("exists", (hint.least,), self.here, first)))
 
-    def some_step_helps(self) -> None:
+    def add_helpful(self) -> None:
         """Until the goal is reached, a fair step is helpful."""
         facts = (*self.situation, *self.least_facts())
         goal = t.or_(*map(self.someone, self.fair_steps))
@@ -251,29 +251,29 @@ class RankingObligations:
             return self.helpful.condition(step, self.here)
         return simplified(self.e.over("exists", parameters, self.here, lambda env: self.helpful.condition(step, env)))
 
-    def step(self, step: Transition) -> None:
+    def add_step(self, step: Transition) -> None:
         """The obligations for a path of any step, fair or not."""
         path, after = step.path, self.at(step)
         where = path.action + (f" [{path.label}]" if path.label else "")
         taken = (*self.plan.ranges, *self.names, *step.guards, *step.conditions)
         facts = (*taken, *self.open(self.here))
         no_goal = self.open(after, " after")[1]
-        self.fairness_is_defined(step, where)
-        self.kept(path, after, where, (*facts, no_goal))
+        self.add_defined_fairness(step, where)
+        self.add_pending(path, after, where, (*facts, no_goal))
         if path.action in self.claim.liveness.excluded:
             return
         assumed = (*self.assumed(self.here), *self.assumed(after, " after"))
         if self.claim.clause.form == "eventually always":
-            self.stable(path, after, where, (*taken, *assumed))
+            self.add_stable(path, after, where, (*taken, *assumed))
         facts = (*facts, no_goal, *assumed)
-        self.never_grows(path, after, where, facts)
+        self.add_never_grows(path, after, where, facts)
         strong = self.claim.ranking.strong
         if strong is None:
-            self.stays_helpful(path, after, where, facts)
+            self.add_stays_helpful(path, after, where, facts)
         elif strong.action == path.action:
-            self.strong_step(strong, path, where, after, facts)
+            self.add_strong_step(strong, path, where, after, facts)
 
-    def fairness_is_defined(self, step: Transition, where: str) -> None:
+    def add_defined_fairness(self, step: Transition, where: str) -> None:
         """The condition of `fair where` has a value wherever the step is enabled. Else no run is fair or unfair."""
         fairness = next(a.fairness for a in self.plan.spec.actions if a.qualified == step.path.action)
         if fairness is not None and fairness.where is not None and not self.e.analysis.total(fairness.where):
@@ -282,7 +282,7 @@ class RankingObligations:
             text, facts = f"line {fairness.where.span.line} is defined for {where}", (*self.plan.ranges, *step.guards)
             self.add("defined", text, fairness.where.span, condition, facts, step.path)
 
-    def kept(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
+    def add_pending(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """The condition stays true until the goal is reached, also before the assumptions are true."""
         condition = self.claim.condition
         if condition is None:
@@ -292,14 +292,14 @@ class RankingObligations:
         word = "premise" if self.claim.ranking.condition is None else "condition"
         self.add("pending", f"the {word} stays true after {where}", condition.span, goal, facts, path)
 
-    def stable(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
+    def add_stable(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """The goal, which the ranking shows to be true again and again, stays true once the assumptions are."""
         clause = self.claim.clause
         before = Assumption("goal", t.and_(self.truth(clause.premise, self.here), self.truth(clause.goal, self.here)))
         goal = t.TRUE if self.e.analysis.reads(clause.goal).isdisjoint(path.writes) else self.truth(clause.goal, after)
         self.add("stable", f"the goal stays true after {where}", clause.goal.span, goal, (*facts, before), path)
 
-    def never_grows(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
+    def add_never_grows(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """No element enters a set, unless one leaves an earlier set."""
         for number, each in enumerate(self.claim.ranking.sets, start=1):
             with placed(each.span):
@@ -308,7 +308,7 @@ class RankingObligations:
             self.add("ranking", f"set {number} does not grow by {where}", each.span, t.not_(grows), facts, path)
             facts = (*facts, Assumption(f"set {number} does not shrink", t.not_(shrinks)))
 
-    def stays_helpful(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
+    def add_stays_helpful(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """A helpful step stays helpful, unless the ranking becomes smaller."""
         sets = self.claim.ranking.sets
         ranked = frozenset[str]().union(self.e.analysis.reads(self.claim.clause.goal), *map(self.sets.reads, sets))
@@ -326,7 +326,7 @@ class RankingObligations:
 
     # --- strong fairness
 
-    def strong_fairness(self, strong: ir.StrongStep) -> None:
+    def add_strong_fairness(self, strong: ir.StrongStep) -> None:
         """The other property shows that the step is enabled again and again, so it is taken again and again."""
         other, place = self.others[strong.source], strong.span
         same = {b.name: b for b in self.claim.clause.binders}
@@ -358,7 +358,7 @@ class RankingObligations:
         text = f"{strong.action} is enabled when {strong.source} reaches its goal"
         self.add("strong", text, place, enabled, (*self.situation, *reached))
 
-    def strong_step(self, strong: ir.StrongStep, path: Path, where: str, after: Environment, facts: Facts) -> None:
+    def add_strong_step(self, strong: ir.StrongStep, path: Path, where: str, after: Environment, facts: Facts) -> None:
         """The strongly fair step reaches the goal or makes the ranking smaller whenever it is taken."""
         same = []
         for binder, argument in zip(path.parameters, strong.arguments, strict=True):

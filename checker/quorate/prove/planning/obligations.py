@@ -207,21 +207,21 @@ class _Planner:
     def plan(self) -> ProofPlan:
         objects = tuple(Assumption(f"equal {name}", formula) for name, formula in self.e.signature.extensionality())
         self.axioms = (*intersections(self.spec, self.e.signature), *self.sizes(), *self.constant_ranges())
-        self.assumptions()
+        self.add_assumptions()
         self.axioms += objects
-        self.equal_quorums()
-        self.bounds()
+        self.add_equal_quorums()
+        self.add_range_ends()
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.clauses())
         self.offered = self.offering(self.invariants) if self.explicit else self.invariants
         steps = [self.step(path) for action in self.spec.actions for path in paths(self.spec, action)]
-        self.initial_state()
-        self.clause_definedness()
-        self.initial_obligations()
+        self.set_initial_state()
+        self.find_partial_clauses()
+        self.add_initial_obligations()
         for step in steps:
-            self.step_obligations(step)
-        self.derivations()
-        self.without_solver()
+            self.add_step_obligations(step)
+        self.add_derivations()
+        self.add_without_solver()
         return ProofPlan(
             spec=self.spec,
             vocabulary=self.e.vocabulary(),
@@ -253,7 +253,7 @@ class _Planner:
 
     # --- facts
 
-    def equal_quorums(self) -> None:
+    def add_equal_quorums(self) -> None:
         """Add extensionality where quorums are compared. A property that is never a premise needs it only itself."""
         spec, signature = self.spec, self.e.signature
         alone = {p.name: p for p in spec.properties if p.kind == "step" or p.name in self.starts}
@@ -280,7 +280,7 @@ class _Planner:
             if formula.op != "true":
                 yield Assumption(f"range of {c.name}", formula)
 
-    def assumptions(self) -> None:
+    def add_assumptions(self) -> None:
         """Add each assumption as an axiom for later ones. It must be defined if the earlier ones hold."""
         for p in self.spec.properties:
             for i, clause in enumerate(p.clauses if p.kind == "assume" and self.has(p) else ()):
@@ -293,7 +293,7 @@ class _Planner:
                     fact = replace(fact, source=p.name, basis=Basis.ASSUMED, clause=i)
                 self.axioms += (fact,)
 
-    def bounds(self) -> None:
+    def add_range_ends(self) -> None:
         """Add the obligations that the ends of all ranges are defined. An instance needs them for its types."""
         for end in range_ends(self.spec):
             if not self.e.analysis.total(end):
@@ -349,13 +349,13 @@ class _Planner:
             name in self.derived or name in self.inherited or name in self.starts
         )
 
-    def initial_state(self) -> None:
+    def set_initial_state(self) -> None:
         """Set the values and the facts of an initial state, and add the obligations that they are defined."""
         self.start = dict(self.state)
         self.initial: tuple[Assumption, ...] = ()
         for v in filter(self.has, self.spec.variables):
             with translating(v):
-                self.initial_value(v)
+                self.set_initial_value(v)
         env = Environment({}, self.start.__getitem__)
         for i, formula in enumerate(self.initially(), start=1):
             with translating(formula):
@@ -367,14 +367,14 @@ class _Planner:
                 Assumption(f"initial condition {i}", truth, "" if condition.op == "true" else DEFINEDNESS),
             )
         self.initial = tuple(f for f in self.initial if f.formula.op != "true")
-        self.ghosts_can_start(env)
+        self.add_ghost_start(env)
 
     def initially(self) -> tuple[ir.Expr, ...]:
         """The formulas about initial states. One about a ghost variable that is left out may have no solution."""
         ghosts = {v.name for v in self.spec.variables if v.kind == "ghost" and v.initial is None and not self.has(v)}
         return tuple(f for f in self.spec.initially if self.has(f) and ghosts.isdisjoint(self.e.analysis.reads(f)))
 
-    def ghosts_can_start(self, env: Environment) -> None:
+    def add_ghost_start(self, env: Environment) -> None:
         """Add the obligations that the facts about the ghost variables exclude no initial state of the protocol."""
         variables = tuple(filter(self.has, self.spec.variables))
         start = ghost_start(replace(self.spec, variables=variables, initially=self.initially()))
@@ -390,7 +390,7 @@ class _Planner:
             name = f"{ghost.name} has an initial value"
             self.add(Obligation(name, "defined", ghost.span, goal, tuple(facts), initial=True))
 
-    def initial_value(self, v: ir.VariableDecl) -> None:
+    def set_initial_value(self, v: ir.VariableDecl) -> None:
         if v.initial is None:
             self.initial += (Assumption(range_of(v.name), self.e.signature.well_typed(v.type, self.state[v.name])),)
             return
@@ -403,7 +403,7 @@ class _Planner:
             name = f"{v.name} initially in range"
             self.add(Obligation(name, "range", v.span, inside, about=range_of(v.name), initial=True))
 
-    def initial_obligations(self) -> None:
+    def add_initial_obligations(self) -> None:
         env = Environment({}, self.start.__getitem__)
         for p in filter(self.wanted, self.properties):
             for i, clause in enumerate(p.clauses if self.is_inductive(p) or p.name in self.starts else ()):
@@ -413,9 +413,9 @@ class _Planner:
                 self.add(Obligation(name, "initially", clause.span, goal, self.initial, (), p.name, i, initial=True))
             for i, clause in enumerate(p.clauses):
                 if (p.name, i) in self.partial or (p.name in self.starts and not self.e.analysis.total(clause)):
-                    self.defined(p, i, "initially", env, self.initial, ())
+                    self.add_defined(p, i, "initially", env, self.initial, ())
 
-    def step_obligations(self, step: Transition) -> None:
+    def add_step_obligations(self, step: Transition) -> None:
         path = step.path
         where = path.action + (f" [{path.label}]" if path.label else "")
         givens = (*self.ranges, *step.guards)
@@ -436,10 +436,10 @@ class _Planner:
         for p in filter(self.wanted, self.properties):
             if p.kind == "step" or self.is_inductive(p):
                 earlier = asserted[: order.index(p.name)] if p.name in order else asserted
-                self.preservation(p, step, where, (*givens, *earlier), proofs.get(p.name))
-            self.step_definedness(p, step, where, givens)
+                self.add_preservation(p, step, where, (*givens, *earlier), proofs.get(p.name))
+            self.add_definedness(p, step, where, givens)
 
-    def preservation(
+    def add_preservation(
         self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...], proof: ir.Proof | None
     ) -> None:
         """Add the obligations that a step preserves a property, or satisfies it."""
@@ -482,7 +482,7 @@ class _Planner:
                             formula = self.e.truth(clause, step.after)
                         yield Assumption(f"{clause_name(p, i)} afterwards", formula, p.name, Basis.NEXT, i)
 
-    def derivations(self) -> None:
+    def add_derivations(self) -> None:
         by_name = {p.name: p for p in self.stated}
         for proof in self.spec.proofs:
             p = by_name.get(proof.name)
@@ -494,7 +494,7 @@ class _Planner:
                 o = Obligation(name, "derived", proof.span, goal, self.ranges, self.invariants, p.name, i)
                 self.add_named(o, proof, ClauseGoal(p, i, p.clauses[i], self.here))
 
-    def clause_definedness(self) -> None:
+    def find_partial_clauses(self) -> None:
         """Find the clauses that can be undefined. Each other one needs a single obligation, which is trivial."""
         for p in self.stated:
             for i, clause in enumerate(p.clauses if self.wanted(p) else ()):
@@ -507,7 +507,7 @@ class _Planner:
                     else:
                         self.partial[p.name, i] = Assumption(name, condition, p.name, Basis.CURRENT, i)
 
-    def step_definedness(self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...]) -> None:
+    def add_definedness(self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...]) -> None:
         """Add the obligations that a step keeps the clauses of a property defined, however their truth is proved."""
         env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
         for i, clause in enumerate(p.clauses):
@@ -516,9 +516,9 @@ class _Planner:
                 proofs = (each for each in (*self.spec.proofs, *self.spec.step_proofs) if each.name == p.name)
                 named = self.explicit & {p.name, *(name for each in proofs for name in each.premises)}
                 known = self.offering(self.invariants, *named) if named else self.offered
-                self.defined(p, i, f"after {where}", env, (*givens, *filter(None, [before])), known, step.path)
+                self.add_defined(p, i, f"after {where}", env, (*givens, *filter(None, [before])), known, step.path)
 
-    def defined(
+    def add_defined(
         self,
         p: ir.Property,
         i: int,
@@ -539,7 +539,7 @@ class _Planner:
     def is_untouched(self, p: ir.Property, clause: ir.Expr, path: Path) -> bool:
         return p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
 
-    def without_solver(self) -> None:
+    def add_without_solver(self) -> None:
         """Add an obligation for each inherited invariant, which holds if its refinement does, and for each refusal."""
         for p in self.stated:
             if p.name in self.inherited and p.name not in self.derived:

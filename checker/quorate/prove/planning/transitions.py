@@ -111,11 +111,11 @@ def transition(
         taking.parameter(binder)
     for item in path.items:
         with placed(item.span):
-            taking.item(item)
+            taking.add_item(item)
     written: dict[str, SymbolicValue] = {}
     for update in path.updates:
         with placed(update.span):
-            written[update.variable] = taking.assigned(update.variable, update.value, update.span, update.is_ghost)
+            written[update.variable] = taking.assign(update.variable, update.value, update.span, update.is_ghost)
     after = Environment({}, {**state, **written}.__getitem__, state.__getitem__)
     return Transition(path, tuple(taking.facts), after, tuple(taking.checks), taking.env)
 
@@ -133,14 +133,14 @@ class _Taking:
     parameters: Counter[str] = field(default_factory=Counter)
     latest: dict[str, tuple[ir.Expr, SymbolicValue]] = field(default_factory=dict)
 
-    def item(self, item: Item) -> None:
+    def add_item(self, item: Item) -> None:
         match item:
             case Guard(condition, span, is_ghost):
                 self.must_be_defined(condition, span, is_ghost)
-                self.guard(condition)
+                self.add_guard(condition)
             case Bound(condition, _, span):
                 self.must_be_defined(condition, span)
-                self.guard(condition)
+                self.add_guard(condition)
             case Define(binder, value, span, is_ghost):
                 self.must_be_defined(value, span, is_ghost)
                 self.env = self.env.bind(binder.uid, self.e.value(value, self.env))
@@ -148,14 +148,14 @@ class _Taking:
                 self.parameter(binder)
                 if where is not None:
                     self.must_be_defined(where, span)
-                    self.guard(where)
+                    self.add_guard(where)
             case Check(variable, value, span, is_ghost):
-                self.assigned(variable, value, span, is_ghost)
+                self.assign(variable, value, span, is_ghost)
 
-    def guard(self, condition: ir.Expr) -> None:
-        self.fact("guard", self.e.truth(condition, self.env), is_guard=True)
+    def add_guard(self, condition: ir.Expr) -> None:
+        self.add_fact("guard", self.e.truth(condition, self.env), is_guard=True)
 
-    def fact(self, name: str, formula: Term, *, is_guard: bool = False) -> None:
+    def add_fact(self, name: str, formula: Term, *, is_guard: bool = False) -> None:
         self.named[name] += 1
         self.facts.append(Assumption(f"{name} {self.named[name]}", formula, is_guard=is_guard))
 
@@ -166,13 +166,13 @@ class _Taking:
         if is_ghost:
             self.check(span, edge, "defined", DEFINEDNESS)
         elif edge.op != "true":
-            self.fact("edge", edge)
+            self.add_fact("edge", edge)
 
     def check(self, span: Span, condition: Term, kind: ObligationKind, owner: str, is_assertion: bool = False) -> None:
         if condition.op != "true":
             self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner, is_assertion))
 
-    def assigned(self, variable: str, expr: ir.Expr, span: Span, is_ghost: bool) -> SymbolicValue:
+    def assign(self, variable: str, expr: ir.Expr, span: Span, is_ghost: bool) -> SymbolicValue:
         """The assigned value. It must be defined and within the variable's range, even if it is overwritten later."""
         known = self.latest.get(variable)
         if known is not None and known[0] == expr:

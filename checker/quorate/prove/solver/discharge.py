@@ -132,7 +132,7 @@ class Discharger:
         if model is not None and phase.scope is not None:
             self.doubt()
             if not self.stopped and (found := self.refuter.refuted(work, model, self.checks[phase.scope])):
-                return self.failed(found)
+                return self.keep_failure(found)
             work.left = min(work.left, steps(_DOUBTFUL))  # the structure is not a state, so the obligation may hold
         elif work.misguided:
             work.left = min(work.left, steps(_MISGUIDED))
@@ -146,7 +146,7 @@ class Discharger:
     def step(self, step: Query | Action, session: QuerySession, work: ObligationWork) -> Discharged | None:
         match step:
             case Query():
-                return self.proved(work, session.first_proof(work, [step])) if self.applies(step, work) else None
+                return self.keep_proof(work, session.first_proof(work, [step])) if self.applies(step, work) else None
             case Action.READ_CACHE:
                 return self.recalled(work, session)
             case Action.EXPLORE_INSTANCES:
@@ -154,9 +154,10 @@ class Discharger:
                 return None
             case Action.SEARCH_OTHER_SCOPES:
                 results = takewhile(lambda _: not self.stopped, self.refuter.elsewhere(work))
-                return next(map(self.failed, filter(None, results)), None)
+                return next(map(self.keep_failure, filter(None, results)), None)
             case Action.RUN_PORTFOLIO:
-                return self.proved(work, session.first_proof(work, phases.portfolio())) or self.undecided(work, session)
+                proof = session.first_proof(work, phases.portfolio())
+                return self.keep_proof(work, proof) or self.undecided(work, session)
             case _:
                 assert_never(step)
 
@@ -168,9 +169,9 @@ class Discharger:
             return failed
         if proof is not None and not is_same:
             proof = session.prove(work, proof.facts, proof.query, steps(proof.query.seconds))
-        return self.proved(work, proof, recalled=True)
+        return self.keep_proof(work, proof, recalled=True)
 
-    def failed(self, found: Discharged) -> Discharged:
+    def keep_failure(self, found: Discharged) -> Discharged:
         """Keep a failure for later runs, unless a solver was stopped, which may have been its cause."""
         children = (*(check.child for check in self.checks.values()), *self.children)
         if not self.stopped and not any(child.losses for child in children):
@@ -182,7 +183,7 @@ class Discharger:
             return self.is_small and all(f.name in self.writer.relevance.universal for f in self.plan.invariants)
         return query.only in (None, "named" if work.obligation.named else "unnamed")
 
-    def proved(self, work: ObligationWork, proof: Proof | None, recalled: bool = False) -> Discharged | None:
+    def keep_proof(self, work: ObligationWork, proof: Proof | None, recalled: bool = False) -> Discharged | None:
         if proof is None:
             return None
         o = work.obligation
@@ -198,7 +199,7 @@ class Discharger:
         from quorate.prove.failures.diagnosis import undecided  # most proofs do not need it
 
         found = undecided(self.plan, work, session, self.options.timeout)
-        return found if work.misguided else self.failed(found)  # its key does not cover what the hints hide
+        return found if work.misguided else self.keep_failure(found)  # its key does not cover what the hints hide
 
 
 class _Schedule:
@@ -217,26 +218,26 @@ class _Schedule:
     def run(self, obligations: list[Obligation]) -> None:
         self.record(Discharged(o, "proved", how=o.decided) for o in obligations if o.decided)
         works = [ObligationWork(o, steps(self.options.timeout)) for o in obligations if not o.decided]
-        works = self.phase(phases.CORE_REUSE, self.phase(phases.DIRECT, works))
+        works = self.run_phase(phases.CORE_REUSE, self.run_phase(phases.DIRECT, works))
         hard: list[ObligationWork] = []
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
-            if left := self.phase(phases.SMALL_SCOPE, first):
+            if left := self.run_phase(phases.SMALL_SCOPE, first):
                 next_ = phases.CORE_MINIMISATION if self.discharger.is_cheap else phases.LONGER_QUERIES
-                hard += self.phase(next_, left)
-            works = self.phase(phases.CORE_REUSE, [work for work in works if work not in first])
-        hard = self.phase(phases.RELEVANCE_FILTER, hard)
+                hard += self.run_phase(next_, left)
+            works = self.run_phase(phases.CORE_REUSE, [work for work in works if work not in first])
+        hard = self.run_phase(phases.RELEVANCE_FILTER, hard)
         if self.options.portfolio:
-            self.phase(phases.PORTFOLIO, self.phase(phases.LARGER_SCOPES, hard))
+            self.run_phase(phases.PORTFOLIO, self.run_phase(phases.LARGER_SCOPES, hard))
 
-    def phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
+    def run_phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises Stopped."""
         for known in self.results.values():
             self.discharger.writer.needed[known.obligation.about].update(known.used)
         alone = phase.batch is None or self.discharger.is_small
         batches = [[work] for work in works] if alone else _batches(phase, works)
         tasks = zip(turns(len(batches)), batches, strict=True)
-        asked = {self.pool.submit(partial(self.batch, phase, turn, batch)) for turn, batch in tasks}
+        asked = {self.pool.submit(partial(self.run_batch, phase, turn, batch)) for turn, batch in tasks}
         while asked:
             for future in self.pool.finished(asked):
                 asked.remove(future)
@@ -251,7 +252,7 @@ class _Schedule:
             self.results[result.obligation] = result
             self.report(result)
 
-    def batch(
+    def run_batch(
         self, phase: Phase, turn: AbstractContextManager[None], works: list[ObligationWork]
     ) -> list[Discharged | None]:
         """The results of a phase. Batches use a finite check in turn, because it learns from each query."""
