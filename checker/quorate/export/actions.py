@@ -322,7 +322,7 @@ def _if_any(cases: list[Formula], passed: list[Formula]) -> list[Formula]:
 
 
 def _scope(item: Guard | Define, place: PathPosition) -> TlaScope:
-    """In ghost updates, no guard ensures that an operation stays within its order."""
+    """The scope of an item. In ghost updates, no guard ensures that an operation stays within its order."""
     return replace(place.scope, guarded=not item.is_ghost)
 
 

@@ -45,7 +45,7 @@ class Initial:
         self.analysis = self.expressions.analysis
 
     def typed(self, variable: ir.VariableDecl) -> Formula:
-        """The variable has a value of its type."""
+        """The formula stating that the variable has a value of its type."""
         name = self.expressions.names["value", variable.name]
         match variable:
             case ir.VariableDecl(type=ty.Bag(item)):

@@ -200,7 +200,7 @@ class Module:
         yield from ("", f"{self.view_name} == <<{', '.join(parts)}>>")
 
     def within_constraint(self, formula: Tla) -> Tla:
-        """TLC also checks an invariant in the states that a constraint cuts off. This one is true there."""
+        """The formula, made true in the states that a constraint cuts off. TLC checks invariants there too."""
         return infix(Tla("Constraint"), "=>", formula) if self.constraints else formula
 
     # --- behaviour ----------------------------------------------------------------------------------

@@ -87,7 +87,7 @@ def module_name(name: str) -> str:
 
 
 def _unused(name_hints: Iterable[str], taken: Container[str]) -> str:
-    """The first name_hint that is not taken, or the last one with a number."""
+    """The first hint that is not taken, or the last one with a number."""
     name = ""
     for name_hint in name_hints:
         name = identifier(name_hint)

@@ -248,7 +248,7 @@ class Temporal:
         return _quantified(head, formula).lines()
 
     def _of_states(self, clause: ir.LeadsTo, scope: TlaScope, conditions: list[ir.Expr]) -> Tla:
-        """TLC evaluates each formula for all values of the bound names. It may be undefined without the conditions."""
+        """A clause about states. TLC evaluates it for all values, so a partial formula needs the conditions."""
 
         def term(formula: ir.Expr) -> Tla:
             parts = [formula] if self.expressions.analysis.total(formula) else [*conditions, formula]

@@ -169,7 +169,7 @@ class _PlanCheck:
     # --- coverage
 
     def check_steps(self) -> None:
-        """The plan has each control path, and an obligation for each of its conditions."""
+        """Check that the plan has each control path, and an obligation for each of its conditions."""
         _require_all_paths(self.spec, self.paths)
         goals = {(o.about, _moment(o), id(o.goal)) for o in self.plan.obligations if o.kind in ("defined", "range")}
         for step in self.plan.transitions:
@@ -180,7 +180,7 @@ class _PlanCheck:
         _require(is_partial or not self.plan.left_out, "a path is left out without a refusal", self.spec.name)
 
     def check_clause(self, p: ir.Property, i: int, clause: ir.Expr) -> None:
-        """The clause is defined and true at each moment, or it is inherited."""
+        """Check that the clause is defined and true at each moment, or it is inherited."""
         steps: set[_Moment] = {id(path) for path in self.paths}
         needed = steps if p.kind == "step" else {_State.INITIAL} | (set() if p.name in self.starts else steps)
 
@@ -195,7 +195,7 @@ class _PlanCheck:
             _require(self.is_frame(path, (p.name, i)), f"{path.action} is left out, but can change it", p.name)
 
     def check_liveness(self) -> None:
-        """Each liveness property has no obligation at all, or is refused, or has all that the proof rule demands."""
+        """Check that each liveness property has no obligation, is refused, or has all that the proof rule demands."""
         for p in self.spec.liveness:
             own = Counter(Demand(o.kind, canonical_form(o.path)) for o in self.plan.obligations if o.about == p.name)
             if own and Demand("refused") not in own:
@@ -257,7 +257,7 @@ class _PlanCheck:
     # --- cycles
 
     def check_cycles(self) -> None:
-        """At each moment, the clauses can be ordered so that each rests only on earlier ones."""
+        """Check that, at each moment, the clauses can be ordered so that each rests only on earlier ones."""
         graphs: dict[_Moment, dict[_Clause, set[_Clause]]] = defaultdict(lambda: defaultdict(set))
         for o in self.plan.obligations:
             if o.about in self.safety and (needs := set(self.same_state(o))):

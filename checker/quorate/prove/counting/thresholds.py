@@ -24,7 +24,7 @@ from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 
 COUNTING = "counting fact"
-"""The `property` of the obligations that prove facts about sizes, and the source of these facts."""
+"""The subject of the obligations that prove facts about sizes, and the source of these facts."""
 
 MOST_SETS = 8
 _MOST_ATOMS = 16

@@ -15,7 +15,7 @@ _SIGNS = {"mul": "*", "div": "/", "mod": "%"}
 
 
 def fact_text(sort: Sort, quorums: Mapping[Term, Threshold], conclusion: Term) -> str:
-    """Such as `size(A) > f and size(B) + f >= size(Node) => size(A intersect B) > 0`.
+    """The fact as text, such as `size(A) > f and size(B) + f >= size(Node) => size(A intersect B) > 0`.
 
     The sets of the first quorum are A, A', and so on. For three weights, A has the greatest and A' the least.
     """

@@ -24,7 +24,7 @@ class Adviser:
     needed: Sequence[Assumption]
 
     def for_too_few(self, idle: Sequence[str]) -> str:
-        """The solver ran out of instances. The more variables a premise has, the harder its terms are to find."""
+        """Advice if the solver ran out of instances. Terms are harder to find for a premise with more variables."""
         suspects = sorted((f for f in self.needed if f.name in idle), key=lambda f: -len(self._variables(f)))
         first = "an `assert` in the `after` block of the step" if self.o.action else "a lemma"
         return (
@@ -34,7 +34,7 @@ class Adviser:
         )
 
     def for_too_many(self, runaway: Sequence[str]) -> str:
-        """The solver ran out of work: premises give it too many terms."""
+        """Advice if the solver ran out of work: premises give it too many terms."""
         suspects = [f for name in runaway for f in self.o.hypotheses if f.name == name]
         if found := self._folding(suspects[:1]) or self._instances(suspects):
             return found
@@ -45,7 +45,7 @@ class Adviser:
         return "split the property into its cases, each with a lemma: no premise is in the way"
 
     def for_hints(self) -> str:
-        """The obligation does not follow from folded definitions and the given instances."""
+        """Advice if the obligation does not follow from folded definitions and the given instances."""
         clauses = {f.name for f in (self.o.unguided or self.o).hypotheses}
         instances = (f for f in self.o.hypotheses if f.basis is Basis.CURRENT and f.name not in clauses)
         given = dict.fromkeys(f"`{f.name}`" for f in instances)

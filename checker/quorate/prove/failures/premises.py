@@ -46,7 +46,7 @@ def with_all_sets(plan: ProofPlan, scope: FiniteScope) -> FiniteScope:
 
 
 def exact_premises(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> tuple[Assumption, ...]:
-    """Facts that exclude such structures from a scope `with_all_sets`. They are not for proofs."""
+    """Facts that make the premises exact in a scope `with_all_sets`. They are not for proofs."""
     here = Environment({}, plan.state.__getitem__)
     formulas = [t.and_(*_subsets(plan, sort, item, scope.sizes[item])) for sort, item in _sets(plan, scope)]
     for clause in _clauses(plan, o):

@@ -73,7 +73,7 @@ class InstanceEvaluator(SymbolicEvaluator):
         return added(found)
 
     def refuse_objects(self) -> None:
-        """Raise Unsupported if there are sets, maps or sequences inside elements, keys or messages."""
+        """Raise NotInLogic if there are sets, maps or sequences inside elements, keys or messages."""
         if self.signature.reified:
             kinds = ", ".join(f"`{kind}`" for kind in sorted(map(show_sort, self.signature.reified)))
             raise NotInLogic(f"formulas about an instance do not support {kinds} inside elements, keys or messages")

@@ -129,7 +129,7 @@ class _RunRules:
         self.interpretation.load(reference, state)
 
     def instance(self) -> None:
-        """An instance has no axioms: its constants have their values."""
+        """Compare nothing: an instance has no axioms, since its constants have their values."""
 
     def initial(self) -> None:
         with suppress(EvaluationError):  # `Unrolling.initial` reports it
@@ -182,7 +182,7 @@ class _RunRules:
     # --- the solver
 
     def _require(self, seen: Mapping[str, int], states: Mapping[int, State], choices: Choices = ()) -> None:
-        """The solver must be able to assume all that the interpreter has seen in these states."""
+        """Check that the solver can assume all that the interpreter has seen in these states."""
         values = self._all([*self._values(states)])
         if not self._model([values, self._all([*seen.values()])]):
             what = next((what for what, x in seen.items() if not self._model([values, x])), " and ".join(seen))

@@ -27,7 +27,7 @@ class Candidates:
         self.fresh = [name for name in (*"xyz", *(f"x{n}" for n in range(len(taken) + 9))) if name not in taken]
 
     def all(self) -> Iterator[Candidate]:
-        """Simple candidates come first."""
+        """All candidates, the simple ones first."""
         for variable in self.variables:
             yield from self.of_value(variable.name, variable.type, ())
         for message in self.spec.messages:

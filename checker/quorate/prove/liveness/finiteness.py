@@ -28,7 +28,7 @@ _FINITE = (ty.Bool, ty.Enum, ty.Sort, ty.Order, ty.Quorum, ty.Option, ty.Record,
 
 
 class Finiteness:
-    """Answers for the reachable states of one spec. False means "not evident".
+    """Decides which sets are finite in the reachable states of one spec. False means "not evident".
 
     `endless` has the names of the orders and sorts with infinitely many elements. `loose` are the uids of names with
     infinitely many possible values. A bound must not depend on them.

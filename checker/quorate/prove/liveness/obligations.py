@@ -132,7 +132,7 @@ class RankingObligations:
         self.found.append(replace(o, decided="form") if goal.op == "true" else o)
 
     def add_definedness(self) -> None:
-        """All formulas have a value in the states in which the proof uses them."""
+        """Add the obligations that all formulas have a value in the states in which the proof uses them."""
         clause, ranking = self.claim.clause, self.claim.ranking
         always = (*self.plan.ranges, *self.names)
         self.add_defined(None, self.claim.liveness.span, clause.binders, self.plan.ranges)
@@ -155,7 +155,7 @@ class RankingObligations:
             self.add("defined", f"line {span.line} is defined", span, condition, facts)
 
     def add_start(self) -> None:
-        """The condition of `while` is true when the premise is."""
+        """Add the obligation that the condition of `while` is true when the premise is."""
         condition, premise = self.claim.ranking.condition, self.claim.clause.premise
         if condition is None:
             return
@@ -171,7 +171,7 @@ class RankingObligations:
         self.add("start", text, condition.span, goal, (*facts, no_goal))
 
     def add_finite(self) -> None:
-        """Each set is finite: sorts are, and integers and the elements of endless orders need a bound."""
+        """Add the obligations that each set is finite. Integers and the elements of endless orders need a bound."""
         for number, each in enumerate(self.claim.ranking.sets, start=1):
             self.add_bounded(each, f"set {number}")
         for hint in self.claim.ranking.least:
@@ -209,7 +209,7 @@ class RankingObligations:
             yield "a lower bound", every(t.le(limit, variable))
 
     def add_least_elements(self) -> None:
-        """The order of each hint is total and transitive on its set."""
+        """Add the obligations that the order of each hint is total and transitive on its set."""
         for hint in self.claim.ranking.least:
 
             def before(a: SymbolicValue, b: SymbolicValue, hint: ir.Least = hint) -> Term:
@@ -228,7 +228,7 @@ class RankingObligations:
             self.add("order", text, hint.span, before(a, c), (*facts, *chain))
 
     def least_facts(self) -> Iterator[Assumption]:
-        """A nonempty finite set with a total order has a least element."""
+        """The facts that a nonempty finite set with a total order has a least element."""
         for i, hint in enumerate(self.claim.ranking.least, start=1):
 
             def first(env: Environment, hint: ir.Least = hint) -> Term:
@@ -238,7 +238,7 @@ class RankingObligations:
             yield Assumption(f"least {i}", t.implies(some, self.e.over("exists", (hint.least,), self.here, first)))
 
     def add_helpful(self) -> None:
-        """Until the goal is reached, a fair step is helpful."""
+        """Add the obligation that a fair step is helpful until the goal is reached."""
         facts = (*self.situation, *self.least_facts())
         goal = t.or_(*map(self.someone, self.fair_steps))
         place = self.claim.ranking.span
@@ -252,7 +252,7 @@ class RankingObligations:
         return simplified(self.e.over("exists", parameters, self.here, lambda env: self.helpful.condition(step, env)))
 
     def add_step(self, step: Transition) -> None:
-        """The obligations for a path of any step, fair or not."""
+        """Add the obligations for a path of any step, fair or not."""
         path, after = step.path, self.at(step)
         where = path.action + (f" [{path.label}]" if path.label else "")
         taken = (*self.plan.ranges, *self.names, *step.guards, *step.conditions)
@@ -274,7 +274,7 @@ class RankingObligations:
             self.add_strong_step(strong, path, where, after, facts)
 
     def add_defined_fairness(self, step: Transition, where: str) -> None:
-        """The condition of `fair where` has a value wherever the step is enabled. Else no run is fair or unfair."""
+        """Add the obligation that `fair where` is defined if the step is enabled. Else no run is fair or unfair."""
         fairness = next(a.fairness for a in self.plan.spec.actions if a.qualified == step.path.action)
         if fairness is not None and fairness.where is not None and not self.e.analysis.total(fairness.where):
             with placed(fairness.where.span):
@@ -283,7 +283,7 @@ class RankingObligations:
             self.add("defined", text, fairness.where.span, condition, facts, step.path)
 
     def add_pending(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
-        """The condition stays true until the goal is reached, also before the assumptions are true."""
+        """Add the obligation that the condition stays true until the goal, also before the assumptions are true."""
         condition = self.claim.condition
         if condition is None:
             return
@@ -293,14 +293,14 @@ class RankingObligations:
         self.add("pending", f"the {word} stays true after {where}", condition.span, goal, facts, path)
 
     def add_stable(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
-        """The goal, which the ranking shows to be true again and again, stays true once the assumptions are."""
+        """Add the obligation that the goal, which is true again and again, stays true once the assumptions are."""
         clause = self.claim.clause
         before = Assumption("goal", t.and_(self.truth(clause.premise, self.here), self.truth(clause.goal, self.here)))
         goal = t.TRUE if self.e.analysis.reads(clause.goal).isdisjoint(path.writes) else self.truth(clause.goal, after)
         self.add("stable", f"the goal stays true after {where}", clause.goal.span, goal, (*facts, before), path)
 
     def add_never_grows(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
-        """No element enters a set, unless one leaves an earlier set."""
+        """Add the obligations that no element enters a set, unless one leaves an earlier set."""
         for number, each in enumerate(self.claim.ranking.sets, start=1):
             with placed(each.span):
                 grows = self.sets.loses(each, after, self.here, path.writes)
@@ -309,7 +309,7 @@ class RankingObligations:
             facts = (*facts, Assumption(f"set {number} does not shrink", t.not_(shrinks)))
 
     def add_stays_helpful(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
-        """A helpful step stays helpful, unless the ranking becomes smaller."""
+        """Add the obligations that a helpful step stays helpful, unless the ranking becomes smaller."""
         sets = self.claim.ranking.sets
         ranked = frozenset[str]().union(self.e.analysis.reads(self.claim.clause.goal), *map(self.sets.reads, sets))
         for step in self.fair_steps:
@@ -327,7 +327,7 @@ class RankingObligations:
     # --- strong fairness
 
     def add_strong_fairness(self, strong: ir.StrongStep) -> None:
-        """The other property shows that the step is enabled again and again, so it is taken again and again."""
+        """Add the obligations that the other property enables the step again and again, so that it is taken."""
         other, place = self.others[strong.source], strong.span
         same = {b.name: b for b in self.claim.clause.binders}
         shared = [
@@ -359,7 +359,7 @@ class RankingObligations:
         self.add("strong", text, place, enabled, (*self.situation, *reached))
 
     def add_strong_step(self, strong: ir.StrongStep, path: Path, where: str, after: Environment, facts: Facts) -> None:
-        """The strongly fair step reaches the goal or makes the ranking smaller whenever it is taken."""
+        """Add the obligation that the strongly fair step always reaches the goal or makes the ranking smaller."""
         same = []
         for binder, argument in zip(path.parameters, strong.arguments, strict=True):
             actual = self.e.signature.symbol(binder.type, Parameter(binder.name))

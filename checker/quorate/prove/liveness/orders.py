@@ -96,7 +96,7 @@ def _needing_an_end(finiteness: Finiteness) -> Iterator[tuple[str, str]]:
 
 
 def _needs_an_end(abstract: Finiteness) -> bool:
-    """Whether some proof of an abstract spec may do so. A sort of it can stand for an endless order, and be counted."""
+    """Whether a proof of an abstract spec may need an end. It can count a sort that stands for an endless order."""
     counted = (part.operand.type for part in everything(abstract.spec) if isinstance(part, ir.Size))
     sorts = {sort.name for sort in abstract.spec.sorts}
     counts = any(sorts.intersection(abstract.endless_in(type_)) for type_ in counted)

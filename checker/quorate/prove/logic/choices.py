@@ -198,7 +198,7 @@ def _is_extreme(s: Selection, limit: Rank) -> Term:
 
 @frozen
 class Axiom:
-    """The body is true for all values of the variables. A solver needs it where one of the triggers occurs."""
+    """A `body` that is true for all values of the variables. A solver needs it where one of the triggers occurs."""
 
     variables: tuple[Term, ...]
     triggers: tuple[Term, ...]
@@ -261,7 +261,7 @@ def _mentions(formula: Term) -> Iterator[Chosen]:
 
 @lru_cache(maxsize=1024)
 def _axiom(chosen: Chosen) -> Axiom:
-    """If there is a member, the choice is one, and no member has a more extreme key."""
+    """The axiom that, if there is a member, the choice is one, and no member has a more extreme key."""
     s, values, exists = _applied(chosen), chosen.values, chosen.exists
     best = _at(s, values)
     body = best.member

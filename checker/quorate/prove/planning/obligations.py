@@ -142,7 +142,7 @@ def plan(
     refusals: Sequence[Refusal] = (),
     wanted: Callable[[ir.Property], bool] = lambda _: True,
 ) -> ProofPlan:
-    """The obligations of a spec whose network has the form that proofs use (`prove.growing`).
+    """The obligations of a spec whose network has the form that proofs use (`prove.for_proof`).
 
     The `inherited` invariants are proved in an abstract spec. The parts in `refusals` are left out. Only the
     `wanted` properties need their obligations. Raises SpecError with Q0901 (no property to prove) or Q0902 (an
@@ -265,7 +265,7 @@ class _Planner:
             self.own_axioms[name] = tuple(extensionality(q, signature) for q in own)
 
     def sizes(self) -> Iterable[Assumption]:
-        """Every type whose size the spec mentions has an element. The size of an enum is known."""
+        """The axioms that every type whose size the spec mentions has an element. The size of an enum is known."""
         for of in dict.fromkeys(part.of for part in everything(self.spec) if isinstance(part, ir.SizeOf)):
             size = t.built_in("size", self.e.signature.sort(of))
             cases = [len(enum.values) for enum in self.spec.enums if ty.Enum(enum.name) == of]

@@ -35,7 +35,7 @@ ObligationKind = Literal[
 
 
 def range_of(variable: str) -> str:
-    """The `property` of obligations that show that a variable stays within its ranges."""
+    """The subject of obligations that show that a variable stays within its ranges."""
     return f"range of {variable}"
 
 
@@ -173,7 +173,7 @@ class _Taking:
             self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner, is_assertion))
 
     def assign(self, variable: str, expr: ir.Expr, span: Span, is_ghost: bool) -> SymbolicValue:
-        """The assigned value. It must be defined and within the variable's range, even if it is overwritten later."""
+        """Check that a value is defined and in the variable's range, even if it is overwritten later, and return it."""
         known = self.latest.get(variable)
         if known is not None and known[0] == expr:
             return known[1]

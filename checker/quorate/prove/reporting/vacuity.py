@@ -131,5 +131,5 @@ def _possible_in(scopes: Iterable[FiniteScope], *alternatives: Sequence[Assumpti
 
 
 def _possible(checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
-    """Whether one of the alternatives is; all are tried in small structures before any in larger ones."""
+    """Whether one of the alternatives is satisfiable. All are tried in small structures before any in larger ones."""
     return any(contradiction(check, facts) is False for check in checks for facts in alternatives)

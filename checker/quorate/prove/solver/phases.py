@@ -86,12 +86,12 @@ _MINIMAL_CORE = _each(
 
 
 def _restart(seed: int) -> tuple[Query, ...]:
-    """The success of model-based instantiation depends most on the seed."""
+    """Queries with another seed, on which the success of model-based instantiation depends most."""
     return _each("minimal core", 0.15, "default solver", "plain", seed=seed)
 
 
 def _instances(seconds: float, *seeds: int) -> tuple[Query, ...]:
-    """A search for instances that takes long has usually made too many terms, so a restart is better than more work."""
+    """A search for instances for each seed. A long one has usually made too many terms, so a restart is better."""
     return tuple(Query("instances", "all" if seed % 2 else "core first", seconds, seed) for seed in seeds)
 
 

@@ -88,7 +88,7 @@ def _symbol(symbol: Symbol | s.LogicVariable) -> _Words:
 
 
 def _owner(owner: s.Owner) -> _Words:
-    """A `moment` can be left out, because it is a number and no part of a path is."""
+    """The words for an owner. A `moment` can be left out, because it is a number and no part of a path is."""
     match owner:
         case s.Stored(text, moment):
             return "spec", text, moment

@@ -101,7 +101,7 @@ class _Pins:
                 yield from self.of_relation(x) if x.sort == t.BOOL else self.of_function(x)
 
     def of_sort(self, sort: Sort) -> Iterator[str]:
-        """The elements differ, and are marked. There are no others, unless they are objects."""
+        """Assertions that the elements differ and are marked. There are no others, unless they are objects."""
         elements, every = self.elements(sort), f"forall ((|x| {sort_name(sort)}))"
         if len(elements) > 1:
             yield f"(distinct {' '.join(elements)})"
@@ -121,7 +121,7 @@ class _Pins:
             yield f"(= {_applied(x, arguments)} {self.element(x.sort, value)})"
 
     def of_relation(self, x: Term) -> Iterator[str]:
-        """The relation has exactly its rows. The contents of objects that do not occur are left open."""
+        """Assertions that a relation has exactly its rows. The contents of objects that do not occur stay open."""
         variables = [f"|x{i}|" for i in range(len(x.args))]
         rows = [
             [self.element(a.sort, each) for a, each in zip(x.args, row, strict=True)]

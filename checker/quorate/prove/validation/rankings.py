@@ -95,7 +95,7 @@ class RankingRules(Rules):
                     self._obligation(o, step, *pairs[o]())
 
     def _obligation(self, o: Obligation, step: Transition | None, premises: bool, conclusion: bool) -> None:
-        """A goal that is true by its form may rely on the premises, as when a step does not change a formula."""
+        """Compare one obligation. A goal that is true by its form may rely on the premises, as for a frame."""
         known = self.shared.union(map(id, step.guards if step else ()))
         for fact in o.givens if premises else ():
             if id(fact) not in known and fact.basis is not Basis.CHECKED and not self.formulas.holds(fact.formula):
@@ -122,7 +122,7 @@ class RankingRules(Rules):
             self._some_fails(obligations, f"a formula of `{p.claim.liveness.name}` is undefined")
 
     def _bounds(self, p: RankingValues, obligations: Sequence[Obligation]) -> None:
-        """Each integer in an element of a set has an obligation of its own for each direction."""
+        """Check that each integer in an element of a set has an obligation of its own for each direction."""
         ranking, domains = p.claim.ranking, self.reference.domains
         if not obligations or not p.is_pending(self.state):
             return
@@ -182,7 +182,7 @@ class RankingRules(Rules):
         return is_pending and before(a, b) and before(b, c), before(a, c)
 
     def _of_source(self, p: RankingValues, strong: ir.StrongStep, source: Claim) -> _Conditions:
-        """The source has its premise and its assumptions, and its goal enables the strongly fair step."""
+        """The conditions that the source has its premise and assumptions, and that its goal enables the step."""
         state, binders = self.state, source.clause.binders
         own = {(b.name, ty.erased(b.type)): p.names[b.uid] for b in p.claim.clause.binders}
         shared = {b.uid: own[b.name, ty.erased(b.type)] for b in binders if (b.name, ty.erased(b.type)) in own}

@@ -178,7 +178,7 @@ class Rules:
         return found
 
     def _some_fails(self, checks: Sequence[Obligation], what: str) -> None:
-        """The goal of some check must be false, and its facts true. Axioms and premises have tests of their own."""
+        """Require a check with a false goal and true facts. Axioms and premises have tests of their own."""
         axioms = {id(fact) for fact in self.plan.axioms}
 
         def formulas(o: Obligation) -> Iterable[Term]:
@@ -238,7 +238,7 @@ class Rules:
         return chosen
 
     def _fact(self, fact: Assumption) -> None:
-        """The fact must be true, for all values that hints leave arbitrary."""
+        """Check that the fact is true, for all values that hints leave arbitrary."""
         with self.meter.at_most(self.one_test):
             if (formula := self._made.get(id(fact))) is None:
                 found = with_arbitrary_values(fact.formula)
@@ -250,7 +250,7 @@ class Rules:
             self._text(fact, [fact], t.FALSE, f"refutes the fact `{fact.name}`, although what it states is true")
 
     def _goal(self, o: Obligation, now: Truth | None) -> None:
-        """The goal must be false, for some values that hints leave arbitrary and that are least in an induction."""
+        """Check that the goal is false for some values that hints leave arbitrary and are least in an induction."""
         if id(o) not in self._made:
             found: tuple[tuple[Term, ...], Term] | None = (), t.not_(o.goal)
             if o.unguided is not None:
@@ -266,7 +266,7 @@ class Rules:
             self._script(o, now)
 
     def _script(self, o: Obligation, now: Truth) -> None:
-        """The solver must not prove an obligation from facts that are true here."""
+        """Check that the solver does not prove an obligation from facts that are true here."""
 
         def is_true(fact: Assumption) -> bool:
             truth = now if fact.basis is Basis.NEXT else self.before

@@ -128,7 +128,7 @@ class StateSampling:
 
 
 def _kind(state: State, step: Taken | FailedStep) -> object:
-    """Steps of different kinds are likely to take different paths."""
+    """A key for a step. Steps with different keys are likely to take different paths."""
     if isinstance(step, FailedStep):
         return step.error.span.line
     return tuple(old == new for old, new in zip(state, step.state, strict=True))

@@ -105,7 +105,7 @@ class _Search:
         return bool(self.ground.result == z3.sat)
 
     def _model(self) -> PartialModel:
-        """An instance is relevant only if its terms are. Most others were made for cases that are refuted by now."""
+        """The model, with only the instances whose terms are relevant. Most others are about refuted cases."""
         model = PartialModel(self.reader)
         waiting = [(terms, x) for (_, terms), x in self.instances.items()]
         for x in (*self.constants, *(x for terms, x in waiting if not terms)):

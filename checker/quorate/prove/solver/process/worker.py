@@ -105,7 +105,7 @@ def _profiled() -> Iterator[list[str]]:
 
 
 def _names_in_core(solver: z3.Solver) -> Iterator[str]:
-    """It uses the C interface, because Python's objects for the terms take as long as an easy query."""
+    """The names in the unsat core, through the C interface: Python's objects take as long as an easy query."""
     context, core = solver.ctx.ref(), solver.unsat_core()
     for i in range(len(core)):
         symbol = z3.Z3_get_app_decl(context, z3.Z3_ast_vector_get(context, core.vector, i))
@@ -228,7 +228,7 @@ class Solvers:
 
     @cached_property
     def finite(self) -> SatSolver:
-        """Z3 counts steps for each context, so workers in the same process must not share one."""
+        """The SAT solver. Z3 counts steps for each context, so workers in the same process must not share one."""
         return SatSolver(z3.Context())
 
     def answer(self, request: Request) -> SolverAnswer:

@@ -24,12 +24,12 @@ _PHASES = {"prove": "solver queries", "instantiate": "instantiation", "recheck":
 
 _MOST_IDLE = 4
 _idle: deque[processes.Process] = deque()
-"""Processes of closed children. To start a new one takes longer than most proofs of small specs."""
+"""The processes that `close` has released. To start a new one takes longer than most proofs of small specs."""
 
 
 @atexit.register
 def end_idle_solvers() -> None:
-    """End the processes that wait for another child."""
+    """End the processes that wait to be used again."""
     while (process := _idle_process()) is not None:
         processes.end(process)
 
@@ -72,11 +72,11 @@ class SolverProcess:
         self.losses = 0
         """The number of processes that ended without an answer."""
         self.busy = False
-        """Whether the process owes an answer. Another child must not get such a process."""
+        """Whether the process owes an answer. Such a process must not be used again."""
         self.lock = threading.Lock()
 
     def start(self) -> processes.Process | None:
-        """The process, reserved for a request; None if the child was closed."""
+        """The process, reserved for a request; None after `close`."""
         with self.lock:
             self.busy = True
             if self.process is None and not self.closed:
