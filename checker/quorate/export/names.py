@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
+from itertools import count
 
 from quorate.export.helpers import HELPERS
 from quorate.language import ir
@@ -86,16 +87,13 @@ def module_name(name: str) -> str:
 
 
 def _unused(name_hints: Iterable[str], taken: Container[str]) -> str:
-    """The first name_hint that is not taken, or the last one with a number."""
+    """The first hint that is not taken, or the last one with a number."""
     name = ""
     for name_hint in name_hints:
         name = identifier(name_hint)
         if name not in taken:
             return name
-    number = 2
-    while f"{name}_{number}" in taken:
-        number += 1
-    return f"{name}_{number}"
+    return next(numbered for n in count(2) if (numbered := f"{name}_{n}") not in taken)
 
 
 def names_of(spec: ir.Spec, module: str) -> Names:

@@ -35,7 +35,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
     try:
         with placed(problem.interpreter.spec.span):
             for world in range(len(problem.interpreter.instance.worlds)):
-                search.world(world)
+                search.search_world(world)
         reached = End.FOUND if search.stopping else End.DEPTH
     except (TimeoutError, TooCostly):
         reached = End.TIME
@@ -47,7 +47,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
         end=reached,
         states=0,
         transitions=0,
-        depth=search.depth if reached is End.DEPTH else search.covered,
+        depth=search.depth if reached is End.DEPTH else min(search.searched, default=0),
         frontier=0,
         taken=zeros,
         discovered=zeros,
@@ -67,11 +67,7 @@ class _BoundedSearch:
         self.problem, self.depth, self.budget = problem, depth, budget
         self.found: dict[int, tuple[State, ...]] = {}
         self.searched = [0] * len(problem.interpreter.instance.worlds)
-
-    @property
-    def covered(self) -> int:
-        """The number of steps up to which all runs of all worlds were searched."""
-        return min(self.searched, default=0)
+        """For each world, the number of steps up to which all its runs were searched."""
 
     @property
     def stopping(self) -> bool:
@@ -83,7 +79,7 @@ class _BoundedSearch:
         level = self.problem.last_level(self.found)
         return self.depth if level is None else min(self.depth, level)
 
-    def world(self, world: int) -> None:
+    def search_world(self, world: int) -> None:
         left = self.budget.seconds_left
         seconds = 60.0 if left is None else max(0.1, left)
         with closing(Unrolling(self.problem.interpreter, world, seconds)) as unrolling:

@@ -17,6 +17,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import paths
+from quorate.prove.counting.linear import added
 from quorate.prove.instance.integers import named
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.logic import terms as t
@@ -63,16 +64,16 @@ class InstanceEvaluator(SymbolicEvaluator):
 
     def total(self, summands: Sequence[tuple[tuple[Term, ...], Term]]) -> Term:
         """The sum of these terms for all values of their variables."""
-        self.nothing_whole()
+        self.refuse_objects()
         found: list[Term] = []
         for variables, term in summands:
             for chosen in itertools.product(*(self.scope.elements(v.sort) for v in variables)):
                 elements = {v.name: _element(v.sort, i) for v, i in zip(variables, chosen, strict=True)}
                 found.append(t.substitute(term, elements))
-        return _sum(found)
+        return added(found)
 
-    def nothing_whole(self) -> None:
-        """Raise Unsupported if there are sets, maps or sequences inside elements, keys or messages."""
+    def refuse_objects(self) -> None:
+        """Raise NotInLogic if there are sets, maps or sequences inside elements, keys or messages."""
         if self.signature.reified:
             kinds = ", ".join(f"`{kind}`" for kind in sorted(map(show_sort, self.signature.reified)))
             raise NotInLogic(f"formulas about an instance do not support {kinds} inside elements, keys or messages")
@@ -80,14 +81,6 @@ class InstanceEvaluator(SymbolicEvaluator):
 
 def _element(sort: Sort, number: int) -> Term:
     return t.integer(number) if sort == t.INT else t.app(Element(number, sort), (), sort)
-
-
-def _sum(terms: Sequence[Term]) -> Term:
-    """A balanced sum, so that the term is not deeply nested."""
-    if len(terms) < 2:
-        return terms[0] if terms else t.integer(0)
-    half = len(terms) // 2
-    return t.arithmetic("add", _sum(terms[:half]), _sum(terms[half:]))
 
 
 class _LimitedGrounder(Grounder):
@@ -271,7 +264,7 @@ class Unrolling:
 
     def literal(self, formula: Term) -> int:
         """The literal of a formula over these states. Raises TooCostly if its grounding takes too much work."""
-        self.e.nothing_whole()
+        self.e.refuse_objects()
         return self.check.grounder.literal(formula)
 
     # --- decoding to states of the interpreter

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, paths
+from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.liveness.ranking import FiniteSets
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
@@ -39,13 +39,6 @@ class FairAction:
         return any(isinstance(item, Choose) for path in self.paths for item in path.items)
 
 
-def fair_step(spec: ir.Spec, action: ir.ActionDecl) -> FairAction | None:
-    """The action if it is fair."""
-    if action.fairness is None or not action.is_fair_alone:
-        return None
-    return FairAction(action, action.fairness, paths(spec, replace(action, ghost_updates=())))
-
-
 @frozen
 class HelpfulSteps:
     """Conditions for steps to be helpful.
@@ -64,9 +57,7 @@ class HelpfulSteps:
             found += [update.value for update in path.updates]
             for item in path.items:
                 match item:
-                    case Guard(condition) | Bound(condition):
-                        found.append(condition)
-                    case Define(_, value) | Check(_, value):
+                    case Guard(value) | Bound(value) | Define(_, value) | Check(_, value):
                         found.append(value)
                     case Choose(binder, where):
                         found += [binder.domain, where]
@@ -80,9 +71,9 @@ class HelpfulSteps:
         if step.fairness.where is not None:
             allowed += [has_value(step.fairness.where, env, self.e), self.e.truth(step.fairness.where, env)]
         if not step.chooses:  # the step follows exactly one path
-            ways = [_Course(self.e, every=False).of(path, env, self.progress) for path in step.paths]
+            ways = [_Outcomes(self.e, every=False).of(path, env, self.progress) for path in step.paths]
             return simplified(t.and_(*allowed, t.or_(*ways)))
-        possible = t.or_(*(_Course(self.e, every=False).of(path, env, _always) for path in step.paths))
+        possible = t.or_(*(_Outcomes(self.e, every=False).of(path, env, _always) for path in step.paths))
         return simplified(t.and_(*allowed, possible, self.all_help(step.paths, env)))
 
     def enabled(self, step: FairAction, env: Environment) -> Term:
@@ -91,12 +82,12 @@ class HelpfulSteps:
 
     def all_help(self, ways: Sequence[Path], env: Environment) -> Term:
         """The formula stating that every outcome makes progress."""
-        courses = [_Course(self.e, every=True) for _ in ways]
-        formula = t.and_(*(course.of(path, env, self.progress) for course, path in zip(courses, ways, strict=True)))
-        if len(ways) > 1 or courses[0].bounded:
+        outcomes = [_Outcomes(self.e, every=True) for _ in ways]
+        formula = t.and_(*(each.of(path, env, self.progress) for each, path in zip(outcomes, ways, strict=True)))
+        if len(ways) > 1 or outcomes[0].bounded:
             return formula
-        results = [simplified(result) for result in courses[0].results]
-        independent = all(result.free.isdisjoint(courses[0].chosen) for result in results)
+        results = [simplified(result) for result in outcomes[0].results]
+        independent = all(result.free.isdisjoint(outcomes[0].chosen) for result in results)
         return t.and_(*results) if independent else formula  # the path can be taken, so its conditions can be left out
 
 
@@ -110,7 +101,7 @@ def _always(path: Path, before: Environment, after: Environment) -> Term:
 
 
 @dataclass
-class _Course:
+class _Outcomes:
     """Translates a path to a formula about its outcomes: all of them if `every` is set, otherwise at least one.
 
     `chosen` has the names of the variables for choices, and `results` the formulas at the end of the path. `bounded`:

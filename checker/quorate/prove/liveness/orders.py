@@ -20,6 +20,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.expressions import conjuncts
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
 from quorate.language.traverse import everything, reached, subterms
@@ -46,8 +47,8 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
     The only allowed use is an assumed lower bound, which the natural numbers satisfy. Invariants do not restrict runs.
     """
     spec = finiteness.spec
-    assumed = (finiteness.inlined(clause) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
-    rest = [part for clause in assumed for part in _without_lower_bounds(clause)]
+    assumed = (finiteness.analysis.inlined(c) for p in spec.properties if p.kind == "assume" for c in p.clauses)
+    rest = [_without_lower_bound(part) for clause in assumed for part in conjuncts(clause)]
     for part in reached(spec, (rest, _system(spec), *also)):
         if isinstance(part, ir.SizeOf) and (orders := finiteness.endless_in(part.of)):
             yield (
@@ -56,15 +57,13 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
             )
 
 
-def _without_lower_bounds(assumed: ir.Expr) -> list[ir.Expr]:
-    """The conjuncts of an assumption, with only `e` in place of `size(S) >= e`."""
+def _without_lower_bound(assumed: ir.Expr) -> ir.Expr:
+    """A conjunct of an assumption, with only `e` in place of `size(S) >= e`."""
     match assumed:
-        case ir.And():
-            return [part for item in assumed.items for part in _without_lower_bounds(item)]
         case ir.Binary(">" | ">=", ir.SizeOf(), bound) | ir.Binary("<" | "<=", bound, ir.SizeOf()):
-            return [bound]
+            return bound
         case _:
-            return [assumed]
+            return assumed
 
 
 def _system(spec: ir.Spec) -> ir.Spec:
@@ -97,7 +96,7 @@ def _needing_an_end(finiteness: Finiteness) -> Iterator[tuple[str, str]]:
 
 
 def _needs_an_end(abstract: Finiteness) -> bool:
-    """Whether some proof of an abstract spec may do so. A sort of it can stand for an endless order, and be counted."""
+    """Whether a proof of an abstract spec may need an end. It can count a sort that stands for an endless order."""
     counted = (part.operand.type for part in everything(abstract.spec) if isinstance(part, ir.Size))
     sorts = {sort.name for sort in abstract.spec.sorts}
     counts = any(sorts.intersection(abstract.endless_in(type_)) for type_ in counted)
@@ -107,7 +106,7 @@ def _needs_an_end(abstract: Finiteness) -> bool:
 def _missing(finiteness: Finiteness, roots: object) -> Iterator[str]:
     """The reason for each `max` in these parts of the spec, unless its keys or its set are evidently finite."""
     for outer in everything(roots) if finiteness.endless else ():
-        for part in subterms(finiteness.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
+        for part in subterms(finiteness.analysis.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
             if isinstance(part, ir.Extreme) and part.kind == "max" and not finiteness.has_greatest(part):
                 order = finiteness.endless_in(part.key.type)[0]
                 yield f"`max` in line {part.span.line} may have no value, since {order} has no end; bound its elements"

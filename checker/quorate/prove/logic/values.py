@@ -96,13 +96,12 @@ class Signature:
     `bound` translates the limit of a range, which is an expression over constants, to a term.
     """
 
-    def __init__(self, spec: Spec) -> None:
-        self.spec = spec
+    def __init__(self, spec: Spec, bound: Callable[[Expr], Term]) -> None:
+        self.spec, self.bound = spec, bound
         self.records = {r.name: r.fields for r in spec.records}
         self.messages = {m.name: m.layout for m in spec.messages}
         self.counter: Iterator[int] = itertools.count()
         self.reified: list[Objects] = []
-        self.bound: Callable[[Expr], Term] = _no_bounds
 
     def fresh(self, sort: Sort) -> Term:
         return t.var(LogicVariable("v", next(self.counter)), sort)
@@ -259,7 +258,7 @@ class Signature:
             case ty.Record() if union := ty.union(self.spec, type_):
                 return [shape for case in range(len(union.cases)) for shape in self._case_shapes(union, case)]
             case ty.Record() | ty.Message():
-                return self._record_shapes(type_)
+                return _records({name: self.shapes(field) for name, field in self.fields(type_)})
             case ty.Set() | ty.Map() | ty.Seq():
                 x = self.fresh(self.sort(type_))
                 return [ValuePattern((x,), self.symbol_of(type_, x))]
@@ -268,23 +267,13 @@ class Signature:
             case _:
                 assert_never(type_)
 
-    def _record_shapes(self, type_: ty.Record | ty.Message) -> list[ValuePattern]:
-        names = [name for name, _ in self.fields(type_)]
-        found = []
-        for part in itertools.product(*(self.shapes(field_type) for _, field_type in self.fields(type_))):
-            variables = tuple(v for s in part for v in s.variables)
-            found.append(ValuePattern(variables, RecordV({name: s.value for name, s in zip(names, part, strict=True)})))
-        return found  # alternatives may share variables, since they are never nested
-
-    def _case_shapes(self, union: UnionDecl, case: int) -> Iterator[ValuePattern]:
+    def _case_shapes(self, union: UnionDecl, case: int) -> list[ValuePattern]:
         """The patterns of one case of an enum with fields."""
-        choices = [[ValuePattern((), _case(union, case))]]
-        for (_, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
+        choices = {union.fields[0][0]: [ValuePattern((), _case(union, case))]}
+        for (name, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
             absent, *present = self.shapes(option)
-            choices.append([absent] if declared is None else [absent, *present] if declared == option else present)
-        for part in itertools.product(*choices):
-            fields = {name: shape.value for (name, _), shape in zip(union.fields, part, strict=True)}
-            yield ValuePattern(tuple(v for shape in part for v in shape.variables), RecordV(fields))
+            choices[name] = [absent] if declared is None else [absent, *present] if declared == option else present
+        return _records(choices)
 
     def filled(self, type_: ty.Type, pattern: SymbolicValue, values: Mapping[Name, Term]) -> SymbolicValue:
         """The value of a pattern, with these terms in place of its variables."""
@@ -393,6 +382,15 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
     return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
 
 
+def _records(choices: Mapping[str, list[ValuePattern]]) -> list[ValuePattern]:
+    """The pattern of a record for each choice of patterns for its fields."""
+    found = []
+    for part in itertools.product(*choices.values()):
+        variables = tuple(v for s in part for v in s.variables)
+        found.append(ValuePattern(variables, RecordV({name: s.value for name, s in zip(choices, part, strict=True)})))
+    return found  # alternatives may share variables, since they are never nested
+
+
 def _case(union: UnionDecl, position: int) -> Term:
     enum = union.fields[0][1]
     assert isinstance(enum, ty.Enum)
@@ -408,10 +406,6 @@ def valid_case(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> Record
         has_it = t.or_(*(t.eq(case, _case(union, position)) for position in having))
         fields[name] = OptionV(t.and_(has_it, value.some) if option in having.values() else has_it, value.item)
     return RecordV(fields)
-
-
-def _no_bounds(_: Expr) -> Term:
-    raise RuntimeError("the bounds of ranges are not available yet")
 
 
 def choose(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue:

@@ -28,7 +28,6 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver import budget
-from quorate.prove.solver.process.requests import Prove
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
@@ -42,10 +41,10 @@ _SEARCH = ENCODINGS["plain"]
 
 
 class PinnedSolver:
-    """A solver process, which starts with the first query. `answers` counts the queries that it has decided."""
+    """A solver process, which starts with the first query."""
 
     def __init__(self, plan: ProofPlan, interpretation: Interpretation) -> None:
-        self.plan, self.interpretation, self.child, self.answers = plan, interpretation, SolverProcess(), 0
+        self.plan, self.interpretation, self.child = plan, interpretation, SolverProcess()
         self._writers: dict[Style, Writer] = {}
 
     def excludes(self, formula: Term) -> bool:
@@ -61,22 +60,13 @@ class PinnedSolver:
         script = writer.script(facts, goal)
         pins = _Pins(self.interpretation, script, style, self.plan)
         formulas = [choices.with_axioms(f) for f in (goal, *(fact.formula for fact in facts))]
-        request = Prove(
-            op="prove",
-            declarations="\n".join([script.declarations, *pins.declarations()]),
-            assertions=(*script.assertions, *(("state", pin) for pin in pins.assertions(formulas))),
-            options=_SEARCH.options(0),
-            simple=True,
-            shallow=False,
-            thorough=False,
-            fresh=False,
-            steps=limit,
-        )
+        declarations = "\n".join([script.declarations, *pins.declarations()])
+        assertions = (*script.assertions, *(("state", pin) for pin in pins.assertions(formulas)))
+        request = _SEARCH.request(Script(declarations, assertions), limit)
         answer = self.child.ask(request, budget.patience(limit))
         if answer["answer"] == "error":
             raise RuntimeError(f"the solver rejected a query: {answer['reason']}")
         meter.spent_already(int(_SECONDS * PER_SECOND) if answer["answer"] == "unknown" else 0)
-        self.answers += answer["answer"] != "unknown"
         return answer["answer"] == "unsat"
 
     def close(self) -> None:
@@ -111,7 +101,7 @@ class _Pins:
                 yield from self.of_relation(x) if x.sort == t.BOOL else self.of_function(x)
 
     def of_sort(self, sort: Sort) -> Iterator[str]:
-        """The elements differ, and are marked. There are no others, unless they are objects."""
+        """Assertions that the elements differ and are marked. There are no others, unless they are objects."""
         elements, every = self.elements(sort), f"forall ((|x| {sort_name(sort)}))"
         if len(elements) > 1:
             yield f"(distinct {' '.join(elements)})"
@@ -131,7 +121,7 @@ class _Pins:
             yield f"(= {_applied(x, arguments)} {self.element(x.sort, value)})"
 
     def of_relation(self, x: Term) -> Iterator[str]:
-        """The relation has exactly its rows. The contents of objects that do not occur are left open."""
+        """Assertions that a relation has exactly its rows. The contents of objects that do not occur stay open."""
         variables = [f"|x{i}|" for i in range(len(x.args))]
         rows = [
             [self.element(a.sort, each) for a, each in zip(x.args, row, strict=True)]
