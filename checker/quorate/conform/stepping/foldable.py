@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import TypeAlias
 
 from quorate.conform.stepping.action_bodies import deciding
+from quorate.conform.stepping.trace_values import sorts_in
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -25,11 +26,6 @@ ALLOWED = Allowlist(
 )
 
 _Reasons: TypeAlias = Iterator[tuple[Collection[str], str]]
-
-
-def names_in(spec: ir.Spec, type_: ty.Type) -> set[str]:
-    """The sorts and orders whose elements occur in values of the type."""
-    return {each.name for each in ty.types_in(type_, spec) if isinstance(each, ty.Sort | ty.Order)}
 
 
 class Foldable:
@@ -56,9 +52,6 @@ class Foldable:
         """The orders that can be folded."""
         return self._orders - frozenset(self.rigid)
 
-    def _names(self, type_: ty.Type) -> set[str]:
-        return names_in(self._spec, type_)
-
     def _of_declarations(self) -> _Reasons:
         spec = self._spec
         if obstacle := ALLOWED.obstacle(spec):
@@ -67,21 +60,21 @@ class Foldable:
         yield self._overrides, "`--set` gives their number"
         for constant in spec.constants:
             if constant.name not in self._constants or not isinstance(constant.type, ty.Sort | ty.Order):
-                yield self._names(constant.type), f"the constant `{constant.name}` depends on them"
+                yield sorts_in(constant.type, self._spec), f"the constant `{constant.name}` depends on them"
         for variable in spec.variables:
             if variable.initial is None:
-                yield self._names(variable.type), f"`{variable.name}` can start with any of them"
+                yield sorts_in(variable.type, self._spec), f"`{variable.name}` can start with any of them"
         for part in everything((spec.variables, spec.constants, spec.records, spec.messages, spec.actions)):
             if isinstance(part, ir.SizeOf):
-                yield self._names(part.of), "the spec counts them"
+                yield sorts_in(part.of, self._spec), "the spec counts them"
 
     def _of_types(self) -> _Reasons:
         for variable in self._spec.variables:
             for type_ in ty.types_in(variable.type, self._spec):
                 if isinstance(type_, ty.Seq):
-                    yield self._names(type_.index), f"they are positions of a sequence in `{variable.name}`"
+                    yield sorts_in(type_.index, self._spec), f"they are positions of a sequence in `{variable.name}`"
                 elif isinstance(type_, ty.Map) and (not isinstance(type_.key, ty.Order) or self._is_long(type_.value)):
-                    yield self._names(type_.key), f"they are keys in `{variable.name}`"
+                    yield sorts_in(type_.key, self._spec), f"they are keys in `{variable.name}`"
 
     def _is_long(self, type_: ty.Type) -> bool:
         """Whether the type contains a map or a set over a growing order."""
@@ -109,14 +102,14 @@ class Foldable:
             case ir.Local(uid=uid) if uid in ranging and not inspected:
                 yield [ranging[uid]], f"{line} uses each of them as a value"
             case ir.SizeOf(of=counted) | ir.Size(operand=ir.Node(type=ty.Set(ty.Order() as counted))):
-                yield self._names(counted), f"{line} counts them"
+                yield sorts_in(counted, self._spec), f"{line} counts them"
             case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets():
                 for type_ in (expr.type, *(binder.type for binder in binders(expr))):
-                    yield self._names(type_), f"{line} repeats an operation for each of them"
+                    yield sorts_in(type_, self._spec), f"{line} repeats an operation for each of them"
             case ir.First():
-                yield self._names(expr.type), f"{line} chooses among them"
+                yield sorts_in(expr.type, self._spec), f"{line} chooses among them"
             case ir.Node(type=ty.Seq(index, _)):
-                yield self._names(index), f"they are positions of a sequence at {line}"
+                yield sorts_in(index, self._spec), f"they are positions of a sequence at {line}"
         used = {ranging[uid] for uid in free(expr) if uid in ranging} if binders(expr) else set()
         for binder in () if isinstance(expr, ir.LetIn) else binders(expr):
             if isinstance(binder.type, ty.Order):
@@ -124,7 +117,7 @@ class Foldable:
                 used.add(binder.type.name)
                 ranging = {**ranging, binder.uid: binder.type.name}
             elif binder.domain is None:
-                yield self._names(binder.type), f"{line} ranges over all of them"
+                yield sorts_in(binder.type, self._spec), f"{line} ranges over all of them"
         for child in children(expr):
             yield from self._of_expression(child, ranging, _inspects(expr, child, inspected))
 
