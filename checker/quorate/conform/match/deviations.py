@@ -10,17 +10,13 @@ from quorate.verdict import Deviation
 _MOST_LISTED = 5
 
 
-def kind(deviation: Deviation) -> tuple[str, str, str]:
-    return deviation.action, deviation.cause, deviation.doubt
-
-
 def grouped(deviations: Iterable[Deviation]) -> tuple[Deviation, ...]:
     """One deviation of each kind, in the order of their first events."""
     found: dict[tuple[str, str, str], Deviation] = {}
     for new in deviations:
-        old = found.setdefault(kind(new), new)
+        old = found.setdefault(kind := (new.action, new.cause, new.doubt), new)
         if old is not new:
-            found[kind(new)] = replace(
+            found[kind] = replace(
                 old,
                 count=old.count + new.count,
                 lines=(*old.lines, *new.lines)[:_MOST_LISTED],

@@ -265,9 +265,8 @@ class Tape:
             order_error = next((f"the message {name} was not sent before" for name in late), "")
         before = self._before(event, place) if self._open else ()
         self._ordered[place] = OrderedEvent(self._resolve(event), before, order_error)
-        for message in event.sent or ():
-            if message.get("id") is not None:
-                self._senders.setdefault(message["id"], place)
+        for name in event.ids:
+            self._senders.setdefault(name, place)
         return True
 
     def _before(self, event: Event, place: int) -> tuple[int, ...]:

@@ -210,7 +210,7 @@ class _Task:
         commuting = Commuting(spec, survey, bool(self.hidden))
         unseen = received_by(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
         self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)
-        hidden = Unseen(self.hidden, job.renaming.most_hidden if self.hidden else 0)
+        hidden = Unseen(self.hidden, job.renaming.most_hidden)
         self.steps = Successors(self.messages, slack.keys(), job.most_states, job.budget)
         self.search = BehaviourSearch(self.steps, self._tape(events), commuting, hidden, self._progress)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}

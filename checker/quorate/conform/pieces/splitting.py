@@ -34,7 +34,7 @@ class Pieces:
     def __iter__(self) -> Iterator[tuple[list[Event], bool]]:
         """Each piece, and whether it is known to be the last one. Raises SpecError, GivenUp and Stopped."""
         logs = [self._log(i) for i in range(len(self._groups))]
-        sent = [message["id"] for start in self._trace.header.start for message in start.sent or () if "id" in message]
+        sent = [name for start in self._trace.header.start for name in start.ids]
         piece: list[Event] = []
         size = self._size
         for event in logs[0] if self._trace.header.ordered else _Merge(logs, self._window, sent).events():

@@ -185,7 +185,7 @@ class TraceFiles:
     def stream(self, file: str, hold: bool = False) -> Iterator[Event | None]:
         """Like `events`, for the last pass. None means that a followed log has no new line yet."""
         first: dict[str, Json] | None = None
-        for line in _translated(self._lines(file, hold), self.translations.get(file)):
+        for line in _translated(_lines(self.logs[file], hold, self.adapter, self.ignored), self.translations.get(file)):
             if line is None:
                 yield None
                 continue
@@ -197,9 +197,6 @@ class TraceFiles:
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
-
-    def _lines(self, file: str, hold: bool) -> Iterator[JsonLine | None]:
-        return _lines(self.logs[file], hold, self.adapter, self.ignored)
 
     def is_longer(self, lines: int) -> bool:
         """Whether the files together have more than this number of lines."""

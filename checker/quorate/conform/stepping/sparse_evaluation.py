@@ -118,7 +118,7 @@ class NarrowEvaluator(Evaluator):
 
     def _where(self, items: Sequence[ir.Expr], binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
         """Where all of the items can be true. `hidden` are the names that do not have a value yet."""
-        found: list[Candidates] = []
+        found: list[Interval] = []
         for item in items:
             if not self._analysis.total(item):
                 break  # it can raise an error, so it must be evaluated for all remaining values
@@ -127,7 +127,7 @@ class NarrowEvaluator(Evaluator):
                 return where
             if where is not None:
                 found.append(where)
-        return _both([w for w in found if isinstance(w, Interval)])
+        return _both(found)
 
     def _true_at(self, expr: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
         """Where a total formula can be true; None if that is not known."""
