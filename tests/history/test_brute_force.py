@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from quorate.history.check import check
 from quorate.history.models import MODELS, levels_of
 from quorate.history.objects.base import Object
 from quorate.history.objects.mutex import without_first_pairs
@@ -23,6 +22,8 @@ from quorate.history.orders.sequential_consistency import is_sequential
 from quorate.history.orders.session_guarantees import SESSIONS
 from quorate.history.orders.shrink import smallest
 from quorate.history.undecided import NotDecidable
+
+from tests.history.in_memory import check
 
 KEYS = ("x", "y")
 

@@ -14,7 +14,7 @@ import pytest
 from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
-from quorate.history.check import check, check_history
+from quorate.history.check import check_history
 from quorate.history.fit import operations_of
 from quorate.history.models import MODELS, levels_of
 from quorate.history.operations import Operation
@@ -26,6 +26,8 @@ from quorate.report.text.history import report
 from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Answered, Consistency
+
+from tests.history.in_memory import check
 
 STALE = """\
 {:process 0, :type :invoke, :f :write, :value [x 1], :time 10}

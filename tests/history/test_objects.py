@@ -12,7 +12,6 @@ from functools import cache
 from itertools import count, product
 
 import pytest
-from quorate.history.check import check
 from quorate.history.models import MODELS
 from quorate.history.objects.bank import Bank
 from quorate.history.operations import Operation
@@ -21,6 +20,8 @@ from quorate.history.orders.faults import find_fault
 from quorate.history.orders.linearizability import general_search
 from quorate.history.values import immutable
 from quorate.support.budget import UNLIMITED
+
+from tests.history.in_memory import check
 
 STARTS = {"set": [(), (), (9,)], "queue": [(), (), (8, 9)], "list": [(), (9,)], "counter": [0, 5], "bank": [(3, 1, 0)]}
 WRITES = {"set": "add", "queue": "enqueue", "list": "append", "counter": "add", "bank": "transfer"}

@@ -74,15 +74,6 @@ def check_files(
         budget = Budget(timeout)
 
 
-def check(
-    operations: Sequence[Operation], model: str, level: str, timeout: float | None = None, of: Object | None = None
-) -> Consistency:
-    """Like `check_history`, for operations that are already read. `of` is the object, if it has a start value."""
-    about = replace(_sized(_unknown("", model), operations), level=level)
-    decide = partial(_of_operations, operations, of or MODELS[model][0], Notation.JSON)
-    return _timed(decide, about, Budget(timeout))
-
-
 def _check_options(workload: Workload, levels: Sequence[str]) -> None:
     model = workload.model
     for level in levels:
@@ -102,10 +93,6 @@ def _unknown(file: str, model: str) -> Consistency:
     return Consistency(file, model, "", "inconclusive", 0, 0, has_keys=has_keys, are_transactions=are_transactions)
 
 
-def _sized(about: Consistency, operations: Sequence[Operation]) -> Consistency:
-    return replace(about, operations=len(operations), keys=len({o.key for o in operations}))
-
-
 def _read(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency, _Decide]:
     """The size of a history with the notes about its files, and the function that checks it."""
     notation = log.notations[0]
@@ -116,7 +103,8 @@ def _read(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency
         of = Bank(negative_balances=True) if workload.negative_balances else MODELS[workload.model][0]
         of = _started(of, workload.initial, notation)
         operations = operations_of(log, workload.model, of)
-        about, decide = _sized(about, operations), partial(_of_operations, operations, of, notation)
+        about = replace(about, operations=len(operations), keys=len({o.key for o in operations}))
+        decide = partial(_of_operations, operations, of, notation)
     if "ok" not in log.types:
         reason = "the history has no operations" if log.types <= {"info"} else "no operation succeeded"
         about, decide = replace(about, is_empty=True, reason=reason), lambda empty, _: empty
