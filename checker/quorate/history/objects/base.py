@@ -114,8 +114,8 @@ class Object(ABC):
         An operation without a known outcome may have any result.
         """
 
-    @abstractmethod
-    def lookahead(self, operations: Sequence[Operation]) -> Lookahead: ...
+    def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
+        return Lookahead()
 
     def made(self, operation: Operation) -> Hashable | None:
         """The value that an operation writes, or None."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from quorate.history.objects.base import Lookahead, Object, ObjectState
+from quorate.history.objects.base import Object, ObjectState
 from quorate.history.operations import Operation
 
 
@@ -23,9 +23,6 @@ class Mutex(Object):
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         held = operation.f == "acquire"
         return (held,) if held != state or not operation.known else None
-
-    def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
-        return Lookahead()
 
 
 def without_first_pairs(operations: Sequence[Operation], count: int) -> list[Operation]:

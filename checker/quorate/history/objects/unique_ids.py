@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from quorate.history.objects.base import Lookahead, Object, ObjectState
+from quorate.history.objects.base import Object, ObjectState
 from quorate.history.operations import Inconsistency, Operation
 from quorate.history.values import shown
 
@@ -26,9 +26,6 @@ class IdGenerator(Object):
         if not operation.known:
             return (state,)
         return None if operation.result in state else (state | {operation.result},)
-
-    def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
-        return Lookahead()
 
     def find_fault(self, operations: Sequence[Operation]) -> Inconsistency | None:
         first: dict[Hashable, Operation] = {}

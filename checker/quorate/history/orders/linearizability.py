@@ -110,9 +110,6 @@ class _RealTime:
         found, _ = self._ready()
         return [i for j, i in pairwise([-1, *found]) if i not in self.steps or j != i - 1] if self.steps else found
 
-    def end(self, i: int) -> int:
-        return self.spans[i][1]
-
     def ready_unknown(self) -> Callable[[int], bool]:
         _, bound = self._ready()
         return lambda i: bound is None or self.unknown[i].begin < bound

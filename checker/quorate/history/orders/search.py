@@ -25,16 +25,10 @@ class Frontier(Protocol):
     without a known outcome, which need not be part of the order.
     """
 
-    @property
-    def known(self) -> Sequence[Operation]: ...
-
-    @property
-    def unknown(self) -> Sequence[Operation]: ...
-
-    @property
-    def first_will_do(self) -> bool:
-        """Whether it is enough to try the first of several equal operations."""
-        ...
+    known: list[Operation]
+    unknown: list[Operation]
+    first_will_do: bool
+    """Whether it is enough to try the first of several equal operations."""
 
     @property
     def place(self) -> Hashable:
@@ -43,10 +37,6 @@ class Frontier(Protocol):
 
     def ready(self) -> Iterable[int]:
         """The completed operations that can be next."""
-        ...
-
-    def end(self, i: int) -> int:
-        """The end of completed operation `i`. Operations that ended first are tried first."""
         ...
 
     def ready_unknown(self) -> Callable[[int], bool]:
@@ -76,6 +66,7 @@ class _Search:
         self.lookahead = of.lookahead([*frontier.known, *frontier.unknown])
         self.states: dict[Hashable, ObjectState] = {o.key: of.initial for o in (*frontier.known, *frontier.unknown)}
         self.left = len(frontier.known)
+        self.ends = [o.end or 0 for o in frontier.known]  # operations that ended first are tried first
         self.used = 0  # bit mask of the operations of `unknown` in the order
         self.same = self.alike(frontier.unknown)
         self.failed: dict[Hashable, list[int]] = {}  # values of `used` that failed, by completed operations and states
@@ -139,7 +130,7 @@ class _Search:
 
     def alternatives(self) -> list[_Choice | None]:
         """The candidates for the next operation, the best one last. None stands for those of `unknown`."""
-        ready = sorted(self.frontier.ready(), key=self.frontier.end)
+        ready = sorted(self.frontier.ready(), key=self.ends.__getitem__)
         known = [(True, i) for i in ready if self.is_possible(self.frontier.known[i])]
         if self.frontier.first_will_do:
             known = self.different(known)

@@ -44,7 +44,6 @@ class _InProgramOrder:
         for i, process in enumerate(self.of):
             self.rank.append(len(self.sequences[process]))
             self.sequences[process].append(i)
-        self.ends = [o.end for o in self.known if o.end is not None]
         self.done = [0] * len(names)
         self.after = [self._after(o, names) for o in self.unknown]
         self.makers = self._makers(initial)
@@ -109,9 +108,6 @@ class _InProgramOrder:
     def ready(self) -> list[int]:
         found = [s[done] for s, done in zip(self.sequences, self.done, strict=True) if done < len(s)]
         return [i for i in found if i not in self.waits_for or self._waits_no_more(i)]
-
-    def end(self, i: int) -> int:
-        return self.ends[i]
 
     def ready_unknown(self) -> Callable[[int], bool]:
         return lambda i: self._is_reached(self.after[i]) and self._waits_no_more(~i)

@@ -63,11 +63,8 @@ def only_value(text: str) -> Any:
     return value
 
 
-class _End:
-    """Marks the end of a collection."""
-
-
-_END = _End()
+_END = object()
+"""Marks the end of a collection."""
 
 
 class _Reader:
@@ -79,7 +76,6 @@ class _Reader:
         self.line, self.counted = 1, 0  # line number of the offset `counted`
 
     def run(self) -> Iterator[tuple[Any, int]]:
-        start = self.at
         first = self.next_token()
         while first is not None and first[0] == "#" and first not in ("#_", "#{"):
             first = self.next_token()
@@ -88,7 +84,7 @@ class _Reader:
             if self.next_token() is not None:
                 raise self.error("there is text after the end of the vector")
         else:
-            self.at = start
+            self.at = 0
             yield from self.items(None)
 
     def items(self, closer: str | None) -> Iterator[tuple[Any, int]]:
