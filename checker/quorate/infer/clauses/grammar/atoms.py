@@ -133,7 +133,7 @@ class Atoms:
 
     def _fitting(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> _ByCost:
         """The terms that can be in a place, by what they cost there."""
-        found = {0: [self._constant(ir.NoneValue, wanted)]} if isinstance(wanted, ty.Option) else {}
+        found = {0: [self._empty(wanted)]} if isinstance(wanted, ty.Option) else {}
         for term in terms:
             usual = not term.head or self._usage.are_related(place, term.head)
             usual &= not (_is_constant(term) and term.cost)
@@ -160,11 +160,9 @@ class Atoms:
         item = build.unwrapped(self._make.local(option))
         return Operator((option,), item, _item(type_), GUARD, self._make.guards(item))
 
-    def _constant(self, kind: type[ir.NoneValue | ir.SetLiteral], type_: ty.Type) -> Phrase:
+    def _empty(self, type_: ty.Type) -> Phrase:
         type_, span = ty.erased(type_), self._make.span
-        value = (
-            ir.NoneValue(type=type_, span=span) if kind is ir.NoneValue else ir.SetLiteral((), type=type_, span=span)
-        )
+        value = build.set_of(type_, (), span) if isinstance(type_, ty.Set) else ir.NoneValue(type=type_, span=span)
         return applied(Operator((), value, type_, 0))
 
     def _test(self, phrase: Phrase) -> AtomPattern:
@@ -185,8 +183,7 @@ class Atoms:
         """The comparisons of terms whose costs have this sum."""
         for term in by_cost[cost]:
             if isinstance(term.type, ty.Option | ty.Set):
-                empty = self._constant(ir.NoneValue if isinstance(term.type, ty.Option) else ir.SetLiteral, term.type)
-                yield self._compared("==", term, empty, ATOM + cost)
+                yield self._compared("==", term, self._empty(term.type), ATOM + cost)
         for low in range(cost // 2 + 1):
             lower, higher = by_cost[low], by_cost[cost - low]
             pairs = (

@@ -13,7 +13,6 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.language.traverse import everything, subterms
-from quorate.support.frozen import frozen
 
 READ = 3
 """The cost of a variable or a definition. phrases.py explains the unit."""
@@ -28,17 +27,6 @@ MOST_GIVEN = 4
 """A pattern for messages gives at most this number of fields, or all."""
 
 _UNWRITTEN = ("limit", "observer", "channels")
-
-
-@frozen
-class _Path:
-    """A part of a value, with the parameters and guards on the way to it."""
-
-    expr: ir.Expr
-    type: ty.Type
-    cost: int
-    parameters: tuple[ir.Binder, ...] = ()
-    guards: tuple[ir.Expr, ...] = ()
 
 
 class Operators:
@@ -79,19 +67,19 @@ class Operators:
         declared += self.spec.constants
         for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
-                yield from self._parts(_Path(make.read(each), each.type, READ))
+                yield from self._parts(Operator((), make.read(each), each.type, READ))
         for kind in self.messages:
             message = make.binder(kind)
-            yield from self._fields(_Path(make.local(message), kind, FIELD, (message,)))
+            yield from self._fields(Operator((message,), make.local(message), kind, FIELD))
         for quorum in self.spec.quorums:
             item, whole = make.binder(quorum.of), make.binder(ty.Quorum(quorum.name))
             inside = build.compare(make.local(item), "in", make.local(whole))
-            yield self._operator(_Path(inside, ty.Bool(), 1, (item, whole)))
+            yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
         for record in self.spec.records:
             if not isinstance(record, ir.UnionDecl) and all(is_scalar(part) for _, part in record.fields):
                 fields, type_ = tuple(make.binder(part) for _, part in record.fields), ty.Record(record.name)
                 built = ir.Construct(tuple(map(make.local, fields)), type=type_, span=make.span)
-                yield self._operator(_Path(built, type_, 1, fields))
+                yield self._with_heads(Operator(fields, built, type_, 1))
         for variable, kind in self._networks:
             yield from self._patterns(variable, kind)
 
@@ -103,12 +91,12 @@ class Operators:
         """Whether one variable for an item is better than one for each field."""
         return len(ty.fields(self.spec, kind)) > 2 and not ty.union(self.spec, kind)
 
-    def _operator(self, path: _Path) -> Operator:
+    def _with_heads(self, path: Operator) -> Operator:
         uses = [use for part in subterms(path.expr) for use in self._usage.places(part)]
         places = {key.uid: place for place, key in reversed(uses) if isinstance(key, ir.Local)}
         head = "" if isinstance(path.expr, ir.Const | ir.Construct) else next(iter(self._usage.heads(path.expr)), "?")
         ordered = tuple(places.get(binder.uid, "?") for binder in path.parameters)
-        return Operator(path.parameters, path.expr, path.type, path.cost, path.guards, head, ordered)
+        return replace(path, head=head, places=ordered)
 
     def _constants(self) -> Iterator[Operator]:
         spec = self.spec
@@ -121,28 +109,27 @@ class Operators:
         values += [(ty.Int(), number, ZERO) for number in sorted(numbers) if abs(number) < 100]
         return (Operator((), self._make.constant(type_, value), type_, cost) for type_, value, cost in values)
 
-    def _definitions(self) -> Iterator[_Path]:
+    def _definitions(self) -> Iterator[Operator]:
         for each in self.spec.definitions:
             if each.name in self._names and not is_alias(each):
                 parameters = tuple(self._make.binder(binder.type) for binder in each.parameters)
                 arguments, span = tuple(map(self._make.local, parameters)), self._make.span
-                yield _Path(
-                    ir.Call(each.name, arguments, type=ty.erased(each.type), span=span), each.type, READ, parameters
-                )
+                call = ir.Call(each.name, arguments, type=ty.erased(each.type), span=span)
+                yield Operator(parameters, call, each.type, READ)
 
     # --- the parts of values
 
-    def _parts(self, path: _Path) -> Iterator[Operator]:
+    def _parts(self, path: Operator) -> Iterator[Operator]:
         if not isinstance(path.type, ty.Map | ty.Seq):
-            yield self._operator(path)
+            yield self._with_heads(path)
         yield from self._inside(path)
 
-    def _inside(self, path: _Path) -> Iterator[Operator]:
+    def _inside(self, path: Operator) -> Iterator[Operator]:
         make, type_, span = self._make, path.type, self._make.span
         if isinstance(type_, ty.Option):
             item = build.unwrapped(path.expr)
             guards = (*path.guards, *make.guards(item))
-            yield from self._inside(_Path(item, type_.item, path.cost + GUARD, path.parameters, guards))
+            yield from self._inside(Operator(path.parameters, item, type_.item, path.cost + GUARD, guards))
         elif isinstance(type_, ty.Record):
             yield from self._fields(path)
         elif isinstance(type_, ty.Map | ty.Seq):
@@ -150,21 +137,21 @@ class Operators:
             key = make.binder(key_type)
             if isinstance(type_, ty.Seq):
                 length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
-                yield self._operator(replace(path, expr=length, type=key_type))
+                yield self._with_heads(replace(path, expr=length, type=key_type))
             entry = ir.At(path.expr, make.local(key), type=ty.erased(item_type), span=span)
             guards = (*path.guards, *make.guards(entry))
-            yield from self._parts(_Path(entry, item_type, path.cost, (*path.parameters, key), guards))
+            yield from self._parts(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
         elif isinstance(type_, ty.Set):
             quorums = [ty.Quorum(each.name) for each in self.spec.quorums if each.of == type_.item]
             for part in map(make.binder, (type_.item, *quorums)):
                 test = build.compare(make.local(part), "in" if part.type == type_.item else "subset", path.expr)
-                yield self._operator(_Path(test, ty.Bool(), path.cost, (*path.parameters, part), path.guards))
+                yield self._with_heads(Operator((*path.parameters, part), test, ty.Bool(), path.cost, path.guards))
         elif isinstance(type_, ty.Quorum):
             member = make.binder(next(each.of for each in self.spec.quorums if each.name == type_.name))
             test = build.compare(make.local(member), "in", path.expr)
-            yield self._operator(_Path(test, ty.Bool(), path.cost, (*path.parameters, member), path.guards))
+            yield self._with_heads(Operator((*path.parameters, member), test, ty.Bool(), path.cost, path.guards))
 
-    def _fields(self, path: _Path) -> Iterator[Operator]:
+    def _fields(self, path: Operator) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)
         make, union, fields = self._make, ty.union(self.spec, path.type), ty.fields(self.spec, path.type)
         parts = {name: ir.FieldOf(path.expr, name, type=ty.erased(part), span=make.span) for name, part in fields}
@@ -174,10 +161,10 @@ class Operators:
             return
         for number, case in enumerate(union.cases):
             test = build.compare(parts[ty.CASE], "==", make.constant(fields[0][1], number))
-            yield self._operator(replace(path, expr=test, type=ty.Bool()))
+            yield self._with_heads(replace(path, expr=test, type=ty.Bool()))
             for name, part in case:
                 value = parts[name] if isinstance(part, ty.Option) else build.unwrapped(parts[name])
-                yield from self._parts(_Path(value, part, path.cost + GUARD, path.parameters, (*path.guards, test)))
+                yield from self._parts(Operator(path.parameters, value, part, path.cost + GUARD, (*path.guards, test)))
 
     def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
         """`sent M(x, _) from y` and its like. Those that leave out fields of long messages cost more."""
@@ -191,4 +178,4 @@ class Operators:
                 test = ir.SentMatch(make.read(variable), values, type=ty.Bool(), span=make.span)
                 cost = READ + (min(2, len(fields) - count) + max(0, len(fields) - 3) if count < len(fields) else 0)
                 cost += 2 * (count == 0 < len(fields))
-                yield self._operator(_Path(test, ty.Bool(), cost, tuple(parameters.values())))
+                yield self._with_heads(Operator(tuple(parameters.values()), test, ty.Bool(), cost))
