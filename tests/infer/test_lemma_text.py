@@ -9,12 +9,13 @@ from functools import cache
 import pytest
 from quorate.formatting.formatter import formatted
 from quorate.infer.text.formulas import clause_text, clause_texts
-from quorate.infer.text.naming_style import NamingStyle, same
+from quorate.infer.text.naming_style import NamingStyle
 from quorate.infer.text.patch import patched
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
+from quorate.language.canonical import canonical_form
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.load import load, load_source, reload
 from quorate.language.traverse import binders, bottom_up, subterms
@@ -273,7 +274,9 @@ def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> Non
     texts = printed(spec, formulas)
     for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
         # `[… for …]` is read as a fold of another kind, and `a < b < c` as a conjunction of its own.
-        assert same(bottom_up(formula, flat), bottom_up(again, flat)) or "fold" in text, text
+        assert canonical_form(bottom_up(formula, flat)) == canonical_form(bottom_up(again, flat)) or "fold" in text, (
+            text
+        )
 
 
 def flat(expr: ir.Expr) -> ir.Expr:

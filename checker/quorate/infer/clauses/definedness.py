@@ -12,9 +12,9 @@ from quorate.language.ir import build
 class Definedness(Preconditions):
     """Ignores the operations inside of folds and recursions. That can only lose a candidate."""
 
-    def __init__(self, make: ExpressionMaker) -> None:
-        super().__init__(Analysis(make.spec))
-        self._make = make
+    def __init__(self, spec: ir.Spec) -> None:
+        super().__init__(Analysis(spec))
+        self._make = ExpressionMaker(spec)
 
     def of(self, expr: ir.Expr) -> ir.Expr:
         return build.all_of(self.conditions(expr) or [build.truth(True, expr.span)])

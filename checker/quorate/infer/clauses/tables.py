@@ -63,9 +63,8 @@ class Tables:
         """The variables and constants, except those in `left_out`."""
         self.left_out: list[str] = []
         """The variables and constants that have no form in tables."""
-        named: list[ty.Type] = [*map(ty.Sort, _names(spec.sorts)), *map(ty.Order, _names(spec.orders))]
-        named += (*map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums)))
-        for type_ in named:
+        named = (ty.Sort, spec.sorts), (ty.Order, spec.orders), (ty.Quorum, spec.quorums), (ty.Enum, spec.enums)
+        for type_ in (kind(each.name) for kind, declared in named for each in declared):
             self._added(type_)
         for sort in spec.sorts:
             self.domains[Subsets(ty.Sort(sort.name))] = len(self.domains)
@@ -128,7 +127,3 @@ class Tables:
                 raise Untabulated
             case _:
                 assert_never(type_)
-
-
-def _names(declarations: tuple[ir.Declared, ...]) -> list[str]:
-    return [each.name for each in declarations]

@@ -16,7 +16,6 @@ from quorate.infer.clauses.blocks import StateBlock
 from quorate.infer.clauses.core import CConditions, integers
 from quorate.infer.clauses.definedness import Definedness
 from quorate.infer.clauses.gates import FALSE, MOST_REGISTERS, Gate, GateList
-from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.infer.clauses.tables import Untabulated
 from quorate.infer.clauses.wiring import Wiring
 from quorate.language import control_paths as cp
@@ -34,7 +33,7 @@ WORK_PER_VARIANT = 6_000_000
 
 class Variation:
     def __init__(self, gates: GateList, chance: random.Random) -> None:
-        self._gates, self._chance, self._defined = gates, chance, Definedness(ExpressionMaker(gates.spec))
+        self._gates, self._chance, self._defined = gates, chance, Definedness(gates.spec)
         self._failures = cache(lambda goal, action: list(self._failing(goal, action)))
 
     def variants(

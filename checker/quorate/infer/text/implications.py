@@ -54,7 +54,7 @@ def _arranged(style: NamingStyle, formula: ir.Expr) -> Implication:
     literals = [_tidied(style.with_definitions(literal)) for literal in literals]
     for binder in reversed(bound):
         literals = _without_alias(style, binder, bound, literals)
-    literals = _without_implied(literals) or [ir.Const(False, type=ty.Bool(), span=formula.span)]
+    literals = _without_implied(literals) or [build.truth(False, formula.span)]
     partial = [i for i, literal in enumerate(literals) if not style.analysis.total(literal)]
     guards = [x for x in literals[: max(partial, default=0)] if _is_flexible(x) or _tests_case(style.spec, x)]
     others = [literal for literal in literals if literal not in guards]
@@ -113,7 +113,7 @@ def negated(expr: ir.Expr) -> ir.Expr:
         case ir.Quantified(kind, _, None, body) if _is_negative(body):
             return replace(expr, kind="forall" if kind == "exists" else "exists", body=negated(body))
         case _:
-            return ir.Not(expr, type=ty.Bool(), span=expr.span)
+            return build.not_(expr)
 
 
 def _tidied(expr: ir.Expr) -> ir.Expr:

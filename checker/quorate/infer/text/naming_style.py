@@ -16,6 +16,7 @@ from quorate.language.traverse import (
     binders,
     children,
     everything,
+    reached,
     rebuild,
     substitute,
     subterms,
@@ -85,13 +86,8 @@ class NamingStyle:
     @cached_property
     def _abbreviations(self) -> tuple[ir.DefinitionDecl, ...]:
         """The definitions that a property calls, directly or not, except mere aliases and those hidden from proofs."""
-        called: dict[str, ir.DefinitionDecl] = {}
-        todo = [clause for p in self.spec.properties for clause in p.clauses]
-        while todo:
-            for part in subterms(todo.pop()):
-                if isinstance(part, ir.Call) and part.name not in called:
-                    called[part.name] = self.analysis.definitions[part.name]
-                    todo.append(called[part.name].body)
+        clauses = [clause for p in self.spec.properties for clause in p.clauses]
+        called = {part.name for part in reached(self.spec, clauses) if isinstance(part, ir.Call)}
         useful = [d for d in self.spec.definitions if d.name in called and self.analysis.reads(d.body)]
         owners = {"", *(role.name for role in self.spec.roles)}  # the others are generated, as are names with blanks
         declared = (d for d in useful if d.name.rpartition(".")[0] in owners and " " not in d.name)
@@ -123,15 +119,10 @@ def _as_call(definition: ir.DefinitionDecl, expr: ir.Expr) -> ir.Expr | None:
         else:
             todo += zip(children(pattern), children(part), strict=False)
     inner = {binder.uid for part in subterms(expr) for binder in binders(part)}
-    if len(values) < len(parameters) or not same(substitute(definition.body, values), expr):
+    if len(values) < len(parameters) or canonical_form(substitute(definition.body, values)) != canonical_form(expr):
         return None
     for uid, value in values.items():
         # A call evaluates its arguments first, and checks their ranges.
         if not isinstance(value, ir.Local) or value.uid in inner or value.type != parameters[uid].type:
             return None
     return ir.Call(definition.name, tuple(values[uid] for uid in parameters), type=expr.type, span=expr.span)
-
-
-def same(first: ir.Expr, second: ir.Expr) -> bool:
-    """Whether two expressions differ only in the names that they bind."""
-    return canonical_form(first) == canonical_form(second)

@@ -43,8 +43,6 @@ class Patch:
     """The text of each `proof` that is new or changed."""
     dropped: tuple[str, ...]
     """The `proof` lines that are gone, such as `P by step`."""
-    removed: tuple[str, ...]
-    """The lemmas that are gone."""
     new_proofs: int
     """How many of the `proofs` are new."""
 
@@ -83,9 +81,7 @@ def patched(
         editor.use(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
     result = editor.result([lemma.text for lemma in lemmas])
     new = reload(spec, "declared", edited(spec.source, result.edits).text)
-    return Patch(
-        new, result.edits, tuple(names), tuple(lemmas), result.proofs, result.dropped, tuple(removed), result.new_proofs
-    )
+    return Patch(new, result.edits, tuple(names), tuple(lemmas), result.proofs, result.dropped, result.new_proofs)
 
 
 def _groups(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:

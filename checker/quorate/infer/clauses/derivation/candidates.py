@@ -14,7 +14,6 @@ from quorate.infer.clauses.derivation.facts import Fact, body, guarded
 from quorate.infer.clauses.derivation.rules import AnchorRules
 from quorate.infer.clauses.derivation.steps import Step
 from quorate.infer.clauses.derivation.terms import Term, Terms
-from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
@@ -36,7 +35,7 @@ def derived_clauses(spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> list[Co
 
 class _Derivation:
     def __init__(self, spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> None:
-        self._spec, self._admits, self._terms = spec, admits, Terms(ExpressionMaker(spec))
+        self._spec, self._admits, self._terms = spec, admits, Terms(spec)
         self._truths: dict[Fact, bool] = {}
 
     def clauses(self) -> Iterator[Conjecture]:

@@ -61,8 +61,8 @@ def _side(term: Term) -> tuple[object, ...]:
 class Terms:
     """Makes the terms about one spec. Formulas are in negation normal form, without `>`, `>=` and `=>`."""
 
-    def __init__(self, make: ExpressionMaker) -> None:
-        self.make, self.spec, self.analysis = make, make.spec, Analysis(make.spec)
+    def __init__(self, spec: ir.Spec) -> None:
+        self.make, self.spec, self.analysis = ExpressionMaker(spec), spec, Analysis(spec)
         self.binders: dict[Term, ir.Binder] = {}
         """For each variable that was made here."""
         self.universals: set[Term] = set()
@@ -70,10 +70,10 @@ class Terms:
         self._roots: dict[ir.Expr, int] = {}
         self._made: dict[tuple[int, tuple[Term, ...]], Term] = {}
         self._converted: dict[int, tuple[ir.Expr, Term]] = {}  # by identity, so it keeps the expression alive
-        self._hole = build.truth(True, make.span)
+        self._hole = build.truth(True, spec.span)
         self.compare, self.negated, self.needs = cache(self._compare), cache(self._negated), cache(self._needs)
         self._universal, self._bound = (cache(lambda type_, _: self.variable(type_)) for _ in range(2))
-        self.true, self.false = (self.of(build.truth(value, make.span)) for value in (True, False))
+        self.true, self.false = (self.of(build.truth(value, spec.span)) for value in (True, False))
 
     def of(self, expr: ir.Expr) -> Term:
         if id(expr) not in self._converted:
@@ -99,8 +99,8 @@ class Terms:
 
     # --- constructors
 
-    def variable(self, type_: ty.Type, domain: Term | None = None) -> Term:
-        binder = self.make.binder(type_, None if domain is None else domain.expr)
+    def variable(self, type_: ty.Type) -> Term:
+        binder = self.make.binder(type_)
         self.binders[term := self.of(self.make.local(binder))] = binder
         return term
 
