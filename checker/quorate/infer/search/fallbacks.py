@@ -40,8 +40,8 @@ class Fallbacks:
     def additions(self) -> Additions:
         clauses = self.search.needed()
         lines: dict[tuple[str, str], set[str | int]] = {line: {line[0]} for line in sorted(self.narrowed)}
-        for goal in self.search.roots:
-            if isinstance(o := goal.origin, Obligation) and o.named:
+        for goal, o in self.search.roots.items():
+            if o.named:
                 names = (p if isinstance(p, str) else clauses.index(p) for p in self.search.support(goal))
                 lines.setdefault((o.about, o.action), set()).update(names)
         proofs = (Premises(name, tuple(sorted(names, key=str)), by) for (name, by), names in lines.items() if names)
@@ -49,7 +49,7 @@ class Fallbacks:
 
     def require(self, failing: Sequence[ObligationResult]) -> None:
         """Search for what the obligations lack, if they fail in a scope."""
-        required = {goal.origin for goal in self.search.roots}
+        required = set(self.search.roots.values())
         refuted = self._obligations([o for o in failing if o.status is Status.VIOLATED])
         others = [o for o in self._obligations(failing) if o not in refuted and o not in required]
         found = {*refuted, *self.search.fail(others)}
@@ -91,8 +91,7 @@ class Fallbacks:
             self.search.require(self.concluded[name], instead_of=self._roots(name, "derived"))
 
     def _roots(self, name: str, kind: ObligationKind) -> list[Obligation]:
-        origins = (goal.origin for goal in self.search.roots)
-        return [o for o in origins if isinstance(o, Obligation) and (o.about, o.kind) == (name, kind)]
+        return [o for o in self.search.roots.values() if (o.about, o.kind) == (name, kind)]
 
     def narrow(self, failing: Sequence[ObligationResult]) -> None:
         """Give undecided obligations a `proof` that names the few properties that they need in the scopes."""

@@ -28,7 +28,6 @@ SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
 class InductionGoal:
     """The goal that `formula` follows from the `facts` and some premises."""
 
-    name: str
     origin: Obligation | Conjecture
     """The obligation or the clause to which it belongs."""
     formula: Term = field(repr=False)
@@ -67,29 +66,25 @@ class Goals:
         clauses = [p.clauses[o.clause] for p in self.plan.spec.properties if p.name == o.about]
         about = (*clauses, *([self.actions[o.action]] if o.action in self.actions else ()))
         return InductionGoal(
-            o.name, o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=o.initial, action=o.action
+            o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=o.initial, action=o.action
         )
 
     def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:
         """A clause must be true initially, and kept by each step that writes what it reads."""
         plan, reads = self.plan, self.plan.evaluator.analysis.reads(clause.formula)
         start = tuple(fact.formula for fact in (*plan.axioms, *plan.initial))
-        yield InductionGoal(
-            "a new lemma initially", clause, self.truth(clause, plan.start.__getitem__), start, initial=True
-        )
+        yield InductionGoal(clause, self.truth(clause, plan.start.__getitem__), start, initial=True)
         for step in plan.transitions:
             if not step.path.writes.isdisjoint(reads):
                 known = (*plan.axioms, *plan.ranges, *step.guards, *self.offered)
                 facts = (*(f.formula for f in known), *(c.formula for c in step.checks), self.formula(clause))
-                name, about = f"a new lemma by {step.path.action}", (clause.formula, self.actions[step.path.action])
-                yield InductionGoal(
-                    name, clause, self.truth(clause, step.after.state), facts, about, action=step.path.action
-                )
+                about = (clause.formula, self.actions[step.path.action])
+                yield InductionGoal(clause, self.truth(clause, step.after.state), facts, about, action=step.path.action)
 
     def implied(self, clause: Conjecture) -> InductionGoal:
         """The goal that the properties of the spec imply a clause."""
         known = (*self.plan.axioms, *self.plan.ranges, *self.offered)
-        return InductionGoal("a new lemma", clause, self.formula(clause), tuple(fact.formula for fact in known))
+        return InductionGoal(clause, self.formula(clause), tuple(fact.formula for fact in known))
 
     def unnamed(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:
         """The properties that the `proof` of an obligation could name too, without becoming circular.
@@ -97,4 +92,4 @@ class Goals:
         `added` has the premises that derived properties have got so far.
         """
         barred = {fact.source for fact in o.hypotheses} | circular_premises(self.plan, o, added)
-        return list(dict.fromkeys(f.source for f in self.plan.invariants if f.source not in barred)) if o.named else []
+        return list(dict.fromkeys(f.source for f in self.plan.invariants if f.source not in barred))

@@ -51,7 +51,7 @@ class ShortRuns:
         if self.solver is None:
             return None
         last = self.states[-1].__getitem__
-        model = self.solver.decide(InductionGoal("a short run", clause, self.goals.truth(clause, last), self.facts), [])
+        model = self.solver.decide(InductionGoal(clause, self.goals.truth(clause, last), self.facts), [])
         found = self.solver.state(model, last) if isinstance(model, FiniteModel) else None
         return None if found is None else found[0]
 

@@ -51,8 +51,8 @@ class Strengthening:
         working: Callable[[InductionGoal], None],
     ) -> None:
         self.goals, self.source, self.profile, self.working = goals, source, profile, working
-        self.roots: dict[InductionGoal, None] = {}
-        """The goals of the obligations of the spec, as an ordered set."""
+        self.roots: dict[InductionGoal, Obligation] = {}
+        """The goals of the obligations of the spec, each with its obligation."""
         self.solvers: list[ScopeSolver] = []
         """One for each scope, the smallest first."""
         self.pools = Pools(source)
@@ -85,8 +85,8 @@ class Strengthening:
         return found
 
     def require(self, obligations: Iterable[Obligation], instead_of: Sequence[Obligation] = ()) -> None:
-        self.roots = {goal: None for goal in self.roots if goal.origin not in instead_of}
-        self.roots |= dict.fromkeys(map(self.goals.of_obligation, obligations))
+        self.roots = {goal: o for goal, o in self.roots.items() if o not in instead_of}
+        self.roots |= {self.goals.of_obligation(o): o for o in obligations}
 
     def add_scope(self, scope: FiniteScope) -> None:
         if all(solver.scope != scope for solver in self.solvers):
@@ -119,7 +119,7 @@ class Strengthening:
         seen, todo = set[Premise](), [(root, root) for root in self.roots]
         for root, each in todo:
             if each.origin == goal.origin:
-                return root.name
+                return self.roots[root].name
             new = self.support(each) - seen
             seen |= new
             todo += [(root, below) for p in new if isinstance(p, Conjecture) for below in self.goals.of_clause(p)]
@@ -137,9 +137,9 @@ class Strengthening:
         if not isinstance(goal.origin, Obligation) or not goal.origin.named:
             return []
         added: defaultdict[str, frozenset[str]] = defaultdict(frozenset)
-        for root in self.roots:
-            if isinstance(root.origin, Obligation) and root.origin.kind == "derived":
-                added[root.origin.about] |= {p for p in self.support(root) if isinstance(p, str)}
+        for root, o in self.roots.items():
+            if o.kind == "derived":
+                added[o.about] |= {p for p in self.support(root) if isinstance(p, str)}
         return self.goals.unnamed(goal.origin, added)
 
     # --- the search
@@ -158,7 +158,7 @@ class Strengthening:
         self.pools.aside.clear()
         self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
-        blamed = next(goal.origin for goal in self.roots if isinstance(goal.origin, Obligation))
+        blamed = next(iter(self.roots.values()))
         while True:
             needed = self.needed()
             goal, solver = next(self._open(needed), (None, None))
