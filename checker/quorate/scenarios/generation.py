@@ -101,14 +101,6 @@ def generate(
     )
 
 
-@frozen
-class _Link:
-    """The first step found that leads to a state, with the state before it."""
-
-    before: State
-    done: Done
-
-
 _DIVING = 4  # dives visit at most a quarter of the number of states of the breadth-first search
 _DEEP = 40  # the maximal number of steps of a dive
 
@@ -128,7 +120,7 @@ class _Search:
         self.driver, self.labels = driver, labels
         self.most, self.budget, self.progress = most, budget, progress
         self.covered = covered
-        self.links: dict[State, _Link | None] = {}
+        self.links: dict[State, tuple[State, Done] | None] = {}  # the first step to a state, with the state before it
         self.found: dict[CoverageGoal, tuple[State, Done | None]] = {}
         self.frontier: list[State] = []  # the states that were found but not expanded
         self.wanted = [goal for goal in _goals(driver.spec, labels) if goal not in covered]
@@ -183,7 +175,7 @@ class _Search:
                 self._reach(CoverageGoal("path", self.labels.path(action.qualified, result.branches)), state, result)
                 new = result.taken.state
                 if new not in self.links:
-                    self.links[new] = _Link(state, result)
+                    self.links[new] = state, result
                     self._check_reachables(new)
                     yield new
         if deadlock:
@@ -202,33 +194,25 @@ class _Search:
 
     def scenarios(self) -> Iterator[Scenario]:
         """A run for each goal, without runs that are a prefix of another one."""
-        runs: dict[tuple[State, ...], tuple[tuple[Done, ...], list[CoverageGoal]]] = {}
-        for goal, (state, done) in self.found.items():
-            states, steps = self._run(state)
-            if done is not None:
-                states, steps = (*states, done.taken.state), (*steps, done)
-            # Steps with different labels can lead to the same state, so the states alone do not identify a run.
-            key = (*states, *(((d.taken.action, d.branches),) for d in steps))
-            runs.setdefault(key, (steps, []))[1].append(goal)
-        every = [(tuple(key[: len(steps) + 1]), steps, goals) for key, (steps, goals) in runs.items()]
-        every.sort(key=lambda run: -len(run[1]))
+        runs = [(*self._run(*end), goal) for goal, end in self.found.items()]
         kept: list[tuple[tuple[State, ...], tuple[Done, ...], list[CoverageGoal]]] = []
-        for states, steps, goals in every:
+        for states, steps, goal in sorted(runs, key=lambda run: -len(run[1])):
+            # Steps with different labels can lead to the same state, so the states alone do not identify a run.
             longer = next(
                 (run for run in kept if run[1][: len(steps)] == steps and run[0][: len(states)] == states), None
             )
             if longer is not None:
-                longer[2].extend(goals)
+                longer[2].append(goal)
             else:
-                kept.append((states, steps, list(goals)))
+                kept.append((states, steps, [goal]))
         for states, steps, goals in reversed(kept):
             yield Scenario(states, steps, tuple(sorted(goals, key=str)))
 
-    def _run(self, state: State) -> tuple[tuple[State, ...], tuple[Done, ...]]:
-        states, steps = [state], []
+    def _run(self, state: State, done: Done | None) -> tuple[tuple[State, ...], tuple[Done, ...]]:
+        states, steps = ([state], []) if done is None else ([done.taken.state, state], [done])
         while (link := self.links[states[-1]]) is not None:
-            states.append(link.before)
-            steps.append(link.done)
+            states.append(link[0])
+            steps.append(link[1])
         return tuple(reversed(states)), tuple(reversed(steps))
 
 
