@@ -161,15 +161,12 @@ class Session:
         found = next(islice(self._interpreter.initial(), number - 1, None), None) if number > 0 else None
         if found is None:
             raise refusal(f"there is no initial state {number}", "`start` goes to the start of the run")
-        self._begin(found)
+        self._start, self._taken, self.position = found, (), 0
 
     @property
     def has_other_starts(self) -> bool:
         """Whether there are several initial states."""
         return len(list(islice(self._interpreter.initial(), 2))) > 1
-
-    def _begin(self, state: State) -> None:
-        self._start, self._taken, self.position = state, (), 0
 
     # --- questions ----------------------------------------------------------------------------------
 

@@ -16,7 +16,7 @@ from quorate.language.name_uses import Entity, NameUses
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import base_file, chain, combine
 from quorate.language.syntax.parser import parse
-from quorate.lsp.outline import OutlineEntry, flattened, outline
+from quorate.lsp.outline import OutlineEntry, outline
 from quorate.source import Diagnostic, Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 
@@ -56,7 +56,8 @@ class Index:
     @cached_property
     def entries(self) -> tuple[OutlineEntry, ...]:
         """The declarations and members of all files. A replacement comes after the declaration that it replaces."""
-        return tuple(entry for file in reversed(self.files) for entry in flattened(outline(file)))
+        declared = (entry for file in reversed(self.files) for entry in outline(file))
+        return tuple(each for entry in declared for each in (entry, *entry.members))
 
     @cached_property
     def declarations(self) -> dict[Entity, OutlineEntry]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from itertools import takewhile
 from pathlib import Path
 from typing import assert_never
@@ -53,13 +53,6 @@ class OutlineEntry:
 def outline(file: s.File) -> tuple[OutlineEntry, ...]:
     """The top-level declarations of a file, without those of its bases."""
     return _entries(file.items, "")
-
-
-def flattened(entries: Iterable[OutlineEntry]) -> Iterator[OutlineEntry]:
-    """The entries, each followed by its members."""
-    for entry in entries:
-        yield entry
-        yield from entry.members
 
 
 def _entries(items: Iterable[s.Declaration | s.RoleDeclaration], role: str) -> tuple[OutlineEntry, ...]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.language.element_names import prefixes
 from quorate.language.name_uses import Entity
 from quorate.lsp.index import Index
-from quorate.lsp.references import References, references, start
+from quorate.lsp.references import references, start
 from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Span, edited
 
@@ -40,7 +40,8 @@ def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
     for index in found.indexes:
         if index.spec is None:
             raise Refused(f"correct the errors in `{_file(index)}` first: they may hide uses of `{name.text}`")
-    edits = renaming(found, new)
+    elements = (edit for index in found.indexes for edit in _elements(index, found.spans, new))
+    edits = (*(Edit(span, new) for span in found.spans), *elements)
     changed = applied(workspace, edits)
     for before in found.indexes:
         after = changed.index(before.source.name)
@@ -49,12 +50,6 @@ def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
         if _bindings(after) != _bindings(before):
             raise Refused(f"`{new}` already has another meaning in `{_file(after)}`")
     return edits
-
-
-def renaming(found: References, new: str) -> tuple[Edit, ...]:
-    """Like `rename`, but without any checks."""
-    elements = (edit for index in found.indexes for edit in _elements(index, found.spans, new))
-    return (*(Edit(span, new) for span in found.spans), *elements)
 
 
 def applied(workspace: Workspace, edits: Iterable[Edit]) -> Workspace:
