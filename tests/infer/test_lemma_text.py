@@ -274,9 +274,8 @@ def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> Non
     texts = printed(spec, formulas)
     for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
         # `[… for …]` is read as a fold of another kind, and `a < b < c` as a conjunction of its own.
-        assert canonical_form(bottom_up(formula, flat)) == canonical_form(bottom_up(again, flat)) or "fold" in text, (
-            text
-        )
+        before, after = (canonical_form(bottom_up(each, flat)) for each in (formula, again))
+        assert before == after or "fold" in text, text
 
 
 def flat(expr: ir.Expr) -> ir.Expr:

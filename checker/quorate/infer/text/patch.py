@@ -10,10 +10,10 @@ from quorate.infer.text.formulas import ClauseText, written
 from quorate.infer.text.implications import implication
 from quorate.infer.text.lemma_names import lemma_name
 from quorate.infer.text.naming_style import NamingStyle
-from quorate.infer.text.spec_edits import SpecEditor
+from quorate.infer.text.spec_edits import SpecEditor, SpecEdits
 from quorate.language import ir
 from quorate.language.load import reload
-from quorate.source import Edit, edited
+from quorate.source import edited
 from quorate.support.frozen import frozen
 from quorate.verdict.repair import NewLemma
 
@@ -31,20 +31,13 @@ class Premises:
 
 
 @frozen
-class Patch:
+class Patch(SpecEdits):
     """A spec after `edits` of its own file."""
 
     spec: ir.Spec = field(repr=False)
-    edits: tuple[Edit, ...] = field(repr=False)
     names: tuple[str, ...]
     """For each new clause, the name of its lemma."""
     lemmas: tuple[NewLemma, ...]
-    proofs: tuple[str, ...]
-    """The text of each `proof` that is new or changed."""
-    dropped: tuple[str, ...]
-    """The `proof` lines that are gone, such as `P by step`."""
-    new_proofs: int
-    """How many of the `proofs` are new."""
 
     @property
     def text(self) -> str:
@@ -81,7 +74,7 @@ def patched(
         editor.use(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
     result = editor.result([lemma.text for lemma in lemmas])
     new = reload(spec, "declared", edited(spec.source, result.edits).text)
-    return Patch(new, result.edits, tuple(names), tuple(lemmas), result.proofs, result.dropped, result.new_proofs)
+    return Patch(result.edits, result.proofs, result.dropped, result.new_proofs, new, tuple(names), tuple(lemmas))
 
 
 def _groups(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:

@@ -29,6 +29,7 @@ class SpecEdits:
     proofs: tuple[str, ...]
     dropped: tuple[str, ...]
     new_proofs: int
+    """How many of the `proofs` are new."""
 
 
 class SpecEditor:

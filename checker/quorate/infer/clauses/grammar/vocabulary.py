@@ -6,6 +6,7 @@ import itertools
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import cache
 from typing import NamedTuple
 
 from quorate.infer.clauses.gates import MOST_HOLES, TRUE, Gate, GateList, OptionWires, Wires
@@ -72,10 +73,10 @@ class ClauseGrammar:
 
     def __init__(self, gates: GateList) -> None:
         spec = gates.spec
-        self._gates, self._make, self._analysis, usage = gates, ExpressionMaker(spec), Analysis(spec), Usage(spec)
+        self._gates, self._make, analysis, usage = gates, ExpressionMaker(spec), Analysis(spec), Usage(spec)
         self._operators = Operators(gates.tables, self._make, usage)
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
-        self._reads: dict[Operator, frozenset[str]] = {}
+        self._reads = cache(lambda operator: analysis.reads(operator.expr))
         quoted = Quotations(self._operators, self._make)
         operators = [*self._operators.all(), *quoted.numbers()]
         usable = [each for each in operators if self._is_usable(each)]
@@ -180,9 +181,7 @@ class ClauseGrammar:
             return known
         if (operator := phrase.operator) is None:
             return self._wired.setdefault((phrase, first), self._hole(phrase.type, first))
-        if operator not in self._reads:
-            self._reads[operator] = self._analysis.reads(operator.expr)
-        names, guard, reads, register = {}, TRUE, self._reads[operator], first
+        names, guard, reads, register = {}, TRUE, self._reads(operator), first
         for binder, argument in zip(operator.parameters, phrase.arguments, strict=True):
             names[binder.uid], inner, more = self._wire(argument, register)
             guard, reads, register = self._gates.both(guard, inner), reads | more, register + len(argument.holes)
