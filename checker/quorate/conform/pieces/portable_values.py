@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import TypeAlias, assert_never
 
-from quorate.conform.pieces.runs_of_keys import Fields, KeyRun, compact, is_constant, part
+from quorate.conform.pieces.runs_of_keys import Fields, KeyRun, compact, has_unknown, part
 from quorate.conform.stepping.folding import Axis, Unknown
 from quorate.conform.stepping.trace_values import ElementNames
 from quorate.interpret.domains import Value
@@ -143,7 +143,7 @@ class Importer(_Conversion):
             first = self._position(order, run.low)
             self.greatest[order] = max(self.greatest[order], run.low - 1)  # the last run can be past the end
             elements = range(0) if axis is None else range(first, axis.at(run.end))
-            if axis is None or is_constant(run):
+            if axis is None or not has_unknown(run.value):
                 found += [item(run.value)] * len(elements)
             else:
                 found += [item(part(run.value, *axis.bounds[i : i + 2])) for i in elements]

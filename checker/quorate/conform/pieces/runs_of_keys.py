@@ -49,7 +49,7 @@ def _joined(order: str, runs: Sequence[KeyRun], keep: int) -> Value:
     if all(isinstance(value, Fields) for value in values):
         columns = ([KeyRun(low, end, value[i]) for low, end, value in runs] for i in range(len(values[0])))
         return Fields(_joined(order, column, keep) for column in columns)
-    if not any(map(_has_unknown, values)) and values.count(values[0]) == len(values):
+    if not any(map(has_unknown, values)) and values.count(values[0]) == len(values):
         return values[0]
     items = _latest(reversed(runs), keep)
     some = all(value.some if isinstance(value, Unknown) else value is not None for value in values)
@@ -71,19 +71,15 @@ def _items(value: Value, count: int) -> tuple[Value, ...]:
     """The values at the last keys of a run; fewer than `count` if the others are unknown."""
     if isinstance(value, Unknown):
         return value.items[max(0, len(value.items) - count) :]
-    if not _has_unknown(value):
+    if not has_unknown(value):
         return (value,) * count
     if not isinstance(value, Fields):
         return ()
     return tuple(map(Fields, zip(*(_items(field, count)[::-1] for field in value), strict=False)))[::-1]
 
 
-def _has_unknown(value: Value) -> bool:
-    return isinstance(value, Unknown) or (isinstance(value, tuple) and any(map(_has_unknown, value)))
-
-
-def is_constant(run: KeyRun) -> bool:
-    return not _has_unknown(run.value)
+def has_unknown(value: Value) -> bool:
+    return isinstance(value, Unknown) or (isinstance(value, tuple) and any(map(has_unknown, value)))
 
 
 def part(value: Value, low: int, end: int) -> Value:
