@@ -161,7 +161,7 @@ def _in_pieces(job: PieceJob, announce: Callable[[Deviation], None] | None) -> C
     try:
         for piece, last in pieces:
             events += len(piece)
-            before, found = found, _reconsidered(job, recent, found, piece, last)
+            before, found = found, _check_with_recent(job, recent, found, piece, last)
             for deviation in found.deviations[len(before.deviations) :]:
                 if announce is not None:
                     announce(deviation)
@@ -172,7 +172,7 @@ def _in_pieces(job: PieceJob, announce: Callable[[Deviation], None] | None) -> C
     return _answer(job, replace(found, events=events), finished=last)
 
 
-def _reconsidered(
+def _check_with_recent(
     job: PieceJob, recent: deque[tuple[Findings, Sequence[Event]]], before: Findings, piece: Sequence[Event], last: bool
 ) -> Findings:
     """Check a piece. If a choice in the `recent` pieces can have caused a rejection, check them again together."""

@@ -92,7 +92,7 @@ class _Session:
         self.now = replace(self.now, stage=stage, subject="")
         self.verifier.tick()
 
-    def working(self, search: Strengthening, goal: InductionGoal) -> None:
+    def note_goal(self, search: Strengthening, goal: InductionGoal) -> None:
         self.known = search.needed() or self.known
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
         if stage == "searching":
@@ -140,11 +140,11 @@ class _Session:
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         refuted = {o.property for o in failing if o.status is Status.VIOLATED}
         self.now = replace(self.now, advice=tuple(counter_advice(goals.plan, refuted)))
-        search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.working(search, goal))
+        search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search)
             search.offer([*self.known, *self.rest_of_false()])
-            self.rounds(fallbacks, base, failing)
+            self.run_rounds(fallbacks, base, failing)
 
     def rest_of_false(self) -> Iterator[Conjecture]:
         """The clauses of false lemmas, some of which may be true."""
@@ -152,7 +152,7 @@ class _Session:
             if p.name in self.verifier.false and len(p.clauses) > 1:
                 yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN_COST) for i, clause in enumerate(p.clauses))
 
-    def rounds(self, fallbacks: Fallbacks, patch: Patch | None, failing: _Failing) -> None:
+    def run_rounds(self, fallbacks: Fallbacks, patch: Patch | None, failing: _Failing) -> None:
         """The first fallback that changes the patch is taken. If none is left, the prover gets its full time."""
         undecided: list[tuple[int, Patch | None]] = []
         with suppress(_Stuck):
@@ -167,7 +167,7 @@ class _Session:
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.close(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
+                    self.establish(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
                     if (after := fallbacks.additions()) != before:
                         patch = self.verifier.patched(after)
                         break
@@ -183,7 +183,7 @@ class _Session:
             if not self.verifier.failing(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL):
                 self.verifier.fragile()
 
-    def close(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
+    def establish(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
         """Make the obligations of the search true in its scopes. Raises _Stuck."""
         search = fallbacks.search
         if search.is_closed:

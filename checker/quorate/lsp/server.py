@@ -94,9 +94,9 @@ class Server(LanguageServer):
         events: dict[str, Callable[[Any], None]] = {
             lsp.INITIALIZE: self._initialize,
             lsp.SHUTDOWN: self._shut_down,
-            lsp.TEXT_DOCUMENT_DID_OPEN: self._opened,
-            lsp.TEXT_DOCUMENT_DID_CHANGE: self._changed,
-            lsp.TEXT_DOCUMENT_DID_CLOSE: self._closed,
+            lsp.TEXT_DOCUMENT_DID_OPEN: self._open_document,
+            lsp.TEXT_DOCUMENT_DID_CHANGE: self._change_document,
+            lsp.TEXT_DOCUMENT_DID_CLOSE: self._close_document,
             lsp.TEXT_DOCUMENT_DID_SAVE: lambda _: self._diagnose(),
             lsp.WORKSPACE_DID_CHANGE_WATCHED_FILES: lambda _: self._diagnose(),
         }
@@ -151,13 +151,13 @@ class Server(LanguageServer):
     async def _work(self, function: Callable[..., _T], *arguments: object) -> _T:
         return await asyncio.get_running_loop().run_in_executor(self._worker, function, *arguments)
 
-    def _in_background(self, work: Coroutine[None, None, None]) -> asyncio.Task[None]:
+    def _start_task(self, work: Coroutine[None, None, None]) -> asyncio.Task[None]:
         task = asyncio.create_task(work)
         self._tasks.add(task)
-        task.add_done_callback(self._task_ended)
+        task.add_done_callback(self._forget_task)
         return task
 
-    def _task_ended(self, task: asyncio.Task[None]) -> None:
+    def _forget_task(self, task: asyncio.Task[None]) -> None:
         self._tasks.discard(task)
         if not task.cancelled() and (error := task.exception()) is not None:
             self._say(f"Q0720: internal error ({error!r}); please report it with the spec", lsp.MessageType.Error)
@@ -167,13 +167,13 @@ class Server(LanguageServer):
 
     # --- documents and diagnostics ------------------------------------------------------------------
 
-    def _opened(self, params: lsp.DidOpenTextDocumentParams) -> None:
+    def _open_document(self, params: lsp.DidOpenTextDocumentParams) -> None:
         name = name_of(params.text_document.uri)
         self._uris[name] = params.text_document.uri
         self._specs = self._specs.with_text(name, params.text_document.text)
         self._diagnose(name)
 
-    def _changed(self, params: lsp.DidChangeTextDocumentParams) -> None:
+    def _change_document(self, params: lsp.DidChangeTextDocumentParams) -> None:
         name, before = name_of(params.text_document.uri), self._specs
         self._specs = before.with_text(name, self.workspace.get_text_document(params.text_document.uri).source)
         with suppress(SpecError):  # the index has this error
@@ -182,7 +182,7 @@ class Server(LanguageServer):
                 self._publish(source, errors)
         self._diagnose(name)
 
-    def _closed(self, params: lsp.DidCloseTextDocumentParams) -> None:
+    def _close_document(self, params: lsp.DidCloseTextDocumentParams) -> None:
         name = name_of(params.text_document.uri)
         self._specs = self._specs.without(name)
         self._uris.pop(name, None)
@@ -195,7 +195,7 @@ class Server(LanguageServer):
         """Update the diagnostics of all open documents, because they may extend the one that has changed."""
         if self._diagnosing is not None:
             self._diagnosing.cancel()
-        self._diagnosing = self._in_background(self._publish_all(sorted(self._uris, key=lambda name: name != first)))
+        self._diagnosing = self._start_task(self._publish_all(sorted(self._uris, key=lambda name: name != first)))
 
     async def _publish_all(self, names: Iterable[str]) -> None:
         for name in names:
@@ -227,10 +227,10 @@ class Server(LanguageServer):
             self._runs.pop(target).close()
         self._runs[target] = run = CommandRun(target, index, repairs)
         self._refresh_lenses()
-        self._in_background(self._finish(target, run))
+        self._start_task(self._finish(target, run))
 
     async def _finish(self, target: Target, run: CommandRun) -> None:
-        bar = self._in_background(self._show_progress(target, run)) if run.repairs else None
+        bar = self._start_task(self._show_progress(target, run)) if run.repairs else None
         try:
             while run.is_running:
                 await asyncio.sleep(_POLL)

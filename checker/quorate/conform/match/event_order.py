@@ -213,7 +213,7 @@ class Tape:
     def at(self, place: int) -> OrderedEvent | None:
         """The event at a position; None after the last one."""
         while place >= self._read:
-            if not self._next():
+            if not self._read_next():
                 return None
         return self._ordered[place]
 
@@ -248,13 +248,13 @@ class Tape:
         i = bisect_left(places, first)
         while True:
             while i == len(places):
-                if self._ends[lane] == self._counts[lane] or not self._next():
+                if self._ends[lane] == self._counts[lane] or not self._read_next():
                     return None
             if places[i] not in ahead:
                 return places[i]
             i += 1
 
-    def _next(self) -> bool:
+    def _read_next(self) -> bool:
         event, awaited = next(self._events, (None, ""))
         if event is None:
             return False
@@ -263,13 +263,13 @@ class Tape:
         if event.heard and not order_error:
             late = (name for name in event.heard if name not in self._senders and self._is_sent(name))
             order_error = next((f"the message {name} was not sent before" for name in late), "")
-        before = self._before(event, place) if self._open else ()
+        before = self._note_order(event, place) if self._open else ()
         self._ordered[place] = OrderedEvent(self._resolve(event), before, order_error)
         for name in event.ids:
             self._senders.setdefault(name, place)
         return True
 
-    def _before(self, event: Event, place: int) -> tuple[int, ...]:
+    def _note_order(self, event: Event, place: int) -> tuple[int, ...]:
         """The positions of the events that must come before this one, which is the next event of its lane."""
         here = (event.lane, self._ends[event.lane])
         before = [self._senders[name] for name in event.needs if name in self._senders]

@@ -218,9 +218,9 @@ class MessageMatcher:
             for new in named:
                 awaiting = _with_awaited(left, new)
                 state = self._forgotten(done.taken.state, awaiting, past, sent)
-                yield hypothesis.after(done, state, awaiting, self._posted(hypothesis, new, sent))
+                yield hypothesis.after(done, state, awaiting, self._post(hypothesis, new, sent))
 
-    def _posted(self, hypothesis: Hypothesis, named: AwaitedMessages, sent: SentMessages) -> Posted | None:
+    def _post(self, hypothesis: Hypothesis, named: AwaitedMessages, sent: SentMessages) -> Posted | None:
         if not self._posts or not (sent or named):
             return hypothesis.posted
         for name, (_, copies) in named.items():
@@ -287,7 +287,7 @@ class MessageMatcher:
         named = AwaitedMessages({} if name is None else {name: (self.receipts(name), tuple(copies) or UNKNOWN_CONTENT)})
         known = _with_awaited(run.known, named)
         state = self._forgotten(state, known, (), sent)
-        return replace(run, state=state, known=known, posted=self._posted(run, named, sent))
+        return replace(run, state=state, known=known, posted=self._post(run, named, sent))
 
     def without_received(self, run: Hypothesis, resolved: ResolvedEvent, done: Done | None) -> Hypothesis:
         """The run after the message of an event has left the network, even if it was not at the head of its queue."""

@@ -156,14 +156,14 @@ class Surveyor:
         _ = self._resolver.complete
         for start in () if found.earlier.events else self._header.start:
             self._resolver.start(start)
-            _sent(found, start)
+            _note_sent(found, start)
             found.sent_before.update(start.ids)
         self._note_elements(self._header.where)
         for event in events:
             resolved = self._resolver.resolve(event)
             self._note_elements(event.where)
             self._count(event, resolved)
-            self._messages(event, resolved)
+            self._note_messages(event, resolved)
             if self._breaks is not None:
                 self._note_breaks(self._breaks, resolved)
         self._find_senders(events)
@@ -198,9 +198,9 @@ class Surveyor:
             if resolved.killed and self._renaming.lost_steps:
                 found.killed[lane] = resolved.node
 
-    def _messages(self, event: Event, resolved: ResolvedEvent) -> None:
+    def _note_messages(self, event: Event, resolved: ResolvedEvent) -> None:
         found, received = self._found, resolved.received
-        _sent(found, event)
+        _note_sent(found, event)
         kinds = {kind for c in resolved.candidates for kind in self._receives[c.action]}
         for name in event.needs:
             if name not in found.sent:
@@ -267,7 +267,7 @@ def received_by(actions: Iterable[ir.ActionDecl]) -> frozenset[str]:
     return frozenset(b.type.name for b in binders if b is not None and isinstance(b.type, ty.Message))
 
 
-def _sent(found: Survey, event: Event) -> None:
+def _note_sent(found: Survey, event: Event) -> None:
     """Record the messages that the event sends. Raises SpecError (Q1001) if two different messages have the same id."""
     for message in event.sent or ():
         name = message.get("id")
@@ -298,14 +298,14 @@ def _nodes(spec: ir.Spec, header: Header, renaming: Renaming) -> ElementNames:
             )
         for node in nodes:
             try:
-                _list(names, sort, names.in_spec(sort, node), sort in orders)
+                _add_listed(names, sort, names.in_spec(sort, node), sort in orders)
             except InvalidValue as error:
                 raise header.where.error("Q1003", str(error), error.hint) from None
     names.closed = frozenset(header.nodes)
     return names
 
 
-def _list(names: ElementNames, sort: str, node: str | int, ordered: bool) -> None:
+def _add_listed(names: ElementNames, sort: str, node: str | int, ordered: bool) -> None:
     if not ordered:
         names.element(sort, node)
         return

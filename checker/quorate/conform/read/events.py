@@ -317,7 +317,7 @@ def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
 
 
 def _header(where: TraceLine, data: dict[str, Json]) -> Header:
-    _known(where, data, _HEADER, "the header")
+    _check_members(where, data, _HEADER, "the header")
     if data["trace"] != VERSION or isinstance(data["trace"], bool):
         raise where.error(
             "Q1001", f"version {data['trace']!r} of the trace format is not supported", f'use `"trace": {VERSION}`'
@@ -350,7 +350,7 @@ def _start(where: TraceLine, data: dict[str, Json], nodes: Iterable[str | int]) 
     start, base = _expect(where, data, "start", dict, {}), _expect(where, data, "base", dict, {})
     sent = _expect(where, data, "in_transit", list, None)
     for message in sent or ():
-        _message(where, message)
+        _check_message(where, message)
     named = {str(node): node for node in nodes}
     others = {name: value for name, value in start.items() if name not in named}
     return (
@@ -360,13 +360,13 @@ def _start(where: TraceLine, data: dict[str, Json], nodes: Iterable[str | int]) 
 
 
 def _event(where: TraceLine, data: dict[str, Json]) -> Event:
-    _known(where, data, MEMBERS, "an event")
+    _check_members(where, data, MEMBERS, "an event")
     node = data.get("node")
     if node is not None and not is_name(node):
         raise where.error("Q1001", "`node` must be a string or an integer")
     received = data.get("received")
     if isinstance(received, dict):
-        _message(where, received)
+        _check_message(where, received)
     elif received is not None and not isinstance(received, str):
         raise where.error("Q1001", "`received` must be a message or the id of a message")
     heard = _expect(where, data, "heard", list, [])
@@ -374,7 +374,7 @@ def _event(where: TraceLine, data: dict[str, Json]) -> Event:
         raise where.error("Q1001", "`heard` must be an array of message ids")
     sent = _expect(where, data, "sent", list, None)
     for message in sent or ():
-        _message(where, message)
+        _check_message(where, message)
     if not isinstance(data.get("time"), int | float | str | None):
         raise where.error("Q1001", "`time` must be a number or a string")
     return Event(
@@ -393,10 +393,10 @@ def _event(where: TraceLine, data: dict[str, Json]) -> Event:
     )
 
 
-def _message(where: TraceLine, message: Json) -> None:
+def _check_message(where: TraceLine, message: Json) -> None:
     if not isinstance(message, dict) or not isinstance(message.get("type"), str):
         raise where.error("Q1001", "a message must be an object with a `type`")
-    _known(where, message, _MESSAGE, "a message")
+    _check_members(where, message, _MESSAGE, "a message")
     _expect(where, message, "fields", dict, {})
     _expect(where, message, "id", str, None)
     for end in ("from", "to"):
@@ -404,7 +404,7 @@ def _message(where: TraceLine, message: Json) -> None:
             raise where.error("Q1001", f"`{end}` must be a string or an integer")
 
 
-def _known(where: TraceLine, data: Mapping[str, Json], members: tuple[str, ...], what: str) -> None:
+def _check_members(where: TraceLine, data: Mapping[str, Json], members: tuple[str, ...], what: str) -> None:
     for name in data:
         if name not in members and not name.startswith("x-"):
             own = "begin the name with `x-`" if members is _MESSAGE else f"pass `--ignore {name}` if a logger adds it"

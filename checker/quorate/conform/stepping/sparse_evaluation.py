@@ -96,7 +96,7 @@ class NarrowEvaluator(Evaluator):
     # --- quantifiers and sets ------------------------------------------------------------------------
 
     def _quantified(self, expr: ir.Quantified) -> Eval:
-        self._narrowed(expr.binders, _decisive(expr))
+        self._narrow_binders(expr.binders, _decisive(expr))
         for binder in expr.binders:
             if self._is_open(binder):
                 self.endless |= sorts_in(binder.type, self.domains.spec)
@@ -108,10 +108,10 @@ class NarrowEvaluator(Evaluator):
         return binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded))
 
     def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
-        self._narrowed(binders, () if where is None else tuple(conjuncts(where)))
+        self._narrow_binders(binders, () if where is None else tuple(conjuncts(where)))
         return super()._set_of(binders, where, item)
 
-    def _narrowed(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
+    def _narrow_binders(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
         for i, binder in enumerate(binders):
             later = frozenset(b.uid for b in binders[i:])
             self._narrow[binder.uid] = self._where(decisive, binder, later)

@@ -84,7 +84,7 @@ class _Search:
                 return True
             self.marks.append(len(self.trail))
             self.choices.append([] if self.was_visited() else self.alternatives())
-            if not self.next_choice():
+            if not self.backtrack():
                 return False
 
     # --- steps without a choice -------------------------------------------------------------------
@@ -111,7 +111,7 @@ class _Search:
         following = self.of.step(state, operation)
         return following is not None and self.lookahead.is_free(operation, state)
 
-    def next_choice(self) -> bool:
+    def backtrack(self) -> bool:
         """Backtracks to the last choice with an alternative, and takes it. Returns False if there is none."""
         while self.choices:
             self.go_back(self.marks[-1])

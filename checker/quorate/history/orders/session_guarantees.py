@@ -164,7 +164,7 @@ def _are_seen_in_order(operations: Sequence[Operation], initial: Hashable, earli
                 continue
             if any(client.latest.get((name, read.key), -1) > at for name, at in since.get(id(seen), {}).items()):
                 return False
-            client.sees(read.key, *place[id(seen)])
+            client.note_seen(read.key, *place[id(seen)])
     return all(_have_order(keys[name], found) for name, found in edges.items())
 
 
@@ -177,7 +177,7 @@ class _Client:
         self.required: dict[Hashable, list[Operation]] = {}  # by key: writes that the client must see from now on
         self._next: dict[int, int] = {}  # for each session, the first item of `ordered` that is not required yet
 
-    def sees(self, key: Hashable, name: int, at: int) -> None:
+    def note_seen(self, key: Hashable, name: int, at: int) -> None:
         """Records that the client has seen the write of session `name` at this position."""
         self.latest[name, key] = max(at, self.latest.get((name, key), -1))
         writes, i = self.ordered.get(name, ()), self._next.get(name, 0)

@@ -65,12 +65,12 @@ class Tables:
         """The variables and constants that have no form in tables."""
         named = (ty.Sort, spec.sorts), (ty.Order, spec.orders), (ty.Quorum, spec.quorums), (ty.Enum, spec.enums)
         for type_ in (kind(each.name) for kind, declared in named for each in declared):
-            self._added(type_)
+            self._add_domain(type_)
         for sort in spec.sorts:
             self.domains[Subsets(ty.Sort(sort.name))] = len(self.domains)
         self.ends = self._add(spec.variables), self._add(spec.constants)
         """The number of tables after those of the variables, and after those of the constants."""
-        self.members = {q.name: self._stored(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
+        self.members = {q.name: self._tabulate(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
 
     def domain(self, type_: ty.Type | Subsets) -> int:
@@ -82,47 +82,49 @@ class Tables:
     def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> int:
         for each in declared:
             try:
-                self.roots[each.name] = self._stored(each.type, ())
+                self.roots[each.name] = self._tabulate(each.type, ())
             except Untabulated:
                 self.left_out.append(each.name)
         return len(self.keys)
 
-    def _added(self, domain: ty.Type | Slots) -> int:
+    def _add_domain(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):
             raise Untabulated
         return self.domains.setdefault(domain, len(self.domains))
 
-    def _table(self, keys: tuple[int, ...], values: int = 0) -> int:
+    def _add_table(self, keys: tuple[int, ...], values: int = 0) -> int:
         if len(keys) > MOST_KEYS:
             raise Untabulated
         self.keys.append(keys)
         self.values.append(values)
         return len(self.keys) - 1
 
-    def _stored(self, type_: ty.Type, keys: tuple[int, ...]) -> Tabulated:
+    def _tabulate(self, type_: ty.Type, keys: tuple[int, ...]) -> Tabulated:
         match type_:
             case ty.Int():
-                return Tabulated(type_, self._table(keys))
+                return Tabulated(type_, self._add_table(keys))
             case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                return Tabulated(type_, self._table(keys, self._added(type_)))
+                return Tabulated(type_, self._add_table(keys, self._add_domain(type_)))
             case ty.Option(item):
-                return Tabulated(type_, self._table(keys), parts=(self._stored(item, keys),))
+                return Tabulated(type_, self._add_table(keys), parts=(self._tabulate(item, keys),))
             case ty.Record() | ty.Message():
                 return Tabulated(
-                    type_, parts=tuple(self._stored(part, keys) for _, part in ty.fields(self.spec, type_))
+                    type_, parts=tuple(self._tabulate(part, keys) for _, part in ty.fields(self.spec, type_))
                 )
             case ty.Map(key, value):
-                domain = self._added(key)
-                return Tabulated(type_, 0, domain, (self._stored(value, (*keys, domain)),))
+                domain = self._add_domain(key)
+                return Tabulated(type_, 0, domain, (self._tabulate(value, (*keys, domain)),))
             case ty.Seq(index, item):
-                domain = self._added(index)
-                return Tabulated(type_, self._table(keys, domain), domain, (self._stored(item, (*keys, domain)),))
+                domain = self._add_domain(index)
+                return Tabulated(type_, self._add_table(keys, domain), domain, (self._tabulate(item, (*keys, domain)),))
             case ty.Set(item) if is_scalar(item):
-                domain = self._added(item)
-                return Tabulated(type_, self._table((*keys, domain)), domain)
+                domain = self._add_domain(item)
+                return Tabulated(type_, self._add_table((*keys, domain)), domain)
             case ty.Set(item):
-                domain = self._added(Slots(len(self.keys)))
-                return Tabulated(type_, self._table((*keys, domain)), domain, (self._stored(item, (*keys, domain)),))
+                domain = self._add_domain(Slots(len(self.keys)))
+                return Tabulated(
+                    type_, self._add_table((*keys, domain)), domain, (self._tabulate(item, (*keys, domain)),)
+                )
             case ty.Bag() | ty.Queue():
                 raise Untabulated
             case _:

@@ -52,7 +52,7 @@ class Fallbacks:
         required = set(self.search.roots.values())
         refuted = self._obligations([o for o in failing if o.status is Status.VIOLATED])
         others = [o for o in self._obligations(failing) if o not in refuted and o not in required]
-        found = {*refuted, *self.search.fail(others)}
+        found = {*refuted, *self.search.failing(others)}
         self.search.require(o for o in self.plan.obligations if o in found)
 
     def enlarge(self, failing: Sequence[ObligationResult]) -> None:

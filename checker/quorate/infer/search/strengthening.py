@@ -69,7 +69,7 @@ class Strengthening:
         if self._runs is not None:
             self._runs.close()
 
-    def fail(self, obligations: Iterable[Obligation]) -> list[Obligation]:
+    def failing(self, obligations: Iterable[Obligation]) -> list[Obligation]:
         """The obligations that fail in a scope, although the needed clauses hold.
 
         New solvers answer this, so that later counterexamples do not depend on which others the cache has proved.
@@ -165,10 +165,10 @@ class Strengthening:
             if goal is None or solver is None:
                 return None
             self.working(goal)
-            if (model := self._supported(goal, solver, needed)) is None:
+            if (model := self._find_support(goal, solver, needed)) is None:
                 continue
             self.counterexamples += 1
-            observed = self._observed(goal, solver, model)
+            observed = self._observe(goal, solver, model)
             if observed and (
                 self.pools.add_derived(solver, observed, needed) or self._refute(goal, observed) or self._postpone(goal)
             ):
@@ -191,7 +191,9 @@ class Strengthening:
         """After a failed attempt, take back each choice of a clause that has had a counterexample."""
         self._unpool(set(self.pools.failures))
 
-    def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
+    def _find_support(
+        self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]
+    ) -> FiniteModel | None:
         """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
         others = self.pools.by_cost(self.pools.usable(solver) - set(needed))
         found = (
@@ -247,12 +249,12 @@ class Strengthening:
         self._withdraw(clauses)
         self.pools.remove(clauses)
 
-    def _observed(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
+    def _observe(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
         """The state to exclude. There is none for a goal about the initial states, whose clause is rejected."""
         plan = self.goals.plan
         if goal.initial:
             if isinstance(goal.origin, Conjecture):
-                self._reachable(solver, model, plan.start.__getitem__)
+                self._accept_state(solver, model, plan.start.__getitem__)
                 self.reject([goal.origin])
             return None
         state = solver.state(model, plan.state.__getitem__)
@@ -285,7 +287,7 @@ class Strengthening:
         self._unpool({clause})
         return True
 
-    def _reachable(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
+    def _accept_state(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
         """Add a state to the samples, and reject the clauses that are false in it."""
         if (state := solver.state(model, values)) is not None:
             source = self.source()

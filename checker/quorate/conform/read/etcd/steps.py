@@ -52,14 +52,14 @@ class EtcdSteps:
         if self._campaign is not None:
             yield self._election(self._campaign, self._campaign)
 
-    def _event(self, record: Record, action: str | None, state: EtcdState, **members: Json) -> JsonLine:
+    def _emit(self, record: Record, action: str | None, state: EtcdState, **members: Json) -> JsonLine:
         self._state = state
         return record.where, {"node": self._node, "action": action, "is": state.as_json(), **members}
 
     def _catch_up(self, record: Record, state: EtcdState) -> Iterator[JsonLine]:
         """A change without a line of its own. The only valid one is to become a follower, as a pre-candidate does."""
         if state != self._state:
-            yield self._event(record, "step_down", state, args={"t": state.term})
+            yield self._emit(record, "step_down", state, args={"t": state.term})
 
     def _converts(self, request: Message, state: EtcdState) -> bool:
         """Whether the handler of the request has made the server a follower."""
@@ -70,9 +70,9 @@ class EtcdSteps:
         self._restarting, self._repeated = record.name in ("InitState", "ApplyConfChange"), 0
         if self._restarting:
             return
-        yield self._event(record, "crash", record.state._replace(members=()))
+        yield self._emit(record, "crash", record.state._replace(members=()))
         if record.state.members:
-            yield self._event(record, "restore_members", record.state)
+            yield self._emit(record, "restore_members", record.state)
         yield from self.of(record)
 
     def _election(self, campaign: Record, following: Record) -> JsonLine:
@@ -80,7 +80,7 @@ class EtcdSteps:
         self._campaign = None
         self._asked = following.message if following.name == "SendRequestVoteRequest" else None
         request = self._asked or Message("RequestVote", self._node, None, {"term": campaign.state.term})
-        return self._event(campaign, "start_election", campaign.state, sent=[request.as_json()])
+        return self._emit(campaign, "start_election", campaign.state, sent=[request.as_json()])
 
     def _answer(self, record: Record, request: Message | None, reply: Message) -> JsonLine:
         """A request without an answer has been ignored, which is the same as a lost message."""
@@ -89,8 +89,8 @@ class EtcdSteps:
             state = state._replace(voted_for=reply.receiver)  # the line is written before the vote is stored
         sent = [] if reply.type == "HeartbeatReply" else [reply.as_json()]
         if request is None:
-            return self._event(record, None, state, received="a request for this reply", sent=sent)
-        return self._event(record, f"on {request.type}", state, received=request.id, sent=sent)
+            return self._emit(record, None, state, received="a request for this reply", sent=sent)
+        return self._emit(record, f"on {request.type}", state, received=request.id, sent=sent)
 
     def _after(self, record: Record) -> Iterator[JsonLine]:
         """The events of a line that shows the state after its step."""
@@ -98,9 +98,9 @@ class EtcdSteps:
         if record.name == "BecomeCandidate":
             self._campaign = record
         elif record.name == "BecomeLeader":
-            yield self._event(record, "become_leader", state)
+            yield self._emit(record, "become_leader", state)
         elif record.name == "Commit" and state.commit != self._state.commit:
-            yield self._event(record, "advance_commit", state, args={"n": state.commit})
+            yield self._emit(record, "advance_commit", state, args={"n": state.commit})
         else:
             yield from self._catch_up(record, state)
 
@@ -112,7 +112,7 @@ class EtcdSteps:
             if self._repeated and record.members == self._state.members:
                 self._repeated -= 1
             else:
-                yield self._event(record, "apply_change", self._state._replace(members=record.members))
+                yield self._emit(record, "apply_change", self._state._replace(members=record.members))
         elif record.message is not None and not _to_itself(record):
             yield from (self._send if record.name.startswith("Send") else self._receive)(record, record.message)
 
@@ -120,20 +120,20 @@ class EtcdSteps:
         self._proposed += 1
         state = self._state._replace(last=self._state.last + 1)
         if record.change is None:
-            return self._event(record, "client_request", state, args={"v": "command"})
+            return self._emit(record, "client_request", state, args={"v": "command"})
         server, voter = record.change
-        return self._event(record, "change_membership", state, args={"s": server, "voter": voter})
+        return self._emit(record, "change_membership", state, args={"s": server, "voter": voter})
 
     def _send(self, record: Record, message: Message) -> Iterator[JsonLine]:
         fields, sent = message.fields, [message.as_json()]
         if message.type == "AppendEntries":
             args = {"s": message.receiver, "from_index": fields["prev_index"], "to_index": fields["last_index"]}
-            yield self._event(record, "send_entries", self._state, args=args, sent=sent)
+            yield self._emit(record, "send_entries", self._state, args=args, sent=sent)
         elif message.type == "Heartbeat":
             args = {"s": message.receiver, "n": fields["commit"]}
-            yield self._event(record, "send_heartbeat", self._state, args=args, sent=sent)
+            yield self._emit(record, "send_heartbeat", self._state, args=args, sent=sent)
         elif message != self._asked:
-            yield self._event(record, "start_election", self._state, sent=sent)
+            yield self._emit(record, "start_election", self._state, sent=sent)
 
     def _receive(self, record: Record, message: Message) -> Iterator[JsonLine]:
         if message.type in _REQUESTS:
@@ -142,7 +142,7 @@ class EtcdSteps:
             state, term = self._state, message.fields["term"]
             if term > state.term:
                 state = state._replace(term=term, voted_for=None, mode="follower")
-            yield self._event(record, f"on {message.type}", state, received=message.id)
+            yield self._emit(record, f"on {message.type}", state, received=message.id)
 
 
 def _to_itself(record: Record) -> bool:

@@ -128,7 +128,7 @@ class AnchorRules:
                 for premises in dict.fromkeys(choices):
                     if not any(set(fewer) <= set(premises) for fewer in enough):
                         lemma = self._closed(Fact(each.premises, total(terms, each.claim)).given(premises))
-                        if (found := self._tested(lemma)) is not None:
+                        if (found := self._test(lemma)) is not None:
                             enough.append(premises)
                             yield from found
 
@@ -157,7 +157,7 @@ class AnchorRules:
                 return Fact(outer, terms.of(claim))
         return fact
 
-    def _tested(self, lemma: Fact) -> list[Fact] | None:
+    def _test(self, lemma: Fact) -> list[Fact] | None:
         """The candidates from a fact about the anchor; None if it is false. There are none if it says nothing new."""
         terms, anchor = self._terms, self._anchor
         whole = lemma.given(anchor.premises)
@@ -174,7 +174,7 @@ class AnchorRules:
             whole = lemma
         if not is_conditional:
             anchor.lemmas[lemma if anchor.member or anchor.tags else whole] = None
-        earlier = (each for fact in at_earlier_positions(terms, lemma) for each in self._tested(fact) or ())
+        earlier = (each for fact in at_earlier_positions(terms, lemma) for each in self._test(fact) or ())
         return [*pointwise(terms, whole), *earlier]
 
     def _is_general(self, lemma: Fact) -> bool:
