@@ -99,7 +99,7 @@ class Session:
 
     @property
     def watched_trace(self) -> Trace:
-        """The same with the values of the watched expressions."""
+        """The run up to the current position, with the values of the watched expressions."""
         return Watcher(self.spec, self.watched).trace(self.trace)
 
     @property

@@ -36,7 +36,7 @@ _ATTEMPTS = (
     Attempt(effort=1, counterexamples=400, most_failures=20),
     Attempt(effort=2, counterexamples=600, most_failures=32),
 )
-"""The limits grow, so that a wrong choice of clauses is given up early, and a hard proof still gets its work."""
+"""The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
 _STATES_BEFORE, _STATES_AFTER = 20_000, 1_000_000
 """The states searched for a violation: few before the search for lemmas, and more once its first attempt has failed."""
 _MOST_PROVER_ROUNDS = 30
@@ -101,7 +101,7 @@ class _Session:
         self.verifier.tick()
 
     def source(self) -> ClauseSource:
-        """It is made on demand, because a `proof` often lacks only a premise that the spec has."""
+        """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""
         if self.clauses is None:
             self.enter("exploring")
             try:
@@ -153,7 +153,7 @@ class _Session:
                 yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN_COST) for i, clause in enumerate(p.clauses))
 
     def run_rounds(self, fallbacks: Fallbacks, patch: Patch | None, failing: _Failing) -> None:
-        """The first fallback that changes the patch is taken. If none is left, the prover gets its full time."""
+        """In each round, take the first fallback that changes the patch. At the end, give the prover its full time."""
         undecided: list[tuple[int, Patch | None]] = []
         with suppress(_Stuck):
             for number in range(_MOST_PROVER_ROUNDS):

@@ -31,7 +31,7 @@ _UNCONFIRMED = "this proof was not repeated from an empty cache; another seed ma
 
 
 class ProofEffort(Enum):
-    """The prover works without its portfolio, with little time for each obligation, or as the options say."""
+    """How hard the prover works: without its portfolio, with little time for each obligation, or as the options say."""
 
     QUICK = auto()
     BRIEF = auto()
@@ -174,7 +174,7 @@ class Verifier:
             raise ObligationsChanged
 
     def _is_removable(self, lemma: str) -> bool:
-        """An assertion is part of a step, and an instance or a request that names a lemma needs it."""
+        """Whether a lemma can be removed: it is not an assertion of a step, and no instance or request names it."""
         named = [name for decl in self.spec.instances for name in (*(decl.only or ()), *decl.expected_violations)]
         return lemma not in (
             *named,

@@ -45,7 +45,7 @@ class RunFinder:
         return None
 
     def _explored(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
-        """None if the instance has an error. `check` reports these; proofs do not depend on instances."""
+        """The verdict, or None if the instance has an error. `check` reports these; proofs do not need instances."""
         decl = replace(decl, only=tuple(names), expected=(), engine=None, view=None)
         options = Options(states=states, deadlock=False, stop_at_first=False, threads=1)
         try:

@@ -30,7 +30,7 @@ parsed = lru_cache(CACHED)(parse)
 
 @frozen_by_identity
 class Index:
-    """`files` has the syntax tree of the spec, followed by those of its bases. `spec` is None if there are errors.
+    """The index of a spec. `files` has its syntax tree, then those of its bases. `spec` is None if there are errors.
 
     `needed` has the sources of all these files, and of the specs that they refine.
     """

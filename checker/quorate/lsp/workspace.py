@@ -25,7 +25,7 @@ _refinements = lru_cache(256)(parse_refinements)
 
 @frozen
 class Workspace:
-    """`texts` has the open documents by name: the absolute path of a file, or else a URI."""
+    """The current specs. `texts` has the open documents by name: the absolute path of a file, or else a URI."""
 
     texts: Mapping[str, str] = field(default_factory=dict)
 

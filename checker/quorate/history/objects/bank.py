@@ -22,7 +22,7 @@ class _Transfer(NamedTuple):
 
 
 class _Balances(NamedTuple):
-    """If the start is not known, the amounts are only the changes, until the first read."""
+    """The state of a bank. If the start is not known, the amounts are only the changes, until the first read."""
 
     amounts: _Amounts
     are_known: bool
@@ -133,7 +133,7 @@ def _not_zero(amounts: Iterable[tuple[str, int]]) -> _Amounts:
 
 
 def _account(name: Hashable) -> str:
-    """Accounts are compared as text, because the keys of a JSON object are strings."""
+    """The name of an account as text, because the keys of a JSON object are strings."""
     return text if isinstance(text := content(name), str) else literal(name)
 
 

@@ -28,7 +28,7 @@ _BROKEN = {
 
 
 def find_fault(operations: Sequence[Operation], of: Object, level: str, budget: Budget) -> Inconsistency | None:
-    """None if the level holds. Raises NotDecidable and Stopped."""
+    """The fault, or None if the level holds. Raises NotDecidable and Stopped."""
     if isinstance(of, Bank) and (wrong := of.wrong_balances(operations)):
         return wrong
     match level:
@@ -74,7 +74,7 @@ def _against_real_time(keys: Sequence[Sequence[Operation]], of: Object, budget: 
 
 
 def _against_program_order(operations: Sequence[Operation], of: Object, budget: Budget) -> Inconsistency | None:
-    """This level is not local, but a fault that one key shows is clearest on that key."""
+    """A fault of sequential consistency. It is not local, but a fault that one key shows is clearest on that key."""
     if not of.needs_search(operations) and of.find_fault(operations) is None:
         return None  # linearizable
     keys = [*by_key(operations).values()]

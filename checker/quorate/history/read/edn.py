@@ -203,7 +203,7 @@ def _plain_entry(text: str) -> tuple[str, Any]:
 
 @lru_cache(maxsize=4096)
 def _atom(token: str) -> Any:
-    """Raises ValueError for a number that is too large."""
+    """The value of a token that is not a bracket. Raises ValueError for a number that is too large."""
     match token:
         case "nil":
             return None

@@ -169,7 +169,7 @@ class Log:
 
 
 def _source(path: str) -> Source:
-    """Bytes that are not UTF-8 are kept, so that values which differ only in them stay different."""
+    """The text of a file. It keeps bytes that are not UTF-8, so that values which differ only in them stay apart."""
     return Source(path, text_of(read_bytes(path), "surrogateescape"))
 
 

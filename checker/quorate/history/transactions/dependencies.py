@@ -21,7 +21,7 @@ from quorate.support.budget import Budget
 
 
 class Dependency(NamedTuple):
-    """`source` comes before `target`. `old` is the value of the source, and `new` the value that the target wrote.
+    """An edge from `source` to `target`. `old` is the value of the source, and `new` the one that the target wrote.
 
     `assumed`: the edge depends on an order of writes that no read shows. `reader`: the transaction whose reads are
     atomic only in this order.

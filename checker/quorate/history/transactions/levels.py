@@ -23,7 +23,7 @@ class Visibility(Enum):
 
 
 class IsolationLevel(NamedTuple):
-    """With `snapshot`, a transaction reads at one moment and commits at a later one; otherwise both are the same.
+    """An isolation level. With `snapshot`, a transaction reads at one moment and commits later; otherwise at once.
 
     `orders` are the orders of the clients that must be respected. Each one contains those before it.
     """

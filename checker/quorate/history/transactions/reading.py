@@ -21,7 +21,7 @@ class KeyAccess(NamedTuple):
 
 
 class Transaction(NamedTuple):
-    """`outcome` is ok, fail or info. Only transactions that are ok have reads.
+    """A transaction, whose `outcome` is ok, fail or info. Only transactions that are ok have reads.
 
     `begin` and `end` are positions of events. They are equal if the invocation or the completion is missing. `place`
     is the file and line of the event that has the accesses.

@@ -34,7 +34,7 @@ class _Conflict(NamedTuple):
 
 
 class NoOrder(NamedTuple):
-    """Each order of these chains gives a cycle."""
+    """Chains of which each order gives a cycle."""
 
     chains: list[Chain]
 

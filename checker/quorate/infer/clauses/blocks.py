@@ -23,11 +23,11 @@ from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.state_packing import Layout, lay_out
 
 MOST_ELEMENTS = 100
-"""Of a range with more, only the first ones are keys of tables and values of variables."""
+"""The most elements of a range that are keys of tables and values of variables. They are its first ones."""
 
 
 LEAST_SLOTS = 2
-"""An empty set has slots too, so that random changes can fill them."""
+"""The least number of slots of a set. An empty set needs some, so that random changes can fill them."""
 
 
 class _Form(IntEnum):

@@ -13,11 +13,11 @@ class Conjecture:
     """A clause that is true in all sampled states. It is defined in every state."""
 
     key: str
-    """It is equal for clauses that differ only in the names of variables and the order of literals."""
+    """A text that is equal for clauses that differ only in the names of variables and the order of literals."""
     formula: ir.Expr = field(compare=False, repr=False)
     """A `forall` over an `Or` of literals, or the `Or` alone. A partial literal comes after those that guard it."""
     cost: float = field(compare=False)
-    """It is lower for a simpler clause. A simple atom costs about 1."""
+    """The cost, which is lower for a simpler clause. A simple atom costs about 1."""
     is_derived: bool = field(default=False, compare=False)
     """Whether it comes from the steps (`derivation/`). Then its formula can be an implication."""
 

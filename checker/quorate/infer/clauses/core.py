@@ -18,7 +18,7 @@ RUNTIME = Path(__file__).parent / "runtime" / "core.c"
 LANES = 256
 """The states of a block, as in circuit.h."""
 MOST_VARIABLES, MOST_LITERALS = 8, 8
-"""Of a cube, as in templates.h."""
+"""The most variables and literals of a cube, as in templates.h."""
 MOST_OTHERS, MOST_COST = 4, 160
 """The states that guide a search, and the limit on the cost of a cube, as in hitting_sets.h."""
 

@@ -10,7 +10,7 @@ from quorate.language.ir import build
 
 
 class Definedness(Preconditions):
-    """Ignores the operations inside of folds and recursions. That can only lose a candidate."""
+    """When an expression is defined. It ignores folds and recursions, which can only lose a candidate."""
 
     def __init__(self, spec: ir.Spec) -> None:
         super().__init__(Analysis(spec))

@@ -18,7 +18,7 @@ from quorate.interpret.interpreter import reads
 from quorate.language import ir
 
 QUORUMS = 3
-"""Of one kind, at most. Three can meet in pairs without a common member."""
+"""The most quorums of one kind. Three can meet in pairs without a common member."""
 TRIES = 48
 """The random choices of which the best is taken."""
 

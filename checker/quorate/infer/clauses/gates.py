@@ -45,7 +45,7 @@ Test: TypeAlias = Callable[[Wires], int]
 
 @frozen_by_identity
 class OptionWires:
-    """`item` is None if the option is always none."""
+    """A symbolic option. `item` is None if the option is always none."""
 
     present: int
     item: Wires
@@ -59,7 +59,7 @@ class SequenceWires:
 
 @frozen_by_identity
 class SetWires:
-    """`has` tests one value, and `some` whether a test is true for some item."""
+    """A symbolic set. `has` tests one value, and `some` whether a test is true for some item."""
 
     has: Test
     some: Callable[[Test], int]

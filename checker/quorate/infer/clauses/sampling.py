@@ -27,11 +27,11 @@ _EMPTIEST_PART, _EMPTY_ONE_IN = 16, 5
 _INTERPRETED = 48  # states; they must fit into one block
 
 MOST_BYTES = 1 << 24
-"""Of the packed states that are added at once. Their tables are about ten times as large."""
+"""The most bytes of packed states that are added at once. Their tables are about ten times as large."""
 
 
 class _ProofWalker(Walker):
-    """It also accepts the network that proofs have for synchronous rounds."""
+    """A walker that also accepts the network that proofs have for synchronous rounds."""
 
     ALLOWED = Allowlist("the sample", ALLOWED.constructs | named(ir.Network, kind="round"))
 

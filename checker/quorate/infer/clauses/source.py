@@ -41,13 +41,13 @@ SCREEN_BLOCKS = 48
 """The blocks in which thousands of formulas are tested. The few that are then used get the whole sample."""
 
 FEW_STATES = 8
-"""For each world. A sample with fewer has almost only initial states."""
+"""The states for each world below which a sample has almost only initial states."""
 
 MOST_DOUBLINGS = 2
 """How often more effort doubles the sample. This limits its memory."""
 
 WORK_PER_SEARCH = 40_000_000
-"""Of a search with the least effort. A unit takes about 10 ns. More finds longer clauses for each counterexample."""
+"""The work at the least effort. A unit takes about 10 ns. More finds longer clauses for each counterexample."""
 WORK_GROWTH = 4
 """The factor of the work for each level of effort."""
 
@@ -58,7 +58,7 @@ GUIDING_STATES = 3
 """The other states that guide a search. More favour general clauses, but each literal is evaluated in each of them."""
 
 PLAIN_LITERAL_COST = 9
-"""Long clauses are within reach only of a search in which no literal costs more than this."""
+"""The greatest cost of a literal in the search for long clauses. Without this limit, they are out of reach."""
 
 WORK_DIVISOR = 4
 """A search that has a clause ends after its work divided by this. Later clauses cost more, and are seldom better."""
@@ -245,7 +245,7 @@ class ClauseSource:
         return derived_clauses(self.spec, self._admits)
 
     def derived_excluding(self, observed: ObservedState, without: Collection[Conjecture]) -> Iterator[Conjecture]:
-        """Those that are false in a state and true in the sample."""
+        """The derived clauses that are false in a state and true in the sample."""
         return (c for c in self.derived if c not in without and self.excludes(c, observed) and self.survives(c))
 
     # --- searches

@@ -26,7 +26,7 @@ class Additions:
 
 
 class Fallbacks:
-    """Each fallback gives the search more to do. Results of the prover are about the spec with the `additions`."""
+    """The ways to give a search more to do. Results of the prover are about the spec with the `additions`."""
 
     def __init__(self, search: Strengthening) -> None:
         self.search, self.plan = search, search.goals.plan

@@ -70,7 +70,7 @@ class Goals:
         )
 
     def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:
-        """A clause must be true initially, and kept by each step that writes what it reads."""
+        """The goals of a clause: it is true initially, and kept by each step that writes what it reads."""
         plan, reads = self.plan, self.plan.evaluator.analysis.reads(clause.formula)
         start = tuple(fact.formula for fact in (*plan.axioms, *plan.initial))
         yield InductionGoal(clause, self.truth(clause, plan.start.__getitem__), start, initial=True)

@@ -28,7 +28,7 @@ _EXCLUSION_BONUS = 1.5
 
 
 class Pools:
-    """`source` is called when clauses are needed."""
+    """The pool of each scope. `source` is called when clauses are needed."""
 
     def __init__(self, source: Callable[[], ClauseSource]) -> None:
         self.source = source
@@ -76,7 +76,7 @@ class Pools:
         goal: InductionGoal,
         effort: int,
     ) -> bool:
-        """The same with clauses of other pools, or else from a search."""
+        """Like `add_derived`, with clauses of other pools, or else from a search."""
         clause = goal.origin if isinstance(goal.origin, Conjecture) else None
         source, barred = self.source(), self._barred(solver, needed)
         earlier = self._earlier[clause][-_REMEMBERED:]

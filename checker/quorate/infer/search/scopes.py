@@ -91,7 +91,7 @@ class ScopeSolver:
         return self._grounded[goal]
 
     def _symmetry_breaking(self, goal: InductionGoal) -> Iterator[int]:
-        """Elements of a sort are interchangeable, so its n-th constant in the goal can be one of the first n."""
+        """Literals that make the n-th constant of a sort one of its first n elements, which are interchangeable."""
         if self.goals.has_choose:
             return  # `choose` can distinguish elements and quorums
         earlier: Counter[Sort] = Counter()

@@ -56,7 +56,7 @@ class ShortRuns:
         return None if found is None else found[0]
 
     def _step(self, number: int, before: _State, after: _State) -> Term:
-        """A step leads from one state to the other, or they are equal."""
+        """The formula that a step leads from one state to the other, or that they are equal."""
         e, variables = self.plan.evaluator, self.plan.spec.variables
 
         def becomes(values: SymbolicState) -> Term:

@@ -19,7 +19,7 @@ _TRIES = 16  # sets of sorts that the assumptions may limit to one element
 
 
 class ScopeSizes:
-    """Orders and sorts grow separately at first, because both together are often too hard for the solver."""
+    """The scopes of a plan. Orders and sorts grow separately at first, since both together are often too hard."""
 
     def __init__(self, plan: ProofPlan) -> None:
         self.plan = plan

@@ -33,7 +33,7 @@ class Attempt:
     """The limits of one attempt."""
 
     effort: int
-    """For `ClauseSource.excluding`."""
+    """The level of effort for `ClauseSource.excluding`."""
     counterexamples: int
     """The attempt fails after so many that need a search."""
     most_failures: int
@@ -41,7 +41,7 @@ class Attempt:
 
 
 class Strengthening:
-    """`source` is called when clauses are needed. `working` is called with each goal, and may raise an exception."""
+    """One search. It calls `source` when it needs clauses, and `working`, which may raise, with each goal."""
 
     def __init__(
         self,
@@ -224,7 +224,7 @@ class Strengthening:
     def _cheapest(
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
     ) -> FiniteModel | frozenset[Premise] | None:
-        """Needed clauses cost nothing. A `proof` should name few properties, so these are tried in two orders."""
+        """The cheapest support. Needed clauses are free. Properties are tried in two orders, to name few of them."""
         own = [p for p in self._own(goal) if isinstance(p, str) or p in needed]
         rest = [*(clause for clause in needed if clause not in own), *others]
         if not (unnamed := [name for name in self._unnamed(goal) if name not in own]):
@@ -316,7 +316,7 @@ class Strengthening:
                 self._replace(clause, self.pools.by_cost(other for other in needed if other != clause))
 
     def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
-        """The goal that has asked for the clause is tried first, since it most likely still needs it."""
+        """Replace a clause by the rest, if possible. Its first user is tried first, as it most likely needs it."""
         pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(rest))
         users = [pair for pair in pairs if clause in self.supports[pair]]
         implied = {solver: solver.decide(self.goals.implied(clause), rest, len(rest)) for solver in self.solvers}

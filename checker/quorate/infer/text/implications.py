@@ -48,7 +48,7 @@ def _is_claim(conclusion: ir.Expr) -> bool:
 
 
 def _arranged(style: NamingStyle, formula: ir.Expr) -> Implication:
-    """Comparisons that come before a literal with a partial operation stay before it, because they may protect it."""
+    """The clause as an implication. Comparisons stay before a later partial operation, which they may protect."""
     bound: list[ir.Binder] = []
     literals = list(dict.fromkeys(_disjuncts(formula, bound)))
     literals = [_tidied(style.with_definitions(literal)) for literal in literals]
@@ -143,7 +143,7 @@ def _with_arrows(style: NamingStyle, expr: ir.Expr) -> ir.Expr:
 
 
 def _oriented(expr: ir.Binary) -> ir.Expr:
-    """The smaller operand of `<` is on the left. The simpler operand of `==` is on the right."""
+    """The comparison with the smaller operand of `<` on the left, and the simpler one of `==` on the right."""
     left, right = expr.left, expr.right
     match expr.operator:
         case ">" | ">=":

@@ -79,7 +79,7 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
 
 
 def _starts_a_range(premise: ir.Expr) -> bool:
-    """`zero < i` says less than the end of the range."""
+    """Whether a premise is like `zero < i`, which says less than the end of the range."""
     return isinstance(premise, ir.Binary) and is_blank(premise.left) and isinstance(premise.right, ir.Local)
 
 

@@ -104,7 +104,7 @@ class SpecEditor:
         return _commented_out(item.span)
 
     def _insertions(self, lemmas: Sequence[str], proofs: Sequence[str]) -> list[Edit]:
-        """Lemmas follow the last lemma, or else all but the instances. Proofs follow these and the last proof."""
+        """The edits that add lemmas after the last lemma or non-instance, and proofs after these and the last proof."""
         items = [item.item if isinstance(item, s.ReplaceItem) else item for item in self._own]
         private = [i for i, item in enumerate(items) if isinstance(item, s.PrivateProofItem)]
         items = items[min(private, default=0) :]  # a lemma above that line could not mention what is below it

@@ -102,7 +102,7 @@ class _Server:
             self._bounds, self.repeats = [record.where.line + 1], False
 
     def _is_bootstrap(self, record: Record) -> bool:
-        """`Bootstrap` moves to term 1, and commits and applies one entry for each initial member."""
+        """Whether a line is part of `Bootstrap`, which moves to term 1 and applies one entry for each member."""
         state = record.state
         if record.name == "BecomeFollower":
             return not self._bootstrap and state in (EtcdState(), EtcdState(term=1))
@@ -111,7 +111,7 @@ class _Server:
         return record.name == "ApplyConfChange" and (is_first or is_entry)
 
     def _track_disk(self, record: Record) -> None:
-        """Steps reach the disk and the network after the next `Ready`. A crash can also interrupt the last `Ready`."""
+        """Note which steps are on disk: those before a `Ready`. A crash can also interrupt the last `Ready`."""
         if record.name == "Ready":
             self._saved.append(record)
         elif record.name == "InitState":

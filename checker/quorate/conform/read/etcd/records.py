@@ -61,7 +61,7 @@ class Message:
 
     @property
     def id(self) -> str:
-        """etcd's messages have no ids, so their content identifies them."""
+        """The content of the message as text, because etcd's messages have no ids."""
         fields = ", ".join(f"{name}: {str(value).lower()}" for name, value in self.fields.items())
         return f"{self.type}({fields}) from {self.sender}" + (f" to {self.receiver}" if self.receiver else "")
 

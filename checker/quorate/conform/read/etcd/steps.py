@@ -66,7 +66,7 @@ class EtcdSteps:
         return bool(request.fields["term"] == state.term) and state.last == self._state.last
 
     def _restart(self, record: Record) -> Iterator[JsonLine]:
-        """A restart loads the configuration of the last snapshot, then the other state, and then becomes a follower."""
+        """The events of a restart: it loads the snapshot's configuration, then the rest, and becomes a follower."""
         self._restarting, self._repeated = record.name in ("InitState", "ApplyConfChange"), 0
         if self._restarting:
             return
@@ -76,14 +76,14 @@ class EtcdSteps:
         yield from self.of(record)
 
     def _election(self, campaign: Record, following: Record) -> JsonLine:
-        """The spec sends one request to all servers. etcd sends one to each other member, if there is any."""
+        """The event of an election. The spec sends one request to all, and etcd one to each other member, if any."""
         self._campaign = None
         self._asked = following.message if following.name == "SendRequestVoteRequest" else None
         request = self._asked or Message("RequestVote", self._node, None, {"term": campaign.state.term})
         return self._emit(campaign, "start_election", campaign.state, sent=[request.as_json()])
 
     def _answer(self, record: Record, request: Message | None, reply: Message) -> JsonLine:
-        """A request without an answer has been ignored, which is the same as a lost message."""
+        """The event of a reply. A request without one has been ignored, which is the same as a lost message."""
         state = record.state
         if reply.type == "Vote" and reply.fields["granted"]:
             state = state._replace(voted_for=reply.receiver)  # the line is written before the vote is stored
@@ -146,7 +146,7 @@ class EtcdSteps:
 
 
 def _to_itself(record: Record) -> bool:
-    """A server replies to itself when its own vote or entry is on disk. In the spec, that is part of the step."""
+    """Whether a server replies to itself, once its vote or entry is on disk. In the spec, that is part of the step."""
     message = record.message
     return message is not None and record.name.endswith("Response") and message.sender == message.receiver
 

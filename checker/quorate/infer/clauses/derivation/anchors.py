@@ -58,7 +58,7 @@ class Anchors:
         self._anchors: dict[tuple[Term, int, bool], dict[tuple[Term, ...], Anchor]] = {}
 
     def of(self, write: Write) -> Anchor | None:
-        """None if the write leaves nothing behind, or if the writes of its entries cover it."""
+        """The anchor of a write; None if it leaves nothing behind, or if the writes of its entries cover it."""
         terms, (variable, keys) = self._terms, write.place.entry()
         is_blank = write.value.is_literal and not is_tag(write.value) and not isinstance(write.value.type, ty.Int)
         if not write.adds and (is_blank or isinstance(write.place.type, ty.Map | ty.Set)):

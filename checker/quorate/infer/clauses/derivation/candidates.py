@@ -21,11 +21,11 @@ from quorate.language.ir import build
 from quorate.language.traverse import free, freshened
 
 _ROUNDS = 2
-"""Of chaining. In each, a fact can pass through at least one more message or variable."""
+"""The rounds of chaining. In each, a fact can pass through at least one more message or variable."""
 _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
 _MOST_PATHS, _MOST_TESTS = 500, 40_000
-"""For a very large spec, the derivation ends here. Zab needs less than half of each."""
+"""The limits on control paths and on tests of facts, for very large specs. Zab needs less than half of each."""
 
 
 def derived_clauses(spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> list[Conjecture]:
@@ -69,7 +69,7 @@ class _Derivation:
         return self._truths[fact]
 
     def _canonical(self, fact: Fact) -> Fact:
-        """It is equal for facts that differ only in their variables."""
+        """A form that is equal for facts that differ only in their variables."""
         terms, names = self._terms, dict[Term, Term]()
         for variable in fact.variables:
             names[variable] = terms.universal(terms.binders[variable].type, names.values())

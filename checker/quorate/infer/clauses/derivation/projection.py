@@ -57,7 +57,7 @@ class Projection:
             self._classes |= dict.fromkeys(both, both)
 
     def facts(self) -> Iterator[Fact]:
-        """Only an unknown quorum can remain in them, in a premise that names its member."""
+        """The restated facts. The only unknown that can remain is a quorum, in a premise that names its member."""
         terms = self.terms
         for name, value in self._parts:
             if value.operation in (ir.If, ir.MapOf):

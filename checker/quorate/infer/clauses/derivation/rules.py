@@ -21,7 +21,7 @@ Condition = tuple[Term, ...]
 
 
 class AnchorRules:
-    """`holds` tests a closed fact in the sample. The results are such facts."""
+    """Makes the candidate lemmas of one anchor: closed facts that pass the test `holds` in the sample."""
 
     def __init__(self, sites: Sequence[Site], holds: Callable[[Fact], bool]) -> None:
         self._sites, self._holds = sites, holds
@@ -59,7 +59,7 @@ class AnchorRules:
     # --- conditions
 
     def _other_writers(self, claims: Sequence[Term]) -> Iterator[Condition]:
-        """The opposite of what one writer knows and no step changes: that two nodes are equal, or about constants."""
+        """The negations of the claims of one writer that no step changes: equal nodes, and facts about constants."""
         for claim in claims:
             is_alias = claim.operation == "==" and all(side in self._parts for side in claim.parts)
             is_fixed = claim.reads and not self._terms.analysis.reads(claim.expr)
@@ -67,7 +67,7 @@ class AnchorRules:
                 yield (self._terms.negated(claim),)
 
     def _not_moved_on(self, claims: Sequence[Term]) -> Iterator[Condition]:
-        """A node still has its mode, or a growing variable still has the value that the anchor records, or both."""
+        """The conditions that a node still has its mode, or a growing variable its recorded value, or both."""
         terms, equations = self._terms, [each for each in claims if each.operation == "=="]
         modes = [each for each in equations if each.reads and is_tag(each.parts[1])]
         yield from ((mode,) for mode in modes if self._anchor.member is None)

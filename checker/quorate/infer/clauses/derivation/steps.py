@@ -27,7 +27,7 @@ class Write(NamedTuple):
 
 
 class Step:
-    """Its parameters and choices are `unknowns`. The received message is a record of these."""
+    """One control path. Its parameters and choices are `unknowns`. The received message is a record of these."""
 
     def __init__(self, terms: Terms, path: cp.Path) -> None:
         self.terms = terms
@@ -124,7 +124,7 @@ class Step:
                 yield from self._counted(formula, premises)
 
     def _counted(self, test: Term, premises: tuple[Term, ...]) -> Iterator[Fact]:
-        """A set that is large enough includes a quorum."""
+        """The facts from a test that a set is large enough: such a set includes a quorum."""
         terms = self.terms
         match lower_bound(test.expr):
             case test.expr, ir.Node(type=ty.Set(ty.Sort() as members)) as counted:

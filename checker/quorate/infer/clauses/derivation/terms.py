@@ -54,7 +54,7 @@ class Term:
 
 
 def _side(term: Term) -> tuple[object, ...]:
-    """An equation has its longer side on the left, and a literal on the right."""
+    """The sort key for the sides of an equation: the longer side is on the left, and a literal on the right."""
     return term.is_literal, -term.size, term.rank
 
 
@@ -64,7 +64,7 @@ class Terms:
     def __init__(self, spec: ir.Spec) -> None:
         self.make, self.spec, self.analysis = ExpressionMaker(spec), spec, Analysis(spec)
         self.binders: dict[Term, ir.Binder] = {}
-        """For each variable that was made here."""
+        """The binder of each variable that was made here."""
         self.universals: set[Term] = set()
         """The variables over which a fact quantifies."""
         self._roots: dict[ir.Expr, int] = {}

@@ -44,7 +44,7 @@ MOST_QUANTIFIED = 5
 NEVER = 200
 """A cost above each bound of a search."""
 MOST_HOLES = 6
-"""Of an atom. Each further hole multiplies the ways to fill it with variables."""
+"""The most holes of an atom. Each further hole multiplies the ways to fill it with variables."""
 MOST_IN_QUORUMS = 28
 """The number of literals of which pairs are put under `exists x in q`."""
 

@@ -30,7 +30,7 @@ _UNWRITTEN = ("limit", "observer", "channels")
 
 
 class Operators:
-    """`variables` has the types over which clauses quantify.
+    """The operators of one spec. `variables` has the types over which clauses quantify.
 
     `messages` has the set over which a variable for a message or a record ranges. For a record, it is the first one.
     """

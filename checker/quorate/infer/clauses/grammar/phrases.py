@@ -33,7 +33,7 @@ class Operator:
     guards: tuple[ir.Expr, ...] = ()
     """The expression is defined if these are true."""
     head: Head = ""
-    """It is empty if the operator only converts or combines its arguments."""
+    """The name of what it reads; empty if the operator only converts or combines its arguments."""
     places: tuple[Head, ...] = ()
     """The head of each parameter."""
 

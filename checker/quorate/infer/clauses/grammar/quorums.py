@@ -24,7 +24,7 @@ POSSIBLE = 8
 
 @frozen
 class QuorumKind:
-    """`whole` is a quorum of a declared kind, or a set for which `is_enough` is true."""
+    """A kind of quorum. `whole` is a quorum of a declared kind, or a set for which `is_enough` is true."""
 
     of: ty.Type
     whole: ir.Binder
@@ -39,7 +39,7 @@ class QuorumKind:
 
 
 class Quorums:
-    """`variables` has the types over which clauses quantify."""
+    """The kinds of quorums of one spec. `variables` has the types over which clauses quantify."""
 
     def __init__(self, make: ExpressionMaker, variables: list[ty.Type]) -> None:
         spec = make.spec

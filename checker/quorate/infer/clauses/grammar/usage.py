@@ -13,7 +13,7 @@ _COMPARISONS = ("==", "!=", "<", "<=", ">", ">=", "subset")
 
 
 class Usage:
-    """Two heads are related if the spec compares them, assigns one to the other, or puts a term in a place."""
+    """The related heads: the spec compares them, assigns one to the other, or puts a term in a place."""
 
     def __init__(self, spec: ir.Spec) -> None:
         self._spec = spec

@@ -66,7 +66,7 @@ class CubeLiteral(NamedTuple):
 
 
 class ClauseGrammar:
-    """`families` and `templates` are in ascending order of cost. Unless `is_complete`, costly atoms are left out.
+    """The `families` and `templates` of a spec, the cheapest first. Unless `is_complete`, costly atoms are missing.
 
     `left_out` has the definitions that no atom can call.
     """
