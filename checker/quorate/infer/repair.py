@@ -36,7 +36,7 @@ _ATTEMPTS = (
     Attempt(effort=1, counterexamples=400, most_failures=20),
     Attempt(effort=2, counterexamples=600, most_failures=32),
 )
-"""The limits grow, so that a wrong choice of clauses is given up early, and a hard proof still gets its work."""
+"""The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
 _STATES_BEFORE, _STATES_AFTER = 20_000, 1_000_000
 """The states searched for a violation: few before the search for lemmas, and more once its first attempt has failed."""
 _MOST_PROVER_ROUNDS = 30
@@ -92,7 +92,7 @@ class _Session:
         self.now = replace(self.now, stage=stage, subject="")
         self.verifier.tick()
 
-    def working(self, search: Strengthening, goal: InductionGoal) -> None:
+    def note_goal(self, search: Strengthening, goal: InductionGoal) -> None:
         self.known = search.needed() or self.known
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
         if stage == "searching":
@@ -101,7 +101,7 @@ class _Session:
         self.verifier.tick()
 
     def source(self) -> ClauseSource:
-        """It is made on demand, because a `proof` often lacks only a premise that the spec has."""
+        """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""
         if self.clauses is None:
             self.enter("exploring")
             try:
@@ -140,11 +140,11 @@ class _Session:
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         refuted = {o.property for o in failing if o.status is Status.VIOLATED}
         self.now = replace(self.now, advice=tuple(counter_advice(goals.plan, refuted)))
-        search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.working(search, goal))
+        search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search)
             search.offer([*self.known, *self.rest_of_false()])
-            self.rounds(fallbacks, base, failing)
+            self.run_rounds(fallbacks, base, failing)
 
     def rest_of_false(self) -> Iterator[Conjecture]:
         """The clauses of false lemmas, some of which may be true."""
@@ -152,8 +152,8 @@ class _Session:
             if p.name in self.verifier.false and len(p.clauses) > 1:
                 yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN_COST) for i, clause in enumerate(p.clauses))
 
-    def rounds(self, fallbacks: Fallbacks, patch: Patch | None, failing: _Failing) -> None:
-        """The first fallback that changes the patch is taken. If none is left, the prover gets its full time."""
+    def run_rounds(self, fallbacks: Fallbacks, patch: Patch | None, failing: _Failing) -> None:
+        """In each round, take the first fallback that changes the patch. At the end, give the prover its full time."""
         undecided: list[tuple[int, Patch | None]] = []
         with suppress(_Stuck):
             for number in range(_MOST_PROVER_ROUNDS):
@@ -167,7 +167,7 @@ class _Session:
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.close(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
+                    self.establish(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
                     if (after := fallbacks.additions()) != before:
                         patch = self.verifier.patched(after)
                         break
@@ -183,7 +183,7 @@ class _Session:
             if not self.verifier.failing(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL):
                 self.verifier.fragile()
 
-    def close(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
+    def establish(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
         """Make the obligations of the search true in its scopes. Raises _Stuck."""
         search = fallbacks.search
         if search.is_closed:

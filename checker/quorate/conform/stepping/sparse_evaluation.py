@@ -96,7 +96,7 @@ class NarrowEvaluator(Evaluator):
     # --- quantifiers and sets ------------------------------------------------------------------------
 
     def _quantified(self, expr: ir.Quantified) -> Eval:
-        self._narrowed(expr.binders, _decisive(expr))
+        self._narrow_binders(expr.binders, _decisive(expr))
         for binder in expr.binders:
             if self._is_open(binder):
                 self.endless |= sorts_in(binder.type, self.domains.spec)
@@ -108,17 +108,17 @@ class NarrowEvaluator(Evaluator):
         return binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded))
 
     def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
-        self._narrowed(binders, () if where is None else tuple(conjuncts(where)))
+        self._narrow_binders(binders, () if where is None else tuple(conjuncts(where)))
         return super()._set_of(binders, where, item)
 
-    def _narrowed(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
+    def _narrow_binders(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
         for i, binder in enumerate(binders):
             later = frozenset(b.uid for b in binders[i:])
             self._narrow[binder.uid] = self._where(decisive, binder, later)
 
     def _where(self, items: Sequence[ir.Expr], binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
         """Where all of the items can be true. `hidden` are the names that do not have a value yet."""
-        found: list[Candidates] = []
+        found: list[Interval] = []
         for item in items:
             if not self._analysis.total(item):
                 break  # it can raise an error, so it must be evaluated for all remaining values
@@ -127,7 +127,7 @@ class NarrowEvaluator(Evaluator):
                 return where
             if where is not None:
                 found.append(where)
-        return _both([w for w in found if isinstance(w, Interval)])
+        return _both(found)
 
     def _true_at(self, expr: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
         """Where a total formula can be true; None if that is not known."""

@@ -51,12 +51,12 @@ class ShortRuns:
         if self.solver is None:
             return None
         last = self.states[-1].__getitem__
-        model = self.solver.decide(InductionGoal("a short run", clause, self.goals.truth(clause, last), self.facts), [])
+        model = self.solver.decide(InductionGoal(clause, self.goals.truth(clause, last), self.facts), [])
         found = self.solver.state(model, last) if isinstance(model, FiniteModel) else None
         return None if found is None else found[0]
 
     def _step(self, number: int, before: _State, after: _State) -> Term:
-        """A step leads from one state to the other, or they are equal."""
+        """The formula that a step leads from one state to the other, or that they are equal."""
         e, variables = self.plan.evaluator, self.plan.spec.variables
 
         def becomes(values: SymbolicState) -> Term:

@@ -33,7 +33,7 @@ class Attempt:
     """The limits of one attempt."""
 
     effort: int
-    """For `ClauseSource.excluding`."""
+    """The level of effort for `ClauseSource.excluding`."""
     counterexamples: int
     """The attempt fails after so many that need a search."""
     most_failures: int
@@ -41,7 +41,7 @@ class Attempt:
 
 
 class Strengthening:
-    """`source` is called when clauses are needed. `working` is called with each goal, and may raise an exception."""
+    """One search. It calls `source` when it needs clauses, and `working`, which may raise, with each goal."""
 
     def __init__(
         self,
@@ -51,8 +51,8 @@ class Strengthening:
         working: Callable[[InductionGoal], None],
     ) -> None:
         self.goals, self.source, self.profile, self.working = goals, source, profile, working
-        self.roots: dict[InductionGoal, None] = {}
-        """The goals of the obligations of the spec, as an ordered set."""
+        self.roots: dict[InductionGoal, Obligation] = {}
+        """The goals of the obligations of the spec, each with its obligation."""
         self.solvers: list[ScopeSolver] = []
         """One for each scope, the smallest first."""
         self.pools = Pools(source)
@@ -69,7 +69,7 @@ class Strengthening:
         if self._runs is not None:
             self._runs.close()
 
-    def fail(self, obligations: Iterable[Obligation]) -> list[Obligation]:
+    def failing(self, obligations: Iterable[Obligation]) -> list[Obligation]:
         """The obligations that fail in a scope, although the needed clauses hold.
 
         New solvers answer this, so that later counterexamples do not depend on which others the cache has proved.
@@ -85,8 +85,8 @@ class Strengthening:
         return found
 
     def require(self, obligations: Iterable[Obligation], instead_of: Sequence[Obligation] = ()) -> None:
-        self.roots = {goal: None for goal in self.roots if goal.origin not in instead_of}
-        self.roots |= dict.fromkeys(map(self.goals.of_obligation, obligations))
+        self.roots = {goal: o for goal, o in self.roots.items() if o not in instead_of}
+        self.roots |= {self.goals.of_obligation(o): o for o in obligations}
 
     def add_scope(self, scope: FiniteScope) -> None:
         if all(solver.scope != scope for solver in self.solvers):
@@ -119,7 +119,7 @@ class Strengthening:
         seen, todo = set[Premise](), [(root, root) for root in self.roots]
         for root, each in todo:
             if each.origin == goal.origin:
-                return root.name
+                return self.roots[root].name
             new = self.support(each) - seen
             seen |= new
             todo += [(root, below) for p in new if isinstance(p, Conjecture) for below in self.goals.of_clause(p)]
@@ -137,9 +137,9 @@ class Strengthening:
         if not isinstance(goal.origin, Obligation) or not goal.origin.named:
             return []
         added: defaultdict[str, frozenset[str]] = defaultdict(frozenset)
-        for root in self.roots:
-            if isinstance(root.origin, Obligation) and root.origin.kind == "derived":
-                added[root.origin.about] |= {p for p in self.support(root) if isinstance(p, str)}
+        for root, o in self.roots.items():
+            if o.kind == "derived":
+                added[o.about] |= {p for p in self.support(root) if isinstance(p, str)}
         return self.goals.unnamed(goal.origin, added)
 
     # --- the search
@@ -158,17 +158,17 @@ class Strengthening:
         self.pools.aside.clear()
         self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
-        blamed = next(goal.origin for goal in self.roots if isinstance(goal.origin, Obligation))
+        blamed = next(iter(self.roots.values()))
         while True:
             needed = self.needed()
             goal, solver = next(self._open(needed), (None, None))
             if goal is None or solver is None:
                 return None
             self.working(goal)
-            if (model := self._supported(goal, solver, needed)) is None:
+            if (model := self._find_support(goal, solver, needed)) is None:
                 continue
             self.counterexamples += 1
-            observed = self._observed(goal, solver, model)
+            observed = self._observe(goal, solver, model)
             if observed and (
                 self.pools.add_derived(solver, observed, needed) or self._refute(goal, observed) or self._postpone(goal)
             ):
@@ -191,7 +191,9 @@ class Strengthening:
         """After a failed attempt, take back each choice of a clause that has had a counterexample."""
         self._unpool(set(self.pools.failures))
 
-    def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
+    def _find_support(
+        self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]
+    ) -> FiniteModel | None:
         """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
         others = self.pools.by_cost(self.pools.usable(solver) - set(needed))
         found = (
@@ -222,7 +224,7 @@ class Strengthening:
     def _cheapest(
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
     ) -> FiniteModel | frozenset[Premise] | None:
-        """Needed clauses cost nothing. A `proof` should name few properties, so these are tried in two orders."""
+        """The cheapest support. Needed clauses are free. Properties are tried in two orders, to name few of them."""
         own = [p for p in self._own(goal) if isinstance(p, str) or p in needed]
         rest = [*(clause for clause in needed if clause not in own), *others]
         if not (unnamed := [name for name in self._unnamed(goal) if name not in own]):
@@ -247,12 +249,12 @@ class Strengthening:
         self._withdraw(clauses)
         self.pools.remove(clauses)
 
-    def _observed(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
+    def _observe(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
         """The state to exclude. There is none for a goal about the initial states, whose clause is rejected."""
         plan = self.goals.plan
         if goal.initial:
             if isinstance(goal.origin, Conjecture):
-                self._reachable(solver, model, plan.start.__getitem__)
+                self._accept_state(solver, model, plan.start.__getitem__)
                 self.reject([goal.origin])
             return None
         state = solver.state(model, plan.state.__getitem__)
@@ -285,7 +287,7 @@ class Strengthening:
         self._unpool({clause})
         return True
 
-    def _reachable(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
+    def _accept_state(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
         """Add a state to the samples, and reject the clauses that are false in it."""
         if (state := solver.state(model, values)) is not None:
             source = self.source()
@@ -314,7 +316,7 @@ class Strengthening:
                 self._replace(clause, self.pools.by_cost(other for other in needed if other != clause))
 
     def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
-        """The goal that has asked for the clause is tried first, since it most likely still needs it."""
+        """Replace a clause by the rest, if possible. Its first user is tried first, as it most likely needs it."""
         pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(rest))
         users = [pair for pair in pairs if clause in self.supports[pair]]
         implied = {solver: solver.decide(self.goals.implied(clause), rest, len(rest)) for solver in self.solvers}

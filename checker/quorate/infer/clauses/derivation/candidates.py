@@ -14,7 +14,6 @@ from quorate.infer.clauses.derivation.facts import Fact, body, guarded
 from quorate.infer.clauses.derivation.rules import AnchorRules
 from quorate.infer.clauses.derivation.steps import Step
 from quorate.infer.clauses.derivation.terms import Term, Terms
-from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
@@ -22,11 +21,11 @@ from quorate.language.ir import build
 from quorate.language.traverse import free, freshened
 
 _ROUNDS = 2
-"""Of chaining. In each, a fact can pass through at least one more message or variable."""
+"""The rounds of chaining. In each, a fact can pass through at least one more message or variable."""
 _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
 _MOST_PATHS, _MOST_TESTS = 500, 40_000
-"""For a very large spec, the derivation ends here. Zab needs less than half of each."""
+"""The limits on control paths and on tests of facts, for very large specs. Zab needs less than half of each."""
 
 
 def derived_clauses(spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> list[Conjecture]:
@@ -36,7 +35,7 @@ def derived_clauses(spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> list[Co
 
 class _Derivation:
     def __init__(self, spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> None:
-        self._spec, self._admits, self._terms = spec, admits, Terms(ExpressionMaker(spec))
+        self._spec, self._admits, self._terms = spec, admits, Terms(spec)
         self._truths: dict[Fact, bool] = {}
 
     def clauses(self) -> Iterator[Conjecture]:
@@ -70,7 +69,7 @@ class _Derivation:
         return self._truths[fact]
 
     def _canonical(self, fact: Fact) -> Fact:
-        """It is equal for facts that differ only in their variables."""
+        """A form that is equal for facts that differ only in their variables."""
         terms, names = self._terms, dict[Term, Term]()
         for variable in fact.variables:
             names[variable] = terms.universal(terms.binders[variable].type, names.values())

@@ -21,7 +21,7 @@ Condition = tuple[Term, ...]
 
 
 class AnchorRules:
-    """`holds` tests a closed fact in the sample. The results are such facts."""
+    """Makes the candidate lemmas of one anchor: closed facts that pass the test `holds` in the sample."""
 
     def __init__(self, sites: Sequence[Site], holds: Callable[[Fact], bool]) -> None:
         self._sites, self._holds = sites, holds
@@ -59,7 +59,7 @@ class AnchorRules:
     # --- conditions
 
     def _other_writers(self, claims: Sequence[Term]) -> Iterator[Condition]:
-        """The opposite of what one writer knows and no step changes: that two nodes are equal, or about constants."""
+        """The negations of the claims of one writer that no step changes: equal nodes, and facts about constants."""
         for claim in claims:
             is_alias = claim.operation == "==" and all(side in self._parts for side in claim.parts)
             is_fixed = claim.reads and not self._terms.analysis.reads(claim.expr)
@@ -67,7 +67,7 @@ class AnchorRules:
                 yield (self._terms.negated(claim),)
 
     def _not_moved_on(self, claims: Sequence[Term]) -> Iterator[Condition]:
-        """A node still has its mode, or a growing variable still has the value that the anchor records, or both."""
+        """The conditions that a node still has its mode, or a growing variable its recorded value, or both."""
         terms, equations = self._terms, [each for each in claims if each.operation == "=="]
         modes = [each for each in equations if each.reads and is_tag(each.parts[1])]
         yield from ((mode,) for mode in modes if self._anchor.member is None)
@@ -128,7 +128,7 @@ class AnchorRules:
                 for premises in dict.fromkeys(choices):
                     if not any(set(fewer) <= set(premises) for fewer in enough):
                         lemma = self._closed(Fact(each.premises, total(terms, each.claim)).given(premises))
-                        if (found := self._tested(lemma)) is not None:
+                        if (found := self._test(lemma)) is not None:
                             enough.append(premises)
                             yield from found
 
@@ -157,7 +157,7 @@ class AnchorRules:
                 return Fact(outer, terms.of(claim))
         return fact
 
-    def _tested(self, lemma: Fact) -> list[Fact] | None:
+    def _test(self, lemma: Fact) -> list[Fact] | None:
         """The candidates from a fact about the anchor; None if it is false. There are none if it says nothing new."""
         terms, anchor = self._terms, self._anchor
         whole = lemma.given(anchor.premises)
@@ -174,7 +174,7 @@ class AnchorRules:
             whole = lemma
         if not is_conditional:
             anchor.lemmas[lemma if anchor.member or anchor.tags else whole] = None
-        earlier = (each for fact in at_earlier_positions(terms, lemma) for each in self._tested(fact) or ())
+        earlier = (each for fact in at_earlier_positions(terms, lemma) for each in self._test(fact) or ())
         return [*pointwise(terms, whole), *earlier]
 
     def _is_general(self, lemma: Fact) -> bool:
