@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import os
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
 from quorate.language.syntax import tree as s
@@ -38,9 +40,15 @@ def identifiers(index: Index) -> list[Span]:
 
 
 def typed_form(index: Index) -> list[str]:
-    """The typed form without positions, and without the suffix of renamed names."""
+    """The typed form without positions, and without the suffix of renamed names.
+
+    The hints of proofs are left out. One hint applies to all clauses that bind its names, and a rename changes only
+    one.
+    """
     assert index.spec is not None, index.diagnostics
-    return [re.sub(r"_renamed\d*", "", repr(each)) for each in canonical_form(index.spec)]
+    proofs = tuple(replace(proof, hints=ir.Hints()) for proof in (*index.spec.proofs, *index.spec.step_proofs))
+    spec = replace(index.spec, proofs=proofs, step_proofs=())
+    return [re.sub(r"_renamed\d*", "", repr(each)) for each in canonical_form(spec)]
 
 
 def declared(index: Index) -> list[Span]:
