@@ -10,10 +10,10 @@ from quorate.language.traverse import everything
 
 
 def without_old_connections(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
-    """The spec without the old connections that need a second crash, unless a ghost update can see them."""
+    """The spec without the old connections that need a second crash."""
     if dict(decl.limits).get("crashes") not in (0, 1):
         return spec
-    breaks = [action for action in spec.actions if action.needs_two_crashes and not action.ghost_updates]
+    breaks = [action for action in spec.actions if action.needs_two_crashes]
     roles, nodes = {action.role for action in breaks}, {action.parameters[0].type for action in breaks}
     added = (v for v in spec.variables if v.origin in (ir.Origin.OLD_CONNECTIONS, ir.Origin.UNSENT))
     unused = {v.name for v in added if isinstance(v.type, t.Map) and v.type.key in nodes}

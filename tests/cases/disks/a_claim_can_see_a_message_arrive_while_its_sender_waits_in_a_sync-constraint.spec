@@ -1,0 +1,35 @@
+# A claim can see a message arrive while its sender waits in a sync. Variant: constraint.
+#
+# command: check
+# status Claim: violated
+
+spec Waiting
+message Go from A to B
+message Note from B to A
+network fifo, breaking
+single role A
+    durable asked: Bool = false
+    durable heard: Bool = false
+    action ask
+        require not asked
+        asked := true
+        send Go to B
+    on Note
+        heard := true
+single role B
+    durable told: Bool = false
+    durable x: 0..2 = 0
+    action tell
+        require not told and x == 0
+        told := true
+        send Note to A
+    on Go
+        x := 1
+        sync
+        x := 2
+invariant Claim
+    not (A.heard and B.x == 1)
+instance one
+    crashes <= 1
+    allow deadlock
+    constraint A.heard => B.x == 1
