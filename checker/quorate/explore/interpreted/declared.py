@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
-from itertools import islice
 
 from quorate.explore.answer import ERROR, Answer, End
 from quorate.explore.engine import ReducedAnswer
@@ -29,7 +28,6 @@ from quorate.verdict import PropertyResult, Trace
 from quorate.verdict.agenda import NO_ERRORS, REPEATED_LIES, Item
 
 _WORK = LEAST_WORK_UNITS // 4
-_MOST_TWINS = 16  # states that differ only in variables that a run leaves out
 
 
 def sample_declared(
@@ -71,7 +69,7 @@ def _replay(interpreter: MeteredInterpreter, trace: Trace, *, is_deadlock: bool)
     spec, known = interpreter.spec, columns(interpreter.instance, trace)
     if trace.goes_on:  # a lie that was lost is sent again, with its ghost updates
         known = {v.name: known[v.name] for v in spec.variables if v.name in known and v.kind != "ghost"}
-    states = [*islice(first_states(interpreter, known), _MOST_TWINS)]
+    states = [*first_states(interpreter, known)]  # they differ only in variables that the run leaves out
     if states and not any(map(interpreter.is_initial, states)):
         raise NotARun("the reported run does not begin in an initial state of the declared spec")
     for number, step in enumerate(trace.steps, start=1):
@@ -80,7 +78,7 @@ def _replay(interpreter: MeteredInterpreter, trace: Trace, *, is_deadlock: bool)
         if not states or any(each.has_error for each in expansions):
             return  # an error in ghost state that the run leaves out is not a part of its claim
         after = dict.fromkeys([*(state for each in expansions for _, state in each.steps), *states])
-        states = [*islice((each for each in after if each == with_known(spec, known, each, number)), _MOST_TWINS)]
+        states = [each for each in after if each == with_known(spec, known, each, number)]
         if not states:
             raise NotARun(f"the declared spec does not have step {number} of the reported run")
     if is_deadlock and states and not any(map(interpreter.is_stuck, states)):
