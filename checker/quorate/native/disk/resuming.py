@@ -14,6 +14,7 @@ from quorate.explore.problem import Options, Problem
 from quorate.language import canonical, ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.traverse import reached
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program
@@ -132,19 +133,24 @@ def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> 
     retyped = was.source == now.source and was.program != now.program
     last_node = node_orders(instance.spec) & stepped_orders(instance.spec)
     passed = (goal for subject, goal in enumerate(problem.goals) if subject not in problem.stop_on)
+    duplicates = any(isinstance(part, ir.IdleStep) for part in reached(instance.spec, instance.spec.properties))
     corrections = {
         2: faults or bool(instance.decl.constraints) or retyped,
         3: problem.deadlock and (bool(last_node) or retyped),
         4: any(goal.is_partial(Analysis(instance.spec)) for goal in passed),
+        5: duplicates or _has_old_connections(problem),
     }
     return any(applies for meaning, applies in corrections.items() if was.meaning < meaning <= now.meaning)
 
 
 def lacks_states(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> bool:
-    """Whether a checkpoint of this search is from before old connections, which add states and variables to it."""
+    """Whether a checkpoint of this search lacks the variables of its old connections, and so their states."""
     same = (was.source, was.instance, was.options) == (now.source, now.instance, now.options)
-    breaks = any(action.origin is ir.Origin.BREAK_CONNECTIONS for action in problem.interpreter.spec.actions)
-    return same and breaks and was.meaning < now.meaning and was.program != now.program
+    return same and _has_old_connections(problem) and was.meaning < now.meaning and was.layout != now.layout
+
+
+def _has_old_connections(problem: Problem) -> bool:
+    return any(action.origin is ir.Origin.BREAK_CONNECTIONS for action in problem.interpreter.spec.actions)
 
 
 class Recomputation:

@@ -78,7 +78,9 @@ class DiskSession:
         try:
             if self._resumed is None:
                 return self._begin(task, Manifest(identity, program.capacity, len(self._shards.members)))
-            if resuming.lacks_states(self._resumed.identity, identity, problem):
+            if program.capacity >= self._resumed.room and resuming.lacks_states(
+                self._resumed.identity, identity, problem
+            ):
                 return self._begin_again(task, identity)
             if refusal := resuming.refusal(self._resumed, identity, program, options.depth):
                 raise not_resumable(self._storage.directory, *refusal)
