@@ -95,11 +95,11 @@ class Server(Node):
         super().__init__(name, rng, boot, recording)
         self.timing = timing or Timing()
         self.members = tuple(members)
-        # "Persistent state on all servers"
+        # State that survives a crash
         self.term = 0
         self.voted_for: str | None = None
         self.log = Log()
-        # "Volatile state on all servers"
+        # State that a crash resets
         self.mode = Mode.FOLLOWER
         self.commit = 0
         # Volatile state of candidates and leaders
@@ -108,7 +108,7 @@ class Server(Node):
         self.matched = self.before  # matchIndex[]
         # State that is not in the spec
         self.contact = -self.timing.election  # when it last heard from the leader of this term
-        self.delivered = 0  # "lastApplied"
+        self.delivered = 0  # lastApplied
         self.awaiting: set[str] = set()  # followers to which entries are in transit
 
     @property
@@ -153,7 +153,7 @@ class Server(Node):
         self.send(Vote(self.term, granted), sender)
 
     def is_up_to_date(self, m: RequestVote) -> bool:
-        """Whether the candidate's log is at least as up-to-date as this one (section 3.6.1)."""
+        """Whether this log is not ahead of the candidate's, by last term and then by length (section 3.6.1)."""
         return (m.last_term, m.last_index) >= (self.log.term_at(self.last), self.last)
 
     @handler
@@ -207,7 +207,7 @@ class Server(Node):
         return any(self.log.term_at(i) != entry.term for i, entry in enumerate(m.entries, m.prev_index + 1))
 
     def merged(self, m: AppendEntries) -> Log:
-        """Return the log with the new entries. Conflicting entries are deleted, with all that follow them."""
+        """Return the log up to `prev_index`, followed by the message's entries."""
         return self.log.with_entries(m.prev_index, m.entries)
 
     @handler

@@ -2,9 +2,9 @@
 #
 # After Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (USENIX ATC
 # 2014), sections 5.1 and 5.2. Section 5.4.1 is left out: there is no log, so any candidate may win.
-# The naive version lacks two rules of the paper: "each server will vote for at most one candidate
-# in a given term, on a first-come-first-served basis", and, from Figure 2, the vote is kept "on
-# stable storage before responding".
+# The naive version lacks two rules of the paper. A server has one vote per term, which the first
+# candidate to ask receives. And that vote is durable (Figure 2), so a server cannot vote again in
+# the same term after a restart.
 
 spec Election
 

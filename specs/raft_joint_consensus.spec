@@ -1,9 +1,9 @@
 # Raft with arbitrary membership changes, by joint consensus.
 #
-# Section 4.3 of Ongaro's dissertation (section 6 of the paper). "The cluster first switches to a
-# transitional configuration we call joint consensus", which combines the old and the new one:
-# "agreement (for elections and entry commitment) requires majorities from both". "Once the joint
-# consensus has been committed, the system then transitions to the new configuration."
+# Section 4.3 of Ongaro's dissertation (section 6 of the paper). A change takes two log entries. The
+# first names both the new `members` and the old ones, `leaving`. Under it, a group can elect or
+# commit only if it has most of each set, so the two sets cannot decide independently. The second
+# entry names only the new members. The leader appends it after the first one is committed.
 #
 # This spec redefines what a configuration is, who decides under it, and how the next one follows.
 # The rest is raft_membership.spec.
@@ -24,11 +24,11 @@ role Server
 
     replace define command(v in Value) = Entry(term, v, none, none)
 
-    # "The leader steps down once it has committed the C_new log entry", if it is not a member.
+    # A leader outside the new members stays through the joint phase, until the second entry is committed.
     replace define removed = self not in members and leaving == none
 
-    # "When the leader receives a request to change the configuration from C_old to C_new, it stores
-    # the configuration for joint consensus as a log entry."
+    # The first entry of a change starts the joint phase. `new` may be any set that is not empty, and
+    # the present members become `leaving`.
     replace action change_membership(new in Set[Server])
         require mode == leader
         require last_change(last) <= commit and leaving == none     # no change is in progress
@@ -36,8 +36,8 @@ role Server
         last := last.next
         log[last] := Entry(term, none, new, members)
 
-    # "Once C_old,new has been committed, [...] it is now safe for the leader to create a log entry
-    # describing C_new."
+    # The second entry drops `leaving`. It waits until the first is committed: from then on, the old
+    # members alone can no longer elect a leader.
     action leave_joint_consensus
         require mode == leader and leaving != none
         require last_change(last) <= commit

@@ -1,11 +1,11 @@
 # Lease-based reads in Raft: linearizable only if the difference between clocks is bounded.
 #
-# Section 6.4.1 of Ongaro's dissertation, "Using clocks to reduce messaging for read-only queries":
-# a leader whose heartbeats a majority has acknowledged "can assume that no other server will become
-# leader for about an election timeout" after it sent them. So it answers reads without sending
-# messages. The other servers guarantee this: after hearing from a leader, a server does not vote
-# until its own election timeout has elapsed (section 4.2.3). "The lease approach assumes a bound on
-# clock drift across servers": here no clock is ever more than `drift` ahead of another.
+# Section 6.4.1 of Ongaro's dissertation. After hearing from a leader, a server does not vote until
+# `patience`, its election timeout, has elapsed (section 4.2.3). So a heartbeat that a majority has
+# acknowledged gives the leader a lease: for a while after it was sent, no rival can collect enough
+# votes. During the lease, the leader answers reads without sending messages. Each server measures
+# this time on its own clock, so the lease is only safe if the clocks stay close: here no clock is
+# ever more than `drift` ahead of another.
 #
 # A small model: the log is a register that each leader writes once, and each server has a clock.
 
@@ -71,8 +71,8 @@ role Server
         votes := {self}
         send RequestVote(term, version)
 
-    # "If a server receives a RequestVote request within the minimum election timeout of hearing
-    # from a current leader, it does not update its term or grant its vote" (section 4.2.3).
+    # Leases depend on `timed_out`: until then the request has no effect, not even on `term`, because
+    # the last leader may still be answering reads (section 4.2.3).
     on RequestVote(m)
         require timed_out
         require m.from != self and m.term >= term
@@ -85,7 +85,7 @@ role Server
         require m.term == term and mode == candidate
         votes := votes union {m.from}
 
-    # "It commits a blank no-op entry at the start of its term" (section 6.4): here, a new version.
+    # The new version represents the empty entry that a new leader must commit before reads (section 6.4).
     action become_leader(q in Majority)
         require mode == candidate and q subset votes
         mode := leader

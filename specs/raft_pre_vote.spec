@@ -1,9 +1,9 @@
 # Raft with pre-votes: a server that was disconnected does not force the others into new terms.
 #
-# Section 9.6 of Ongaro's dissertation: "a candidate only increments its term if it first learns
-# from a majority of the cluster that they would be willing to grant the candidate their votes (if
-# the candidate's log is sufficiently up-to-date, and the voters have not received heartbeats from a
-# valid leader for at least a baseline election timeout)".
+# Section 9.6 of Ongaro's dissertation. A timeout starts a poll, PreVote, which changes no term and
+# no vote. A server agrees only if it has lost contact with the leader too, and if the sender's log
+# would pass the check of a real vote. `start_election` needs a majority in `willing`, so a server
+# that is cut off stays in its term.
 #
 # Everything else is as in Raft, with all its properties and their proofs.
 

@@ -16,7 +16,7 @@ message Confirmed(term: Term, round: Round) from Server to Server
 
 role Server
     volatile round: Round = zero                # the number of its last read, as a leader
-    volatile read_index: Index? = none          # "readIndex", while a read waits for its answer
+    volatile read_index: Index? = none          # readIndex, while a read waits for its answer
     volatile confirmed: Set[Server] = {}        # the servers that confirmed this round
     volatile answer: Index? = none              # the read index of its last answer
 
@@ -30,9 +30,9 @@ role Server
         confirmed := {}
         answer := none
 
-    # "1. If the leader has not yet marked an entry from its current term committed, it waits until
-    # it has done so. 2. The leader saves its current commit index in a local variable readIndex. 3.
-    # [...] It issues a new round of heartbeats."
+    # Steps 1 to 3 of section 6.4. A new leader's `commit` may lag behind what earlier leaders committed,
+    # so reads are disabled until it points at an entry of this term. The read is fixed to that index.
+    # A fresh `round` keeps answers to earlier heartbeats from counting for this read.
     action begin_read
         require mode == leader and read_index == none
         require term_at(commit) == term
@@ -51,10 +51,10 @@ role Server
         require m.term == term and m.round == round
         confirmed := confirmed union {m.from}
 
-    # "Once these heartbeats have been acknowledged by a majority, [...] the leader knows that there
-    # could not have existed a leader for a greater term at the time it sent the heartbeats." "4.
-    # The leader waits for its state machine to advance at least as far as the readIndex": here it
-    # already has. "5. Finally, the leader issues the query against its state machine and replies".
+    # The rest of step 3, and steps 4 and 5. A majority was still in this term after the read began, so
+    # no later leader had been elected by then, and `read_index` covers every write that had finished.
+    # Applying entries is not a step here, so the leader does not wait for its state machine. `answer`
+    # records the index at which the read is served.
     action answer_read(q in Majority)
         require read_index != none and q subset confirmed
         answer := read_index

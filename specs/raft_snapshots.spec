@@ -1,22 +1,22 @@
 # Raft with log compaction: a server replaces the beginning of its log with a snapshot of its state
 # machine, and a leader sends its snapshot to a follower that needs discarded entries.
 #
-# After chapter 5 of Ongaro's dissertation. Quoted phrases are from its Figure 5.3 (section 7 of the
-# extended paper has the same figure). A snapshot is one message, without chunks ("offset", "done").
+# After chapter 5 of Ongaro's dissertation. Rule numbers refer to its Figure 5.3 (section 7 of the
+# extended paper has the same figure). A snapshot is one message: it is not split into chunks.
 #
 # The state of the state machine is modelled by the values that it has applied, by index.
 
 spec RaftSnapshots extends raft
 
-# "InstallSnapshot RPC: invoked by leader to send [...] a snapshot to a follower." The reply is the
+# Carries the leader's snapshot, in place of the entries that it covers. The reply is the
 # same as to AppendEntries: the follower has everything up to last_index.
 message InstallSnapshot(
     term: Term, last_index: Index, last_term: Term, state: Map[Index, Value?]) from Server to Server
 
 role Server
     # The snapshot covers the entries up to an index. It has the term of the last one (section 5.1).
-    durable saved: Index = zero                                 # "last included index"
-    durable saved_term: Term = zero                             # "last included term"
+    durable saved: Index = zero                                 # where the snapshot ends
+    durable saved_term: Term = zero                             # the term of the entry at `saved`
     durable state: Map[Index, Value?] = [i in Index -> none]
 
     # The log after the snapshot is [saved.next .. last], and `log` has no other entries.
@@ -30,7 +30,7 @@ role Server
     define value_at(i in Index) = if i <= saved then state[i] else log[i].value
     define keeps(i in Index, e in Entry) = if i <= saved then state[i] == e.value else log[i] == e
 
-    # "Each server takes snapshots independently, covering just the committed entries in its log."
+    # Any server may compact its log at any time, but only up to `known`: later entries may still change.
     action take_snapshot(i in Index)
         require saved < i <= known
         state := [j in Index -> if j <= i then value_at(j) else none]
@@ -45,8 +45,8 @@ role Server
         let entries = [i in Index -> if before[s] < i <= to_index then log[i] else none]
         send AppendEntries(term, before[s], term_at(before[s]), entries, to_index, commit) to s
 
-    # "The leader must occasionally send snapshots to followers that lag behind": when it "has
-    # already discarded the next log entry that it needs to send".
+    # The entries that s needs next are no longer in `log`, so AppendEntries cannot help it. The leader
+    # sends the snapshot that replaced them.
     action send_snapshot(s in Server)
         require mode == leader and s != self
         require before[s] < saved
@@ -54,18 +54,18 @@ role Server
 
     on InstallSnapshot(m)
         if m.term < term
-            # "1. Reply immediately if term < currentTerm."
+            # Rule 1. The sender's term is over, so its snapshot is refused.
             send AppendReply(term, false, zero) to m.from
         else
             observe(m.term)
             follow()
             if m.last_index > known             # else its state machine is further ahead
-                # "6. If existing log entry has same index and term as snapshot's last included
-                # entry, retain log entries following it and reply. 7. Discard the entire log."
+                # Rules 6 and 7. If the log agrees with the snapshot where that ends, the entries
+                # after it may be valid, and stay. Otherwise no entry is kept.
                 let retain = m.last_index <= last and term_at(m.last_index) == m.last_term
                 log := [i in Index -> if retain and i > m.last_index then log[i] else none]
                 last := if retain then last else m.last_index
-                # "8. Reset state machine using snapshot contents."
+                # Rule 8. The leader's snapshot becomes this server's own, and counts as committed.
                 state := m.state
                 saved := m.last_index
                 saved_term := m.last_term
