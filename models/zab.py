@@ -188,7 +188,7 @@ class Server(Node):
         super().__init__(name, rng, boot, recording)
         self.members = tuple(members)
         self.timing = timing or Timing()
-        # "Persistent state" of a follower
+        # What a follower keeps across a crash
         self.accepted = 0  # f.p
         self.current = 0  # f.a
         self.txns: tuple[Txn, ...] = ()  # h_f

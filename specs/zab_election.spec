@@ -31,7 +31,7 @@ message Notification(standing: Standing, round: Round, vote: Vote) from Server t
 
 record Word(standing: Standing, round: Round, vote: Vote)
 
-# "(epoch, zxid, id)": the greater one is better.
+# Votes are ranked by epoch, then by zxid, then by server id. The greater one is better.
 define is_ahead(v in Vote, w in Vote) =
     v.current > w.current or
     v.current == w.current and (v.epoch > w.epoch or v.epoch == w.epoch and v.last > w.last)

@@ -77,8 +77,8 @@ define before(s in Server, x in Request, y in Request) =
     exists i, j in Position:
         zero < i < j <= length(s.delivered) and s.delivered[i] == x and s.delivered[j] == y
 
-# From the paper: "If some process delivers x before y, then any process that delivers y must also
-# deliver x, and deliver x before y."
+# The paper's total order. If x precedes y at one server, no server may have y without x in front
+# of it.
 invariant TotalOrder
     forall s, t in Server, x, y in Request: before(s, x, y) and delivers(t, y) => before(t, x, y)
 
