@@ -1,7 +1,7 @@
 # The consistent register is not available: a read at a node that is cut off never ends, if the
 # partition does not heal. The available variant answers every read.
 #
-# Gilbert and Lynch (2002): every request to a node that does not fail "must result in a response".
+# This is availability as Gilbert and Lynch (2002) define it: a working node leaves no client waiting forever.
 
 spec CapLiveness extends cap
 

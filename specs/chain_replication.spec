@@ -5,7 +5,7 @@
 # After van Renesse and Schneider, "Chain Replication for Supporting High Throughput and
 # Availability" (OSDI 2004). As in the paper, servers are fail-stop: a failed server stops for good,
 # and the others eventually learn of the failure. The paper has a master that informs them; here the
-# message Down does this. Quoted phrases are from the paper.
+# message Down does this.
 #
 # The extension of section 3.3 is left out: no server joins at the tail.
 
@@ -76,8 +76,8 @@ role Server
 
 # --- properties -----------------------------------------------------------------------------------
 
-# "Update Propagation Invariant. For servers labeled i and j such that i <= j holds (i.e., i is a
-# predecessor of j in the chain) then: Hist_j is a prefix of Hist_i".
+# The paper's Update Propagation Invariant. Updates flow from head to tail, so no server is ahead of
+# a live server before it in the chain, and the two agree on every index that the later one has.
 invariant UpdatePropagation
     forall r, s in Server: r < s and not r.failed => s.last <= r.last
     forall r, s in Server, i in Index:

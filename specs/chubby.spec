@@ -9,8 +9,8 @@
 # than `drift` ahead of another. Replicas and clients can fail; the storage server cannot.
 #
 # Three simplifications. The database is a single state, since consensus makes it appear so
-# (multi_paxos.spec). There is one master at a time: "replicas promise not to elect a different
-# master for an interval", a lease like that of raft_lease_read.spec. A lock is held until its
+# (multi_paxos.spec). There is one master at a time. Chubby ensures this with a master lease,
+# which works like the lease of raft_lease_read.spec. A lock is held until its
 # holder's session ends.
 
 spec Chubby
@@ -47,8 +47,8 @@ role Client
     define in_jeopardy = lease_end <= clock
     define has_lock = sequencer != none and not over and not in_jeopardy
 
-    # "The client maintains a local lease timeout that is a conservative approximation of the
-    # master's": the lease starts when the client sends the KeepAlive.
+    # The client counts its lease from the moment when it sends the KeepAlive, not from the reply. So
+    # a slow message shortens the lease for the client, and never extends it.
     action keep_alive
         require not over
         send KeepAlive(clock)
@@ -128,7 +128,7 @@ action grant(m in sent Acquire)
 
 state stored: Generation = zero         # the generation number of the last write
 
-# Checked "against the most recent sequencer that the server has observed" (section 2.4).
+# With `checked`, a write is refused once a write of a later generation has been stored (section 2.4).
 action store(m in sent Write)
     require not checked or stored <= m.generation
     stored := m.generation

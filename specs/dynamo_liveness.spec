@@ -1,7 +1,7 @@
 # A Dynamo-style store converges: every write that a replica has eventually reaches all replicas,
 # and so does every write that a spare keeps for a replica.
 #
-# DeCandia et al. (2007), section 2.3: "all updates reach all replicas eventually". Assumptions:
+# This is the eventual consistency of DeCandia et al. (2007), section 2.3. Assumptions:
 # spares keep trying to hand over their hints, replicas exchange their copies, and these messages
 # arrive.
 

@@ -1,7 +1,7 @@
 # Every operation on the replicated counter eventually reaches every node.
 #
-# Shapiro et al. (2011), definition of eventual consistency: "An update delivered at some correct
-# replica is eventually delivered to all correct replicas". Assumptions: each node keeps sending its
+# This is the delivery part of eventual consistency in Shapiro et al. (2011): a count that one node
+# has reached does not stay unknown to another. Assumptions: each node keeps sending its
 # counts, and a message that is sent again and again arrives.
 
 spec GossipCounterLiveness extends gossip_counter

@@ -1,9 +1,9 @@
 # The ring stabilises: from any state, it reaches one with exactly one privilege, and keeps it.
 # After that, every machine has the privilege again and again.
 #
-# Dijkstra (1974): a system is self-stabilizing if it "is guaranteed to find itself in a legitimate
-# state after a finite number of moves", whichever privileged machine moves next. Assumption: one of
-# them does.
+# This is self-stabilisation (Dijkstra, 1974). Neither the initial values nor the order in which
+# privileged machines move can keep several privileges alive forever. Assumption: some privileged
+# machine always moves next.
 
 spec TokenRingLiveness extends token_ring
 
