@@ -51,7 +51,6 @@ from quorate.language.elaborate.system.taken_formulas import Draft, TakenFormula
 from quorate.language.elaborate.type_trees import check_storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
-from quorate.language.passes.lies import with_taken_lies
 from quorate.language.passes.peeks import with_sent_for_flying
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
@@ -180,8 +179,6 @@ class _Elaborator:
         if diagnostics or self.symbols.broken or self.report.abandoned or head is None:
             return None, diagnostics
         spec = self.refinements.completed(self._spec(head.name, instances))
-        if any(network.fair for network in spec.networks):
-            spec = with_taken_lies(spec)
         if self.symbols.reads_transit:
             report_misplaced_peeks(self.symbols, spec)
             spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec

@@ -72,12 +72,6 @@ def repeatable(lie: ir.ActionDecl) -> ir.ActionDecl:
     return replace(lie, body=tuple(each for each in lie.body if each is not guard))
 
 
-def with_taken_lies(spec: ir.Spec) -> ir.Spec:
-    """The spec in which a lie on fair-lossy links can be repeated, if a property asks whether it is `taken`."""
-    named = {part.action for part in reached(spec, spec.properties) if isinstance(part, ir.IdleStep)}
-    return replace(spec, actions=tuple(repeatable(a) if a.qualified in named else a for a in spec.actions))
-
-
 def waiting_guard(action: ir.ActionDecl) -> ir.Require | ir.Within | None:
     guards = (each for each in action.body if isinstance(each, ir.Require | ir.Within))
     return next((each for each in guards if each.origin is ir.Origin.NEW_LIE), None)
