@@ -72,4 +72,4 @@ instance repaired
     timeouts <= 1
     crashes <= 1
     check CommittedIsInherited, DeliveredIsDurable, Agreement, EpochIsEstablished
-    expect states 42314
+    expect states 42706

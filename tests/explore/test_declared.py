@@ -59,7 +59,7 @@ after flip
 instance only
 """
 
-REDUCTIONS = ["without_old_connections", "without_unread_history", "with_waiting_lies"]
+REDUCTIONS = ["without_unread_history", "with_waiting_lies"]
 BOUNDS = ["select_claims", "with_constraints", "with_limits"]
 """The reference has these passes too, so only a replay can notice a fault in them."""
 OF_FAIR_RUNS = ["with_round_ends", "with_losses", "with_arrivals", "with_fair_copies", "without_outcomes"]

@@ -8,7 +8,6 @@ import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language.load import reload
-from quorate.language.passes.pipelines import for_instance
 from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event
 from quorate.verdict import Status
@@ -62,10 +61,8 @@ def test_an_answer_before_the_sync_is_found(fault, send):
 
 
 @pytest.mark.parametrize("lines", [("sync", "send Ack to c"), ("send Ack to c after sync", "sync")])
-def test_an_answer_after_the_sync_is_safe_and_adds_no_step(lines):
-    text = EARLY.format(fault="", first=lines[0], second=lines[1])
-    assert not explored(text).violations
-    assert "Store.break connections" not in {action.qualified for action in spec(text).actions}
+def test_an_answer_after_the_sync_is_safe(lines):
+    assert not explored(EARLY.format(fault="", first=lines[0], second=lines[1])).violations
 
 
 # --- a model in which the node really waits in the sync ---------------------------------------------
@@ -255,13 +252,6 @@ def test_the_sender_can_crash_while_a_handler_waits(crashes, name):
     verdict = explored(RELAY.format(fault="", crashes=crashes) + claims, name)
     assert not verdict.violations
     assert sum(p.status is Status.REACHED for p in verdict.properties) == len(views)
-
-
-@pytest.mark.parametrize(("crashes", "has_them"), [(1, False), (2, True)])
-def test_old_connections_that_need_a_second_crash_add_no_state_without_it(crashes, has_them):
-    of = spec(RELAY.format(fault="", crashes=crashes))
-    names = {variable.name for variable in for_instance(of, of.instances[0]).variables}
-    assert ("A.old connections" in names, "unsent A C" in names) == (has_them, has_them)
 
 
 @pytest.mark.parametrize("fault", ["fault link", "fault partition"])

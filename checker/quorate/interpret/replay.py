@@ -82,7 +82,6 @@ def trace_of_steps(
         dict(writer.domains.sizes),
         {name: writer.domains.members(name) for name in writer.domains.families},
         {name: writer.constant(name, value) for name, value in interpreter.instance.worlds[world].constants.items()},
-        dict(interpreter.instance.decl.limits),
         from_start=not from_anywhere,
     )
     return Trace(writer.variables, shown, steps, (*constants, *writer.quorums(used)), loop_from, origin=origin)

@@ -122,8 +122,7 @@ def _values(
     missing = Analysis(spec).reads(expr) & {v.name for v in spec.variables if v.name not in known}
     states: Iterator[State]
     if missing and origin.from_start:
-        decl = replace(instance.decl, limits=tuple(origin.limits.items()))
-        interpreter = Interpreter(replace(instance, spec=for_watching(spec, decl, expr)))
+        interpreter = Interpreter(replace(instance, spec=for_watching(spec, expr)))
         states = whole_states(interpreter, known, trace.steps)
     else:
         interpreter = Interpreter(replace(instance, spec=replace(spec, actions=())))

@@ -96,7 +96,6 @@ class Origin:
     sizes: Mapping[str, int]
     quorums: Mapping[str, tuple[tuple[int, ...], ...]]
     constants: Mapping[str, ShownValue]
-    limits: Mapping[str, int]
     from_start: bool
 
 

@@ -154,7 +154,7 @@ FAULTS = named(ir.VariableDecl, kind="fault cut")
 FAULTS |= named(ir.ActionDecl, "one_at_a_time", kind="crash stop lie partition heal")
 """Faults of nodes and links."""
 
-DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.ActionDecl, "interrupts needs_two_crashes")
+DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.ActionDecl, "interrupts")
 """Buffered fields, messages that wait for a sync, and crashes within a step."""
 
 LIVENESS = (

@@ -276,8 +276,6 @@ class Symbols:
     remembered: frozenset[str] = frozenset()
     # kinds of messages for which one lie at a time is enough: only handlers see them, and nothing else sends a lie
     only_handled: frozenset[str] = frozenset()
-    # whether nothing in the spec can tell which of two nodes took its step first
-    ignores_order: bool = False
     # kinds of messages that some role handles
     handled: frozenset[str] = frozenset()
     # whether some formula reads a bag or the queues

@@ -17,7 +17,6 @@ from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system.network_lines import enter_networks
-from quorate.language.elaborate.system.old_connections import ignores_order
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.elaborate.type_trees import check_storable, expanded, named_type, type_of
 from quorate.language.elaborate.type_unions import enter_union
@@ -346,7 +345,6 @@ class Declarations:
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.remembered = frozenset(tree.message.text for tree in trees if not tree.flying)
         symbols.only_handled = self._only_handled()
-        symbols.ignores_order = ignores_order(self.items)
         enter_networks(self.expressions, [*self._of(s.NetworkItem)], for_proofs=self.force_set)
 
     def _only_handled(self) -> frozenset[str]:

@@ -222,7 +222,6 @@ class ActionDecl(Declared, HasOrigin):
     A crash or stop within a step, such as `Acceptor.crash in Prepare`, has the parameters of this step, and its kind
     in `interrupts`. An `action` with a `message` sends one that has waited for a sync, which is its last parameter.
 
-    `needs_two_crashes` marks a step `break connections` that an instance with at most one crash can do without.
     `one_at_a_time` marks a lie in rounds or queues if only handlers use its kind, and those that share its queues.
     """
 
@@ -234,7 +233,6 @@ class ActionDecl(Declared, HasOrigin):
     ghost_updates: tuple[Statement, ...] = ()
     fairness: Fairness | None = None
     interrupts: str | None = None
-    needs_two_crashes: bool = False
     one_at_a_time: bool = False
 
     @property

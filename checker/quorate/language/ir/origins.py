@@ -43,12 +43,9 @@ class Origin(enum.Enum):
     # choices and names in a body
     DUPLICATED = enum.auto()  # whether a received message stays in transit
     KEEPS_CONNECTIONS = enum.auto()  # whether a crash leaves old connections
-    OLD_QUEUES = enum.auto()
     PARAMETER = enum.auto()  # of the step that an `IdleStep` describes
 
     # variables
-    OLD_CONNECTIONS = enum.auto()
-    UNSENT = enum.auto()  # the messages that wait for new connections
     ARRIVALS = enum.auto()  # negated by a handler that changes nothing else
     CHOSEN = enum.auto()  # the value of a name that a liveness clause binds
     TOGGLE = enum.auto()  # negated by the steps of a goal

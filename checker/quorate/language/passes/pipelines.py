@@ -23,7 +23,6 @@ from quorate.language.passes.fair_loss import with_arrivals, with_losses
 from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
 from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.passes.limits import with_limits
-from quorate.language.passes.one_crash import without_old_connections
 from quorate.language.passes.round_ends import with_round_ends
 from quorate.language.passes.views import without_unread_history
 
@@ -34,7 +33,7 @@ def for_instance(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = H
     """The spec with the properties and bounds of the instance, and without state that does not affect them."""
     return apply_passes(
         spec,
-        *_with(decl, select_claims, without_old_connections),
+        partial(select_claims, decl=decl),
         partial(without_unread_history, decl=decl, errors=errors),
         *_with(decl, with_waiting_lies, with_constraints, with_limits),
     )
@@ -80,14 +79,12 @@ def for_traces(spec: ir.Spec) -> ir.Spec:
     return apply_passes(spec, without_safety, without_liveness, partial(without_history, errors=HistoryErrors.OF_SENDS))
 
 
-def for_watching(spec: ir.Spec, decl: ir.InstanceDecl, expr: ir.Expr) -> ir.Spec:
+def for_watching(spec: ir.Spec, expr: ir.Expr) -> ir.Spec:
     """The spec that computes an expression along a run. It has no other ghost state, whose updates may be undefined."""
     read = Analysis(spec).reads(expr)
     asserting = partial(without_assertions, but=[p.name for p in spec.properties if p.asserted in read])
     needed = partial(without_history, constraints=(expr,), errors=HistoryErrors.OF_SENDS)
-    return apply_passes(
-        spec, asserting, without_safety, without_liveness, *_with(decl, without_old_connections), needed
-    )
+    return apply_passes(spec, asserting, without_safety, without_liveness, needed)
 
 
 def _with(decl: ir.InstanceDecl, *passes: Callable[..., ir.Spec]) -> list[Pass]:

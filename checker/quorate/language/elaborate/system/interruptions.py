@@ -12,7 +12,7 @@ from itertools import islice
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Role, Symbols
-from quorate.language.elaborate.system.old_connections import Need, OldConnections
+from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.ir import build
 from quorate.language.traverse import Body, renamed_body, statements
@@ -31,14 +31,14 @@ class Interruptions:
 
     def added_to(self, actions: Sequence[ir.ActionDecl]) -> list[ir.ActionDecl]:
         """The actions, followed by the crashes within those of the role."""
-        connections, found, most = OldConnections(self.symbols, self.role), list(actions), Need.NEVER
+        connections, found = OldConnections(self.symbols, self.role), list(actions)
         for step, start, fault, where, span in self._places(actions):
-            need = connections.need(step, self.reached(start), actions)
-            if need:
+            if connections.exist:
                 connections.check_restart(self.reached(fault.body))
-            found.append(self._interrupted(step, start, connections.kept_in(fault) if need else fault, where, span))
-            most = max(most, need)
-        return [*map(connections.after_break, found), connections.step(most)] if most else found
+            found.append(self._interrupted(step, start, connections.kept_in(fault), where, span))
+        if connections.exist and len(found) > len(actions):
+            return [*map(connections.after_break, found), connections.step()]
+        return found
 
     def _places(
         self, actions: Sequence[ir.ActionDecl]
