@@ -46,6 +46,7 @@ class Origin(enum.Enum):
     PARAMETER = enum.auto()  # of the step that an `IdleStep` describes
 
     # variables
+    UNSENT = enum.auto()  # the messages of a restart that wait for new connections
     ARRIVALS = enum.auto()  # negated by a handler that changes nothing else
     CHOSEN = enum.auto()  # the value of a name that a liveness clause binds
     TOGGLE = enum.auto()  # negated by the steps of a goal

@@ -63,6 +63,7 @@ def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
     """The spec without steps that lead to more than `most` messages.
 
     Counts messages that are in transit or wait for a sync, or messages sent if the network does not distinguish them.
+    Those of a restart count only after the old connections have broken, because the real restart comes after that.
     """
     counted = _counted_messages(spec)
     names = {v.name for v in counted}
@@ -71,7 +72,8 @@ def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
 
     def bounded(action: ir.ActionDecl) -> ir.ActionDecl:
         total = message_count(spec, action.span)
-        if total is None or not names & _adds(action.body, spec):
+        adds = action.origin is ir.Origin.BREAK_CONNECTIONS or names & _adds(action.body, spec)
+        if total is None or not adds:
             return action
         few = build.compare(total, "<=", _integer(most, action.span))
         bound = ir.Within(few, Limit("messages", most), action.span)
@@ -98,8 +100,8 @@ def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
             return spec.network_of(t.show(type_.item)).kind != "fifo"
         return isinstance(type_, t.Queue)
 
-    queued = (v for v in spec.variables if v.kind == "queued" and any(map(is_store, t.types_in(v.type))))
-    return [*filter(is_counted, spec.variables), *queued]
+    queued = (v for v in spec.variables if v.kind == "queued" and v.origin is not ir.Origin.UNSENT)
+    return [*filter(is_counted, spec.variables), *(v for v in queued if any(map(is_store, t.types_in(v.type))))]
 
 
 def message_count(spec: ir.Spec, span: Span) -> ir.Expr | None:
