@@ -149,9 +149,15 @@ role Node
 """
 
 
+MIXED = replaced(
+    EARLY, ("network fifo, breaking", "message Other to Node\nnetwork reordering\nnetwork fifo, breaking for Ack")
+)
+
+
+@pytest.mark.parametrize("text", [EARLY, MIXED], ids=["one network", "two networks"])
 @pytest.mark.parametrize("ordered", [True, False])
 @pytest.mark.parametrize(("heard", "answer"), [("13", Conforms.YES), ("123", Conforms.YES), ("132", Conforms.NO)])
-def test_a_message_before_a_sync_can_arrive_before_the_crash(heard, answer, ordered, tmp_path):
+def test_a_message_before_a_sync_can_arrive_before_the_crash(heard, answer, ordered, text, tmp_path):
     def acks(*numbers):
         return [{"id": f"m{n}", "type": "Ack", "to": "b", "fields": {"n": n}} for n in numbers]
 
@@ -167,5 +173,5 @@ def test_a_message_before_a_sync_can_arrive_before_the_crash(heard, answer, orde
     ]
     if not ordered:
         events[1:] = sorted(events[1:], key=lambda event: event["node"])
-    of = load_source(Source("early.spec", EARLY)).spec
+    of = load_source(Source("early.spec", text)).spec
     assert check(tmp_path, of, events).answer is answer

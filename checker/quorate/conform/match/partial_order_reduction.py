@@ -100,11 +100,11 @@ class Commuting:
             own.clear()
         message = message_parameter(action)
         named = message is None or (isinstance(message.type, ty.Message) and message.type.name not in self._unnamed)
-        if action.kind in ("action", "timeout", "on", "lie") and named:
+        if action.kind == "crash" or action.origin is ir.Origin.BREAK_CONNECTIONS:
+            own |= self._messages if self._breaks_known else _NONE
+        elif action.kind in ("action", "timeout", "on", "lie") and named:
             # Sending commutes with every step that does not read the messages, and no other node receives this message.
             own |= self._messages - looked_up(self._spec, self._analysis, action, message is not None)
-        elif action.kind == "crash" and self._breaks_known:
-            own |= self._messages
         return Footprint(
             frozenset(reads - own), frozenset(writes - own), frozenset(reads & own), frozenset(writes & own)
         )
