@@ -316,3 +316,37 @@ def test_a_key_whose_value_cannot_be_zero_is_written(tmp_path: Path) -> None:
     trace.write_text('{"action": "a", "set": {"m": {"p": 2}}}\n')
     with pytest.raises(SpecError, match="an omitted key has the value 0"):
         conform(spec, [str(trace)])
+
+
+REJOIN = """
+spec Rejoin
+message Pay from Shop to Bank
+message Hello from Shop to Bank
+network fifo, breaking
+single role Bank
+    on Pay
+        skip
+    on Hello
+        skip
+single role Shop
+    durable paid: Bool = false
+    action pay
+        require not paid
+        paid := true
+        send Pay to Bank
+        sync
+    on restart
+        send Hello to Bank
+instance one
+    crashes <= 1
+"""
+
+
+def test_a_crash_that_keeps_its_connections_lists_each_message_once(tmp_path):
+    (tmp_path / "rejoin.spec").write_text(REJOIN)
+    CliRunner().invoke(quorate, ["generate", str(tmp_path / "rejoin.spec"), "-o", str(tmp_path / "all.json")])
+    [suite] = json.loads((tmp_path / "all.json").read_text())["instances"]
+    steps = [step for each in suite["scenarios"] for step in each["steps"]]
+    kept = (s for s in steps if s["action"] == "break connections" or s.get("args", {}).get("keeps old connections"))
+    sent = {(step["action"], *(message["type"] for message in step["sent"])) for step in kept}
+    assert sent == {("crash in pay", "Pay"), ("break connections", "Hello")}

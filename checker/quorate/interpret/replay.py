@@ -182,7 +182,7 @@ class TraceWriter:
     def sent_by(self, before: State, taken: Taken) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds."""
         action = self.spec.actions[taken.action]
-        keeps = any(binder.origin is ir.Origin.KEEPS_CONNECTIONS and value for binder, value in taken.choices)
+        keeps = keeps_connections(taken)
         breaks = (action.kind == "crash" and not keeps) or action.origin is ir.Origin.BREAK_CONNECTIONS
         received = consumed(action, taken)
         if breaks and received is not None and self.spec.network_of(received[0]).breaking:
@@ -240,3 +240,8 @@ class TraceWriter:
         shown = to_value(self.domains, ty.Message(kind), message)
         assert isinstance(shown, RecordValue)
         return shown
+
+
+def keeps_connections(taken: Taken) -> bool:
+    """Whether the step is a crash that leaves old connections."""
+    return any(binder.origin is ir.Origin.KEEPS_CONNECTIONS and value for binder, value in taken.choices)

@@ -12,7 +12,7 @@ from quorate.conform.stepping.trace_values import InvalidValue, blank
 from quorate.interpret.display import element
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
-from quorate.interpret.replay import TraceWriter
+from quorate.interpret.replay import TraceWriter, keeps_connections
 from quorate.language import types as ty
 from quorate.scenarios.generation import Labels, Scenario, Scenarios, Suite
 
@@ -107,6 +107,9 @@ class _Writer:
             if kind is not None and self.spec.network_of(kind).kind == "set":
                 yield kind, message
         writer = TraceWriter(self.driver, before)
+        if keeps_connections(done.taken):  # its statements also put the old queues back, which sends nothing
+            yield from (m for m in writer.sent_by(before, done.taken) if self.spec.network_of(m[0]).kind != "set")
+            return
         for i, old, new in done.transit_changes:
             yield from writer.sent((*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None)
 
