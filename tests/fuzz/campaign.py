@@ -331,6 +331,7 @@ class Campaign:
 
     def _case(self, text: str) -> Case | None:
         """The spec, if it has no errors and an instance that can be explored."""
+        case = None
         try:
             case = Case(text)
             if case.sizes:
@@ -339,6 +340,8 @@ class Campaign:
         except SpecError as error:
             reason = f"the spec has the error {error.diagnostics[0].code}"
         except ValueError as error:
+            if case is not None:
+                return case  # it comes from a search, so a check reports it
             reason = str(error)
         return self.accounts.enter("all checks", [Skipped(reason)])
 

@@ -19,6 +19,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
+from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.peeks import peeked
@@ -87,8 +88,8 @@ def files_are_one(case: Case) -> Finding | None:
             second.append(f"replace {part}")
     base = Source("base.spec", "".join(first).replace("spec Random", "spec Base", 1))
     whole = load_source(Source("random.spec", "spec Random extends base\n" + "".join(second)), read=lambda _: base).spec
-    if whole != case.spec:
-        apart = [f.name for f in fields(whole) if getattr(whole, f.name) != getattr(case.spec, f.name)]
+    pairs = {f.name: (getattr(whole, f.name), getattr(case.spec, f.name)) for f in fields(whole) if f.compare}
+    if apart := [name for name, (two, one) in pairs.items() if canonical_form(two) != canonical_form(one)]:
         return Finding("files", ", ".join(apart), f"in two files, other than in one: {', '.join(apart)}")
     return None
 

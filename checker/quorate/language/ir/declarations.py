@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias, get_args
 from quorate.language.ir.expressions import Binder, Expr, Type
 from quorate.language.ir.origins import HasOrigin, Origin
 from quorate.language.ir.statements import Let, Pick, Require, Statement
-from quorate.source import Source, Span
+from quorate.source import POSITION, Source, Span
 from quorate.support.frozen import frozen
 
 
@@ -652,7 +652,7 @@ class Spec(Declared):
     """
 
     source: Source = field(compare=False, repr=False)
-    bases: tuple[Source, ...] = field(compare=False, repr=False)  # the specs that it extends, the nearest first
+    bases: tuple[Source, ...] = field(compare=False, repr=False, metadata=POSITION)  # extended, the nearest first
     sorts: tuple[SortDecl, ...]
     orders: tuple[OrderDecl, ...]
     quorums: tuple[QuorumDecl, ...]
