@@ -144,7 +144,7 @@ def test_compressed_states_with_cycles_and_growing_lists(stop_at_first: bool, tm
     expected = in_memory(question, options)
     assert expected.end is (End.FOUND if stop_at_first else End.COMPLETE) and expected.found
     assert plain(on_disk(question, tmp_path, options)) == expected
-    assert checkpoint(tmp_path).capacity > FIRST_CAPACITY and len(checkpoint(tmp_path).files[0].first) > 2 * 32
+    assert checkpoint(tmp_path).room > FIRST_CAPACITY and len(checkpoint(tmp_path).files[0].first) > 2 * 32
     assert plain(on_disk(question, tmp_path, options, resume=True)) == expected
 
 
