@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import assert_never
 
@@ -107,11 +108,14 @@ class _Writer:
             if kind is not None and self.spec.network_of(kind).kind == "set":
                 yield kind, message
         writer = TraceWriter(self.driver, before)
-        if keeps_connections(done.taken):  # its statements also put the old queues back, which sends nothing
-            yield from (m for m in writer.sent_by(before, done.taken) if self.spec.network_of(m[0]).kind != "set")
-            return
+        # A crash that keeps its connections puts the old queues back, and holds back what its restart adds to them.
+        left = Counter(writer.sent_by(before, done.taken)) if keeps_connections(done.taken) else None
         for i, old, new in done.transit_changes:
-            yield from writer.sent((*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None)
+            for each in writer.sent((*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None):
+                if left is None or left[each]:
+                    yield each
+                if left:
+                    left -= Counter([each])
 
     def _after(self, before: State, after: State, role: str | None, node: int | None) -> Json:
         """All fields of the node, and all other changes."""
