@@ -6,7 +6,9 @@ from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
+from quorate.engines import engine
 from quorate.explore.answer import End
+from quorate.explore.check import check
 from quorate.explore.interpreted import sample
 from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.explore.liveness.check import check_liveness
@@ -254,8 +256,9 @@ def test_a_wider_problem_that_lacks_runs_is_found(monkeypatch):
         return replace(wider, actions=tuple(action for action in wider.actions if not action.handles))
 
     monkeypatch.setattr(widening, "reload", without_handlers)
+    spec = spec_of(TOKEN.format(network="reordering", invariant="not first.inside"))
     with pytest.raises(EnginesDiffer, match="`Fine` is violated"):
-        reduced.explore(question(TOKEN.format(network="reordering", invariant="not first.inside")), OPTIONS)
+        check(spec, first(spec), OPTIONS, engine=engine("reduced"))
 
 
 def test_the_interpreter_gives_up_within_one_costly_property():
