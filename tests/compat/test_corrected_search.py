@@ -125,41 +125,6 @@ def test_a_property_that_was_reached_is_evaluated_again(tmp_path, monkeypatch):
     assert verdict("--disk", "states", "--resume", "--depth", "18")["properties"][-1]["kind"] == "undefined"
 
 
-RETRYING = """
-spec Retrying
-message Ping to Server
-network fair lossy, duplicating, reordering
-single role Server
-    on Ping
-        require false
-state at: Map[1..4, 0..9] = []
-initially
-    send Ping to Server
-action go(i in 1..4)
-    require at[i] < 9
-    at[i] := at[i] + 1
-action retry
-    require (sum i in 1..4: at[i]) == 7
-    send Ping to Server
-step NoRetry
-    not taken retry
-instance one
-"""
-
-
-def test_a_duplicate_that_did_not_count_as_taken_is_found(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr("os.fsync", lambda _: None)
-    monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 0)
-    Path("walkers.spec").write_text(RETRYING)
-    with monkeypatch.context() as earlier:
-        earlier.setattr(resuming, "MEANING", 4)
-        earlier.setattr("quorate.language.passes.fair_loss.is_fair_set", lambda _: False)
-        assert verdict("--disk", "states", "--memory", "1M", "--depth", "15")["assurance"] == "bounded"
-    found = verdict("--disk", "states", "--resume", "--depth", "18")
-    assert found["properties"][0]["status"] == "violated" and found["notes"][0].startswith("an earlier version")
-
-
 def test_a_search_that_had_its_old_connections_continues(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("os.fsync", lambda _: None)

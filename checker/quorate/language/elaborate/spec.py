@@ -167,7 +167,7 @@ class _Elaborator:
         self.proofs.enter()
         self.liveness.enter()
         claims: list[ir.Property | ir.Liveness] = [*self.properties.declared, *self.liveness.declared]
-        instances = elaborate_instances(self.file.items, self.expressions, claims, self._scope_of_step)
+        instances = elaborate_instances(self.file.items, self.expressions, claims, self._scope_of_constraint)
         # last, because these steps change the links that any formula uses, also a constraint
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))
@@ -187,6 +187,9 @@ class _Elaborator:
 
     def _scope_of_step(self) -> Scope:
         return Scope(old=True, taken=self.taken.formula)
+
+    def _scope_of_constraint(self) -> Scope:
+        return Scope(old=True, taken=replace(self.taken, sees_links=True).formula)
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
         symbols = self.symbols

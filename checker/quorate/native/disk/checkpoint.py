@@ -25,7 +25,7 @@ MEANING = 5
 """The version of what counts as a finding. Version 1 had no deadlock where a fault was enabled, did not check what a
 constraint cuts off, and did not evaluate a message that nothing reads. Version 2 had no deadlock at the
 last node of an order, or in rounds when all nodes had failed. Version 3 did not evaluate a property after it was found.
-In version 4, a duplicate on a fair-lossy link did not count for `taken`, and fewer crashes kept old connections.
+In version 4, fewer crashes kept old connections.
 
 Increase it with a correction of findings that a release could miss, and say in `resuming.is_corrected` which specs this
 affects. All states of such a search are then checked again."""

@@ -14,7 +14,6 @@ from quorate.explore.problem import Options, Problem
 from quorate.language import canonical, ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import reached
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program
@@ -133,12 +132,11 @@ def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> 
     retyped = was.source == now.source and was.program != now.program
     last_node = node_orders(instance.spec) & stepped_orders(instance.spec)
     passed = (goal for subject, goal in enumerate(problem.goals) if subject not in problem.stop_on)
-    duplicates = any(isinstance(part, ir.IdleStep) for part in reached(instance.spec, instance.spec.properties))
     corrections = {
         2: faults or bool(instance.decl.constraints) or retyped,
         3: problem.deadlock and (bool(last_node) or retyped),
         4: any(goal.is_partial(Analysis(instance.spec)) for goal in passed),
-        5: duplicates or _has_old_connections(problem),
+        5: _has_old_connections(problem),
     }
     return any(applies for meaning, applies in corrections.items() if was.meaning < meaning <= now.meaning)
 

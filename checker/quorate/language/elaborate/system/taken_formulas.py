@@ -43,11 +43,16 @@ class Draft:
 
 @frozen
 class TakenFormulas:
-    """Elaborates `taken` as a formula. `draft` is None during the first elaboration."""
+    """Elaborates `taken` as a formula. `draft` is None during the first elaboration.
+
+    `sees_links`: the formula also applies to fair runs, whose state has the messages in transit on fair-lossy links.
+    That is true of a constraint. A `step` property is only about the spec's own state.
+    """
 
     ex: Expressions
     steps: Steps
     draft: Draft | None
+    sees_links: bool = False
 
     def formula(self, tree: s.Taken, scope: Scope) -> ir.Expr:
         """The condition that the two states differ, and that one of the steps leads from one to the other."""
@@ -66,13 +71,15 @@ class TakenFormulas:
             self.ex.report.error("Q0435", message, tree.span, "describe the step with `old(…)`")
         for match in matches:
             assert match.action is not None
-            yield from self._of_action(spec, replace(actions[match.action], ghost_updates=()), match)
+            action = replace(actions[match.action], ghost_updates=())
+            for path in paths(spec, action):
+                if system_state(spec, path.writes):
+                    yield self._of_path(spec, path, match, changes(spec, path.writes, path.span))
+            if self.sees_links:
+                yield from self._idle_steps(spec, action, match)
 
-    def _of_action(self, spec: ir.Spec, action: ir.ActionDecl, match: ir.StepMatch) -> Iterator[ir.Expr]:
-        """The cases in which a step changes a variable, and those in which it only uses a fair-lossy link."""
-        for path in paths(spec, action):
-            if system_state(spec, path.writes):
-                yield self._of_path(spec, path, match, changes(spec, path.writes, path.span))
+    def _idle_steps(self, spec: ir.Spec, action: ir.ActionDecl, match: ir.StepMatch) -> Iterator[ir.Expr]:
+        """The cases in which a step only uses a fair-lossy link."""
         marked, flagged = with_link_flag(spec, action)
         for path in paths(marked, flagged):
             if USES_LINK in path.writes:
