@@ -1,7 +1,8 @@
-# A step that sends to nobody changes nothing, also on fair-lossy links.
+# A step that sends to nobody changes nothing, also on fair-lossy links. So a constraint does not cut it.
 #
 # command: check
 # status Silent: holds
+# status Heard: violated
 # command: prove
 # status Silent: holds
 
@@ -11,10 +12,14 @@ message Ping from Node to Node
 network fair lossy, duplicating, reordering
 role Node
     action shout
+        fair
         send Ping to each n in Node where false
     on Ping
         skip
 step Silent
     not taken Node.shout
+liveness Heard
+    eventually sent Ping
 instance two
     Node = 2
+    constraint not taken Node.shout

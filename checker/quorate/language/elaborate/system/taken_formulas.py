@@ -84,7 +84,7 @@ class TakenFormulas:
         for path in paths(marked, flagged):
             if USES_LINK in path.writes:
                 path = replace(path, parameters=tuple(replace(p, origin=ir.Origin.PARAMETER) for p in path.parameters))
-                case = self._of_path(marked, path, match, None)
+                case = bottom_up(self._of_path(marked, path, match, None), _before_any_use)
                 yield ir.IdleStep((case,), action.qualified, type=t.Bool(), span=case.span)
 
     def _of_path(self, spec: ir.Spec, path: Path, match: ir.StepMatch, change: ir.Expr | None) -> ir.Expr:
@@ -95,7 +95,7 @@ class TakenFormulas:
         rest = [build.compare(now, "==", build.old(values[now.name])) for now in state if now.name in path.writes]
         rest += filter(None, (match.where, match.condition))
         if change is None:
-            rest.insert(0, build.old(bottom_up(values[USES_LINK], _before_any_use)))
+            rest.insert(0, build.old(values[USES_LINK]))
         for line in reversed(step.body):
             if isinstance(line, ir.Require):
                 rest.insert(0, build.old(line.condition))
