@@ -109,7 +109,8 @@ def refusal(stored: Manifest, now: SearchIdentity, program: Program, depth: int 
     if program.capacity < stored.room:
         return ()
     if program.capacity > stored.room or was.layout not in ("", now.layout):
-        if (was.engine, was.version) == (now.engine, now.version):  # the layout also has the constraints
+        # The layout also has the constraints, so it can differ for the same program.
+        if may_be_edited(was, now) or (was.engine, was.version) == (now.engine, now.version):
             return (CHANGED,)
         return f"Quorate {was.version} packed its states in another way", "use the Quorate that started it"
     return () if len(stored.files[0].first) == 16 * program.layout.state_words else (CHANGED,)
