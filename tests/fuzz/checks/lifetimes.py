@@ -24,7 +24,7 @@ from tests.fuzz.case import Case, Finding
 from tests.fuzz.checks.reduction import question
 
 MOST_STATES = 300
-MESSAGE, NODE = -1, -2
+MESSAGE, NODE = ir.new_uid(), ir.new_uid()
 
 
 class _Tests:
