@@ -1,7 +1,7 @@
 # The consistent register is not available: a read at a node that is cut off never ends, if the
 # partition does not heal. The available variant answers every read.
 #
-# This is availability as Gilbert and Lynch (2002) define it: a working node leaves no client waiting forever.
+# This is availability (Gilbert and Lynch, 2002): a working node leaves no client waiting forever.
 
 spec CapLiveness extends cap
 

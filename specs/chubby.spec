@@ -47,8 +47,8 @@ role Client
     define in_jeopardy = lease_end <= clock
     define has_lock = sequencer != none and not over and not in_jeopardy
 
-    # The client counts its lease from the moment when it sends the KeepAlive, not from the reply. So
-    # a slow message shortens the lease for the client, and never extends it.
+    # The client counts its lease from the moment when it sends the KeepAlive, not from the reply.
+    # So a slow message shortens the lease for the client, and never extends it.
     action keep_alive
         require not over
         send KeepAlive(clock)
@@ -128,7 +128,7 @@ action grant(m in sent Acquire)
 
 state stored: Generation = zero         # the generation number of the last write
 
-# With `checked`, a write is refused once a write of a later generation has been stored (section 2.4).
+# With `checked`, a stored write blocks those of earlier generations (section 2.4).
 action store(m in sent Write)
     require not checked or stored <= m.generation
     stored := m.generation

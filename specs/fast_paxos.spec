@@ -15,8 +15,8 @@ sort   Acceptor
 quorum Classic of Acceptor meets Classic, Fast
 quorum Fast of Acceptor meets Classic, Fast
 
-# Within a classic quorum, two values must not both look chosen in one fast ballot. So two fast quorums must
-# overlap inside it. Of four acceptors, any three are enough for both kinds of quorum.
+# Two values must not both look chosen in a fast ballot, so two fast quorums must overlap inside
+# each classic quorum. Of four acceptors, any three are enough for both kinds.
 assume FastQuorumsMeetWithinClassic
     forall q in Classic, r, s in Fast: exists a in q: a in r and a in s
 

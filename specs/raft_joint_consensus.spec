@@ -24,11 +24,11 @@ role Server
 
     replace define command(v in Value) = Entry(term, v, none, none)
 
-    # A leader outside the new members stays through the joint phase, until the second entry is committed.
+    # A leader outside the new members stays until the second entry is committed.
     replace define removed = self not in members and leaving == none
 
-    # The first entry of a change starts the joint phase. `new` may be any set that is not empty, and
-    # the present members become `leaving`.
+    # The first entry of a change starts the joint phase. `new` may be any set that is not empty,
+    # and the present members become `leaving`.
     replace action change_membership(new in Set[Server])
         require mode == leader
         require last_change(last) <= commit and leaving == none     # no change is in progress

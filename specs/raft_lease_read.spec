@@ -71,8 +71,8 @@ role Server
         votes := {self}
         send RequestVote(term, version)
 
-    # Leases depend on `timed_out`: until then the request has no effect, not even on `term`, because
-    # the last leader may still be answering reads (section 4.2.3).
+    # Leases depend on `timed_out`: until then the request has no effect, not even on `term`,
+    # because the last leader may still be answering reads (section 4.2.3).
     on RequestVote(m)
         require timed_out
         require m.from != self and m.term >= term
@@ -85,7 +85,7 @@ role Server
         require m.term == term and mode == candidate
         votes := votes union {m.from}
 
-    # The new version represents the empty entry that a new leader must commit before reads (section 6.4).
+    # The new version is the empty entry that a new leader must commit before reads (section 6.4).
     action become_leader(q in Majority)
         require mode == candidate and q subset votes
         mode := leader

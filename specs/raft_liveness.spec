@@ -1,8 +1,8 @@
 # Raft commits every entry of a leader, and all servers learn this, unless another term begins.
 #
-# Ongaro and Ousterhout (2014), section 5.6: heartbeats must arrive well within an election timeout, so
-# that a leader keeps its followers from starting elections. election_liveness.spec shows that a
-# leader is elected. Entries of earlier terms are committed with the first one of its own (5.4.2).
+# Ongaro and Ousterhout (2014), section 5.6: heartbeats must arrive well within an election timeout,
+# or followers start elections. election_liveness.spec shows that a leader is elected. Entries of
+# earlier terms are committed with the first one of its own (5.4.2).
 
 spec RaftLiveness extends raft without proof
 

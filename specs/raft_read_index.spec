@@ -30,8 +30,8 @@ role Server
         confirmed := {}
         answer := none
 
-    # Steps 1 to 3 of section 6.4. A new leader's `commit` may lag behind what earlier leaders committed,
-    # so reads are disabled until it points at an entry of this term. The read is fixed to that index.
+    # Steps 1 to 3 of section 6.4. A new leader's `commit` may lag behind that of earlier leaders,
+    # so reads wait until it points at an entry of this term. The read is fixed to that index.
     # A fresh `round` keeps answers to earlier heartbeats from counting for this read.
     action begin_read
         require mode == leader and read_index == none
@@ -51,10 +51,10 @@ role Server
         require m.term == term and m.round == round
         confirmed := confirmed union {m.from}
 
-    # The rest of step 3, and steps 4 and 5. A majority was still in this term after the read began, so
-    # no later leader had been elected by then, and `read_index` covers every write that had finished.
-    # Applying entries is not a step here, so the leader does not wait for its state machine. `answer`
-    # records the index at which the read is served.
+    # The rest of step 3, and steps 4 and 5. A majority was still in this term after the read began,
+    # so no later leader had been elected by then, and `read_index` covers every write that had
+    # finished. Applying entries is not a step here, so the leader does not wait for its state
+    # machine. `answer` records the index at which the read is served.
     action answer_read(q in Majority)
         require read_index != none and q subset confirmed
         answer := read_index

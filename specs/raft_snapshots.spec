@@ -30,7 +30,7 @@ role Server
     define value_at(i in Index) = if i <= saved then state[i] else log[i].value
     define keeps(i in Index, e in Entry) = if i <= saved then state[i] == e.value else log[i] == e
 
-    # Any server may compact its log at any time, but only up to `known`: later entries may still change.
+    # A server may compact its log at any time, but only up to `known`: later entries may change.
     action take_snapshot(i in Index)
         require saved < i <= known
         state := [j in Index -> if j <= i then value_at(j) else none]
@@ -45,8 +45,8 @@ role Server
         let entries = [i in Index -> if before[s] < i <= to_index then log[i] else none]
         send AppendEntries(term, before[s], term_at(before[s]), entries, to_index, commit) to s
 
-    # The entries that s needs next are no longer in `log`, so AppendEntries cannot help it. The leader
-    # sends the snapshot that replaced them.
+    # The entries that s needs next are no longer in `log`, so AppendEntries cannot help it. The
+    # leader sends the snapshot that replaced them.
     action send_snapshot(s in Server)
         require mode == leader and s != self
         require before[s] < saved
