@@ -132,7 +132,7 @@ class _FileSearch:
     def result(self) -> ProofRepair:
         cached = self.request.solver["cache"]
         if cached and (stored := self.store.get(self.repair_key)) is not None:
-            self.console.note("nothing has changed since this repair was found and proved", "soft")
+            self.console.note("this repair was already found and proved for the same inputs", "soft")
             return decode(ProofRepair, json.loads(stored))
         found = self._search()
         if cached and found.repaired is not None and not found.repaired.cut:

@@ -52,7 +52,7 @@ def or_unchanged(constraint: ir.Expr, spec: ir.Spec, assigned: Collection[str] |
 
 
 def _for_action(constraint: ir.Expr, action: ir.ActionDecl) -> ir.Expr:
-    """The constraint for the steps of one action. Equal states do not show which `IdleStep` a step is, but it knows."""
+    """The constraint for the steps of one action, in which the `IdleStep` of every other action is false."""
 
     def own(part: ir.Expr) -> ir.Expr:
         if not isinstance(part, ir.IdleStep):

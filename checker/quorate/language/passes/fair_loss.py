@@ -232,9 +232,8 @@ class _InTransit:
 
     def _action(self, action: ir.ActionDecl, *, at_times: bool) -> ir.ActionDecl:
         is_fair = any(found[0].variable.message == action.message for found in self.links.values())
-        body = map_body(
-            (repeatable(action) if is_fair else action).body, self._statement
-        )  # a lost lie can be sent again
+        # A lost lie can be sent again.
+        body = map_body((repeatable(action) if is_fair else action).body, self._statement)
         if not action.handles or not is_fair:
             return replace(action, body=body)
         node, message = action.parameters
