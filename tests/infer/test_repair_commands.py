@@ -84,7 +84,7 @@ def test_lemmas_are_printed_and_then_written_without_a_second_search(shell: Shel
 
     assert shell("prove", "--repair", "--write", "--json") == 0
     (repair,) = shell.document["repairs"]
-    assert repair["written"] and "nothing has changed" in shell.err
+    assert repair["written"] and "already found and proved" in shell.err
     assert shell.path.read_bytes() == before.replace(b"instance", f"{printed}\ninstance".replace("\n", "\r\n").encode())
     assert shell("infer") == 0 and "nothing to add" in shell.out
 
