@@ -95,8 +95,7 @@ def _proof(
     clock = Stopwatch()
     known = inheritance(spec, options, progress)
     with options.profile.phase("obligations"):
-        obligations = planned(spec, known.proved, options.only)
-    obligations = without_ends(obligations, {order.name for order in spec.orders if options.endless})
+        obligations = planned(spec, known.proved, options.only, endless=options.endless)
     cache = hints or HintCache(directory() if options.cache else None)
     if options.only:
         return _part(obligations, options, cache, progress, clock), Accepted()
@@ -182,17 +181,20 @@ def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], N
     return accepted
 
 
-def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequence[str] = ()) -> ProofPlan:
+def planned(
+    spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequence[str] = (), *, endless: bool = False
+) -> ProofPlan:
     """All obligations of a spec, without the parts that have an unsupported construct. For `inherited`, see `plan`.
 
     With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
-    left to prove.
+    left to prove. `endless`: no order is known to have a last element.
     """
     spec = for_proof(spec)
     refusals: list[Refusal] = []
     while True:
         try:
-            found = with_counting(with_liveness(plan(spec, inherited, refusals, partial(may_select, only))))
+            found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only)))
+            found = with_counting(without_ends(found, {order.name for order in spec.orders if endless}))
             break
         except UntranslatablePart as error:
             if error.refusal in refusals:

@@ -2,20 +2,20 @@
 
 For finite sets, `size(A) - size(B) == size(A minus B) - size(B minus A)`. So if A has at most i elements that B lacks,
 and B has at least j that A lacks, then `size(A) + j <= size(B) + i`. A query gets this for i and j up to 1, and for
-each pair of its sets, the empty set and the whole sort. Sets of other elements than those of a `finite_sort` get none.
+each pair of its sets, the empty set and the whole sort. Only sets of a sort or an enum get them.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import lru_cache
 from itertools import permutations, product
 
+from quorate.language import types as ty
 from quorate.prove.counting.first_order import has_count
-from quorate.prove.counting.regions import finite_sort, size_of
+from quorate.prove.counting.regions import size_of
+from quorate.prove.counting.sums import totals
 from quorate.prove.counting.thresholds import parameters, unknown_size
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.symbols import LogicVariable, Sort, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.support.frozen import frozen
@@ -32,17 +32,11 @@ def as_integers(formula: Term) -> Term:
 
 def counted(formulas: Iterable[Term]) -> list[Term]:
     """The first different counts of finite sets in the formulas."""
-    return list({unknown_size(x).symbol: x for f in formulas for x in _counts(f)}.values())[:_MOST_SETS]
-
-
-@lru_cache(maxsize=256)
-def _counts(formula: Term) -> tuple[Term, ...]:
-    whole = with_axioms(formula)
-    return tuple(filter(_is_finite, t.subterms(whole))) if has_count(whole) else ()
+    return [*filter(_is_finite, totals(formulas))][:_MOST_SETS]
 
 
 def _is_finite(x: Term) -> bool:
-    return x.op == "count" and finite_sort(x.bound) is not None
+    return x.op == "count" and len(x.bound) == 1 and isinstance(x.bound[0].sort, ty.Sort | ty.Enum)
 
 
 @frozen

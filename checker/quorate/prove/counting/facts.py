@@ -18,7 +18,7 @@ from quorate.prove.counting.linear import ONE, added
 from quorate.prove.counting.regions import atoms, binding_parts, element, finite_sort, member
 from quorate.prove.counting.thresholds import Threshold, unknown_size
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import LogicVariable, Sort
+from quorate.prove.logic.symbols import LogicVariable, Sort, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.support.frozen import frozen
 
@@ -58,7 +58,7 @@ def _quorums(thresholds: Sequence[Threshold]) -> dict[Term, Threshold]:
     return {t.var(LogicVariable("v", i), threshold.family): threshold for i, threshold in enumerate(thresholds)}
 
 
-def premises(assumptions: Iterable[Term], counted: Iterable[Term]) -> list[Term]:
+def premises(assumptions: Iterable[Term], counted: Iterable[Term], vocabulary: Vocabulary) -> list[Term]:
     """The parts of the assumptions about integers and about the sizes of constant sets.
 
     `forall` and `exists` are read as sizes if they only mention sets that are `counted`.
@@ -68,7 +68,7 @@ def premises(assumptions: Iterable[Term], counted: Iterable[Term]) -> list[Term]
     for f in (part for whole in assumptions for part in (whole.args if whole.op == "and" else (whole,))):
         claim = _with_sizes(f)
         parts = list(binding_parts(claim))
-        if not f.free and all(x.op == "count" and finite_sort(x.bound) for x in parts):
+        if not f.free and all(x.op == "count" and finite_sort(x.bound, vocabulary) for x in parts):
             sets = _atoms([*parts, *(x for other in found for x in binding_parts(other))])
             if _atoms(parts) <= known and max(Counter(s for s, _ in sets).values(), default=0) <= _MOST_CONSTANT_SETS:
                 found.append(claim)

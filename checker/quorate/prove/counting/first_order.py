@@ -12,7 +12,7 @@ from dataclasses import replace
 from itertools import accumulate, combinations, count
 
 from quorate.prove.counting.linear import ONE, Sum, as_term, combined, linear, literal, operands, replaced, surplus
-from quorate.prove.counting.regions import binding_parts, finite_sort, member, size_of
+from quorate.prove.counting.regions import binding_parts, finite_sort, is_finite, member, projected, size_of
 from quorate.prove.counting.thresholds import MOST_SETS, Levels, Threshold, is_inside, levels, unknown_size
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Sort, Stored, Uninterpreted, Vocabulary
@@ -21,9 +21,10 @@ from quorate.support.frozen import frozen
 
 MOST_WITNESSES = 5
 
-_NOT_COMPARED = "support `size` only in comparisons of sums, such as `free + size(used) == N`"
-_NOT_ALIKE = f"can compare only the sizes of at most {MOST_SETS} sets of one type without optional fields"
-_NOT_FINITE = f"can compare a size only with a literal below {MOST_WITNESSES}, unless the elements are of a `sort`"
+_NOT_FINITE = (
+    "cannot count or sum over quorums, or over an order that has no end in a proof of liveness, "
+    f"except to compare a size with a literal below {MOST_WITNESSES}"
+)
 
 
 def first_order(formula: Term, vocabulary: Vocabulary, generous: bool = False) -> Term:
@@ -32,10 +33,11 @@ def first_order(formula: Term, vocabulary: Vocabulary, generous: bool = False) -
 
 
 def has_count(f: Term) -> bool:
+    """Whether the term has a count or a sum."""
     todo, seen = [f], {f}
     while todo:
         x = todo.pop()
-        if x.op == "count":
+        if x.op in t.TOTALS:
             return True
         new = [a for a in x.args if a.quantified and a not in seen]
         seen.update(new)
@@ -68,8 +70,8 @@ class SizeRemover:
     """Translates formulas, and collects their thresholds.
 
     A denied comparison also says that the complements contain a quorum of the opposite threshold. Below a universal
-    quantifier this creates many quorums, so it is stated there only if `generous` is set. A size that cannot be
-    translated becomes an unknown integer, and `obstacle` says why if no encoding supports it.
+    quantifier this creates many quorums, so it is stated there only if `generous` is set. A sum, or a size that cannot be
+    translated, becomes an unknown integer, and `obstacle` says why if no encoding supports it.
     """
 
     def __init__(self, vocabulary: Vocabulary, generous: bool) -> None:
@@ -102,18 +104,21 @@ class SizeRemover:
                 place = place.below(f.bound, place.sign != (1 if f.op == "exists" else -1))
             case "le" | "eq" if any(x.op == "count" or x.op == "ite" for a in f.args for x in operands(a)):
                 return self.comparison(f, place)
-            case "count":
-                return self.unknown(f, _NOT_COMPARED)
+            case "count" | "sum":
+                return self.unknown(f)
             case _:
                 place = place.signed(0)
         return t.rebuild(f, tuple(self.walk(a, place) for a in f.args))
 
-    def unknown(self, size: Term, obstacle: str) -> Term:
-        if size.op == "count" and self.is_constant(size) and finite_sort(size.bound):
+    def unknown(self, size: Term) -> Term:
+        if self.counts_a_sort(size) and self.is_constant(size):
             self.constant_sets[t.renamed(size)] = self.sorts[size.bound[0].sort] = None
-        else:
-            self.obstacle = self.obstacle or obstacle
+        elif not self.counts_a_sort(size) and not is_finite(size, self.vocabulary):
+            self.obstacle = _NOT_FINITE
         return unknown_size(size)
+
+    def counts_a_sort(self, x: Term) -> bool:
+        return x.op == "count" and finite_sort(x.bound, self.vocabulary) is not None
 
     def is_constant(self, x: Term) -> bool:
         """Whether the term has the same value in all states."""
@@ -139,12 +144,14 @@ class SizeRemover:
         total = self.canonical(surplus(a, b))
         sizes = [x for x in total if x.op == "count"]
         varying = [x for x in sizes if not self.is_constant(x)]
-        found = self.exactly(total, self.weighed(sizes, varying), place, hidden=bool(varying)) if sizes else ""
-        if isinstance(found, Term) and (varying or not finite_sort(sizes[0].bound)):
+        found = self.exactly(total, self.weighed(sizes, varying), place, hidden=bool(varying)) if sizes else None
+        if found is not None and (varying or not self.counts_a_sort(sizes[0])):
             return found
-        known = [(self.unknown(x, str(found)) if x in sizes else self.walk(x, place), k) for x, k in total.items()]
-        by_arithmetic = t.le(t.integer(0), as_term(known))
-        return place.either(found, by_arithmetic) if isinstance(found, Term) else by_arithmetic
+        for x in (x for x in (*operands(a), *operands(b)) if x.op == "count"):
+            if (fewer := projected(x, self.vocabulary)) is not x:
+                return self.walk(t.le(replaced(a, x, fewer), replaced(b, x, fewer)), place)
+        by_arithmetic = t.le(t.integer(0), as_term((self.walk(x, place), k) for x, k in total.items()))
+        return by_arithmetic if found is None else place.either(found, by_arithmetic)
 
     def canonical(self, total: Sum) -> Sum:
         """The sum with one form for the size of a constant set and of its complement, and literals for enums."""
@@ -155,7 +162,7 @@ class SizeRemover:
                 return self.whole(x.name.sort)
             if x.op != "count" or not self.is_constant(x):
                 return linear(x)
-            if (sort := finite_sort(x.bound)) and x.args[0].op in ("not", "true"):
+            if (sort := finite_sort(x.bound, self.vocabulary)) and x.args[0].op in ("not", "true"):
                 return combined((1, self.whole(sort)), (-1, form(t.count(x.bound, t.not_(x.args[0])))))
             return {firsts.setdefault(t.renamed(x), x): 1}
 
@@ -173,17 +180,17 @@ class SizeRemover:
 
         return [x for x in sizes if x in varying or not varying or any(contains(x, y) for y in varying)]
 
-    def exactly(self, total: Sum, sizes: Sequence[Term], place: _Place, hidden: bool) -> Term | str:
-        """The formula stating that the total is at least zero, or the obstacle. `hidden`: it may use quorums."""
+    def exactly(self, total: Sum, sizes: Sequence[Term], place: _Place, hidden: bool) -> Term | None:
+        """The formula stating that the total is at least zero, if there is one. `hidden`: it may use quorums."""
         if len(sizes) > MOST_SETS or len({_sorts(x) for x in sizes}) > 1:
-            return _NOT_ALIKE
+            return None
         bound = {x: -factor for x, factor in total.items() if x not in sizes}
-        if not all(map(self.is_constant, bound)):  # only `differences` has facts about such a comparison
-            return "" if finite_sort(sizes[0].bound) else _NOT_FINITE
+        if not all(map(self.is_constant, bound)):  # only `differences` and `sums` have facts about such a comparison
+            return None
         variables = tuple(self.fresh(v.sort) for v in sizes[0].bound)
         whole = self.whole(variables[0].sort) if len(variables) == 1 else {t.count(variables, t.TRUE): 1}
         claim = levels(combined(*((total[x], {member(x, *variables): 1}) for x in sizes)), bound, whole)
-        sort = finite_sort(variables)
+        sort = finite_sort(variables, self.vocabulary)
         if sort:
             self.sorts[sort] = None
         inner = place.signed(0).below(variables, True)
@@ -194,10 +201,8 @@ class SizeRemover:
             needed, smaller = min(few, key=lambda each: each[0])
             found = self.witnessed(smaller, needed, variables)
             return found if smaller is claim else t.not_(found)
-        if not sort or not hidden:
-            return _NOT_FINITE
-        if not all(x.op == "count" and finite_sort(x.bound) for y in claim.bound for x in binding_parts(y)):
-            return _NOT_COMPARED
+        if not sort or not hidden or not all(self.counts_a_sort(x) for y in claim.bound for x in binding_parts(y)):
+            return None
         if not claim.sets:
             return self.walk(t.le(as_term(claim.bound.items()), t.integer(0)), place)
         if (sum(total[x] for x in sizes), claim.bound.get(ONE, 0)) > (0, opposite.bound.get(ONE, 0)):
@@ -215,7 +220,7 @@ class SizeRemover:
         threshold = Threshold.of(element.sort, claim)
         self.thresholds[threshold] = None
         for x in (x for summand in claim.bound for x in binding_parts(summand)):
-            self.unknown(x, _NOT_COMPARED)
+            self.unknown(x)
         quorum = self.fresh(threshold.family)
         inside = t.and_(*map(t.implies, threshold.sets(quorum, element), claim.sets))
         return t.exists((quorum,), t.and_(threshold.passes(quorum), t.forall((element,), inside)))

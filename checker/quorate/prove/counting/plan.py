@@ -17,6 +17,7 @@ from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.counting.wording import fact_text
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
+from quorate.prove.logic.evaluate import counted_type
 from quorate.prove.logic.symbols import Vocabulary, show_sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic
@@ -43,7 +44,7 @@ def with_counting(plan: ProofPlan) -> ProofPlan:
     if span is None:
         return plan
     sizes = _survey(plan)
-    known = premises((f.formula for f in plan.axioms if not f.source), sizes.constant_sets)
+    known = premises((f.formula for f in plan.axioms if not f.source), sizes.constant_sets, plan.vocabulary)
 
     def goal(fact: CountingFact) -> Term:
         return arithmetic(t.implies(t.and_(*known), fact.in_sizes), plan.vocabulary)
@@ -73,9 +74,11 @@ def counting_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterator[s
     names = {name for r in results for name in r.used}
     facts = [o.name for o in plan.obligations if o.kind == "counting" and _name(o.clause) in names]
     yield from (f"by counting: {text}" for text in facts)
-    parts = everything(plan.spec)
-    items = {part.operand.type for part in parts if isinstance(part, ir.Size)}
-    items = {inner for each in items for inner in ty.types_in(each, plan.spec)}
+    items = {
+        inner
+        for each in filter(None, map(counted_type, everything(plan.spec)))
+        for inner in ty.types_in(each, plan.spec)
+    }
     items |= {q.of for q in plan.spec.quorums if ty.Quorum(q.name) in items}
     if sorts := sorted(show_sort(each) for each in items if isinstance(each, ty.Sort)):
         yield f"the proof counts the elements of {', '.join(sorts)}, so it covers only finitely many of them"
@@ -86,7 +89,7 @@ def _name(number: int) -> str:
 
 
 def _first_size(within: object) -> Span | None:
-    return next((part.span for part in everything(within) if isinstance(part, ir.Size)), None)
+    return next((part.span for part in everything(within) if isinstance(part, ir.Node) and counted_type(part)), None)
 
 
 def _survey(plan: ProofPlan) -> SizeRemover:

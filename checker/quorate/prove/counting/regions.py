@@ -9,7 +9,7 @@ from operator import and_, or_
 from quorate.language import types as ty
 from quorate.prove.counting.linear import ONE, added
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Counting, LogicVariable, Sort, Vocabulary
+from quorate.prove.logic.symbols import Counting, Element, LogicVariable, Sort, Vocabulary
 from quorate.prove.logic.terms import Term
 
 _MOST_ATOMS = 10  # of a claim; each doubles the number of its unknowns
@@ -55,9 +55,33 @@ def size_of(sort: Sort, vocabulary: Vocabulary) -> Term:
     return t.integer(vocabulary.enums[sort]) if sort in vocabulary.enums else t.built_in("size", sort)
 
 
-def finite_sort(variables: Sequence[Term]) -> Sort | None:
-    """The sort of the only variable, if proofs may take it to be finite. Orders may be endless."""
-    return variables[0].sort if len(variables) == 1 and isinstance(variables[0].sort, ty.Sort | ty.Enum) else None
+def finite_sort(variables: Sequence[Term], vocabulary: Vocabulary) -> Sort | None:
+    """The sort of the only variable, if proofs may take it to be finite."""
+    sort = variables[0].sort if len(variables) == 1 else None
+    return sort if isinstance(sort, ty.Sort | ty.Enum | ty.Order) and sort not in vocabulary.endless else None
+
+
+def is_finite(total: Term, vocabulary: Vocabulary) -> bool:
+    """Whether a sum or count, and each one inside it, has only finitely many terms other than 0.
+
+    No name of a spec ranges over all integers. So a set of them is finite, unless it is made from an endless order.
+    """
+    parts = [x for x in t.subterms(total) if x.bound]
+    ends = vocabulary.endless.isdisjoint(v.sort for x in parts for v in x.bound)
+    variables = (v for x in parts if x.op in t.TOTALS for v in x.bound)
+    return all(ends if v.sort == t.INT else finite_sort([v], vocabulary) for v in variables)
+
+
+def projected(count: Term, vocabulary: Vocabulary) -> Term:
+    """An equal count without the variables that an equation fixes, or that can have only one value."""
+    body = count.args[0]
+    equations = (x.args for x in (body.args if body.op == "and" else (body,)) if x.op == "eq")
+    fixed = [(v, t.app(Element(0, v.sort), (), v.sort)) for v in count.bound if vocabulary.enums.get(v.sort) == 1]
+    for v, value in (*fixed, *(pair for a, b in equations for pair in ((a, b), (b, a)))):
+        if v in count.bound and len(count.bound) > 1 and v.name not in value.free and not value.quantified:
+            fewer = t.count(tuple(x for x in count.bound if x != v), t.substitute(body, {v.name: value}))
+            return projected(fewer, vocabulary) if fewer.bound else fewer
+    return count
 
 
 def member(count: Term, *variables: Term) -> Term:

@@ -10,7 +10,7 @@ from collections.abc import Set as AbstractSet
 
 from quorate.language import types as ty
 from quorate.prove.counting.first_order import SizeRemover
-from quorate.prove.liveness.orders import needing_an_end
+from quorate.prove.liveness.orders import needing_an_end, without_ends
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
 from quorate.prove.planning.assumptions import Assumption
@@ -49,12 +49,12 @@ def unknown_counts(plan: ProofPlan, endless: AbstractSet[str]) -> Iterator[str]:
     """The reasons why a structure would say nothing: a solver gets an unknown integer for the size of a set."""
     for fact in (*plan.axioms, *plan.initial, *plan.ranges) if endless else ():
         whole = with_axioms(fact.formula)
-        counted = {v.sort for x in t.subterms(whole) if x.op == "count" for v in x.bound}
+        counted = {v.sort for x in t.subterms(whole) if x.op in t.TOTALS for v in x.bound}
         if orders := [name for name in endless if ty.Order(name) in counted]:
-            sizes = SizeRemover(plan.vocabulary, generous=False)
+            sizes = SizeRemover(without_ends(plan, endless).vocabulary, generous=False)
             sizes.without_sizes(whole)
             if sizes.obstacle:
-                yield f"a `size` in `{fact.name}` may give {min(orders)} an end; proofs {sizes.obstacle}"
+                yield f"a `size` or `sum` in `{fact.name}` may give {min(orders)} an end; proofs {sizes.obstacle}"
 
 
 def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:

@@ -5,7 +5,7 @@ for the invariants, must be true in the states of these runs. Apart from the spe
 
 * the axioms of a total order, of `zero`, `.next` and `.prev`, and induction. The natural numbers satisfy them.
 * a limit for an order that is encoded as integers. `Vocabulary.endless` makes this limit optional.
-* counting facts. They are about sorts, never about orders. The size of a set of terms becomes a formula about a few
+* facts about sizes and sums, but never over an endless order. The size of a set of terms becomes a formula about a few
   elements, and `size(Term)` any positive number. `missing_sizes` ensures that no run depends on this number.
 * the axiom that a set with an element has a least and a greatest one. Only `max` of infinitely many keys lacks this.
   Keys that are integers are finitely many, because variables and maps hold only integers of ranges.
@@ -25,6 +25,7 @@ from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
 from quorate.language.traverse import everything, reached, subterms
 from quorate.prove.liveness.finiteness import Finiteness
+from quorate.prove.logic.evaluate import counted_type
 from quorate.prove.planning.obligations import ProofPlan
 
 
@@ -97,7 +98,7 @@ def _needing_an_end(finiteness: Finiteness) -> Iterator[tuple[str, str]]:
 
 def _needs_an_end(abstract: Finiteness) -> bool:
     """Whether a proof of an abstract spec may need an end. It can count a sort that stands for an endless order."""
-    counted = (part.operand.type for part in everything(abstract.spec) if isinstance(part, ir.Size))
+    counted = filter(None, map(counted_type, everything(abstract.spec)))
     sorts = {sort.name for sort in abstract.spec.sorts}
     counts = any(sorts.intersection(abstract.endless_in(type_)) for type_ in counted)
     return counts or any(missing_maxima(abstract)) or any(_needing_an_end(abstract))

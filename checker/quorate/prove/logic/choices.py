@@ -84,7 +84,7 @@ def may_be_unbounded(s: Selection) -> bool:
 
 def _lifted(found: Selection, is_kept: Callable[[Term], bool]) -> Chosen:
     """The selection as a function of its terms, except those that are kept."""
-    lifting = _Lifting(any(x.op == "count" for part in _parts(found) for x in t.subterms(part)), is_kept)
+    lifting = _Lifting(any(x.op in t.TOTALS for part in _parts(found) for x in t.subterms(part)), is_kept)
     inner = frozenset(v.name for v in found.variables)
     lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
     selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))

@@ -59,7 +59,7 @@ class Structure:
             case "add" | "sub" | "mul" | "div" | "mod":
                 a, b = (self.value(y, env) for y in x.args)
                 return t.computed(x.op, a, b)
-            case "count":
+            case "count" | "sum":
                 return sum(self.value(x.args[0], inner) for inner in self.choices(x.bound, env))
             case _:
                 return int(self.truth(x, env))

@@ -16,10 +16,11 @@ from quorate.support.frozen import frozen
 
 Op = Literal[
     "var", "app", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "add", "sub", "mul",
-    "div", "mod", "forall", "exists", "count",
+    "div", "mod", "forall", "exists", "count", "sum",
 ]  # fmt: skip
 Arithmetic = Literal["add", "sub", "mul", "div", "mod"]
 
+TOTALS: tuple[Op, ...] = ("count", "sum")
 BOOL = ty.Bool()
 INT = ty.Int()
 
@@ -78,7 +79,8 @@ class Term:
 
     `bound` are the variables of a quantifier, whose body is its argument. `le` compares integers or elements of an
     order. Variable names are unique in their context, so substitution cannot capture variables. `quantified`: the term
-    contains a quantifier. `count` is the number of values of its variables that satisfy its argument.
+    contains a quantifier. `count` is the number of values of its variables that satisfy its argument, and `sum` adds
+    up its argument for all of them.
     """
 
     op: Op
@@ -287,6 +289,10 @@ def count(variables: tuple[Term, ...], member: Term) -> Term:
     return _make("count", INT, args=(member,), bound=variables)
 
 
+def total(variables: tuple[Term, ...], term: Term) -> Term:
+    return _make("sum", INT, args=(term,), bound=variables) if variables and term != integer(0) else term
+
+
 # --- traversal --------------------------------------------------------------------------------------
 
 
@@ -315,6 +321,8 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
             return _quantifier(term.op, term.bound, args[0])
         case "count":
             return count(term.bound, args[0])
+        case "sum":
+            return total(term.bound, args[0])
 
 
 def substitute(term: Term, values: Mapping[Name, Term]) -> Term:

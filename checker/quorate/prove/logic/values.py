@@ -300,10 +300,7 @@ class Signature:
 
     def count(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The number of values of the type for which `body` holds."""
-        counts = [t.count(s.variables, body(s.value)) for s in self.shapes(type_)]
-        if any(isinstance(v.sort, Objects) for count in counts for v in count.bound):
-            raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
-        return reduce(partial(t.arithmetic, "add"), counts)
+        return over_all_shapes([t.count(s.variables, body(s.value)) for s in self.shapes(type_)])
 
     def every_key(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all keys of a map, which are within their ranges."""
@@ -374,6 +371,13 @@ class Signature:
     def arbitrary(self, type_: ty.Type) -> SymbolicValue:
         """An arbitrary value of the type."""
         return self.symbol(type_, Arbitrary(ty.show(type_)))
+
+
+def over_all_shapes(totals: list[Term]) -> Term:
+    """The size or sum that has one of these parts for each shape of the elements."""
+    if any(isinstance(v.sort, Objects) for total in totals for v in total.bound):
+        raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
+    return reduce(partial(t.arithmetic, "add"), totals)
 
 
 def has_range(type_: ty.Type, signature: Signature) -> bool:

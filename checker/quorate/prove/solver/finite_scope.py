@@ -244,7 +244,7 @@ def named_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteSc
 
 def _counted(parts: Sequence[Term]) -> set[Sort]:
     """The sorts whose elements these terms count."""
-    sorts = {v.sort for x in parts if x.op == "count" for v in x.bound}
+    sorts = {v.sort for x in parts if x.op in t.TOTALS for v in x.bound}
     return sorts | {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
 
 

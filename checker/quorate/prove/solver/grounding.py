@@ -15,7 +15,7 @@ from typing import assert_never
 from quorate.language import types as ty
 from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort
-from quorate.prove.logic.terms import Choice, Name, Term, computed, exists, require_closed
+from quorate.prove.logic.terms import TOTALS, Choice, Name, Term, computed, exists, require_closed
 from quorate.support.frozen import frozen
 from quorate.support.work import Meter
 
@@ -327,8 +327,8 @@ class Grounder:
         if x.op in ("add", "sub", "mul", "div", "mod"):
             left, right = self.scalar(x.args[0], env), self.scalar(x.args[1], env)
             return self._merged((computed(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items())
-        if x.op == "count":
-            return self._count(x, env)
+        if x.op in TOTALS:
+            return self._total(x, env)
         if x.op != "app":
             raise TypeError(f"not a scalar: {x.op}")
         if isinstance(x.name, Choice):
@@ -356,11 +356,11 @@ class Grounder:
             cases.append((self.scope.elements(x.sort)[0], [none_yet]))
         return self._merged(iter(cases))
 
-    def _count(self, x: Term, env: dict[Name, int]) -> Cases:
+    def _total(self, x: Term, env: dict[Name, int]) -> Cases:
         found, names = {0: YES}, [v.name for v in x.bound]
         for values in itertools.product(*(self.scope.elements(v.sort) for v in x.bound)):
-            member = self.formula(x.args[0], env | dict(zip(names, values, strict=True)))
-            found = self._merged((n + k, [y, z]) for n, y in found.items() for k, z in ((0, -member), (1, member)))
+            cases = sorted(self.scalar(x.args[0], env | dict(zip(names, values, strict=True))).items())
+            found = self._merged((n + k, [y, z]) for n, y in found.items() for k, z in cases)
         return found
 
     def _merged(self, pairs: Iterator[tuple[int, list[int]]]) -> Cases:

@@ -73,6 +73,9 @@ CORE = (
     Query("plain", "core", 0.035),
     Query("sizes", "own", 0.05),
     Query("sizes", "core", 0.1),
+    Query("sums", "own", 0.1),
+    Query("sums", "core", 0.2),
+    Query("sums, triples", "core", 0.3),
 )
 CORE_WITH_MORE_WORK = (
     *_each("core", 0.15, "marks", "marks, integers"),

@@ -44,4 +44,4 @@ def _symbols(formula: Term) -> frozenset[Symbol]:
 
 
 def _states_existence(formula: Term) -> bool:
-    return any(x.op in ("exists", "count") or isinstance(x.name, Choice) for x in t.subterms(formula))
+    return any(x.op in ("exists", *t.TOTALS) or isinstance(x.name, Choice) for x in t.subterms(formula))

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.prove.counting.differences import counted
+from quorate.prove.counting.sums import totals
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
@@ -137,9 +138,9 @@ class QuerySession:
     def attempt(self, work: ObligationWork, query: Query) -> Proof | None:
         """Run a query unless it has failed before, and try to make the unsat core of its proof smaller."""
         facts, limit, before = self.writer.premises(work, query.premises), steps(query.seconds), work.left
-        if ENCODINGS[query.encoding].style.sizes:
+        if (style := ENCODINGS[query.encoding].style).sizes or style.sums:
             facts = [f for f in facts if f.source != COUNTING]  # these are about hidden quorums
-            if not counted([work.obligation.goal, *(f.formula for f in facts)]):
+            if not (totals if style.sums else counted)([work.obligation.goal, *(f.formula for f in facts)]):
                 return None
         same = (query.encoding, query.seed, tuple(f.name for f in facts))
         if work.failed.get(same, 0) >= limit or (query.widens and not work.gave_up):

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from quorate.language import types as ty
+from quorate.prove.counting import sums
 from quorate.prove.counting.differences import as_integers, counted, laws
 from quorate.prove.counting.first_order import first_order
 from quorate.prove.logic import choices, normal_forms
@@ -50,6 +51,7 @@ class Style:
     formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
     that the state has for marked terms, and choose some triggers (see `_trigger`). `skolem`: in Skolem normal form.
     `sizes`: the sizes of sets are integers, with the laws of `counting.differences`.
+    `sums`: all sums and sizes are integers, with the laws of `counting.sums` about two of them, or also about three.
     """
 
     orders: Literal["free", "int", "naturals"] = "free"
@@ -59,6 +61,7 @@ class Style:
     thorough: bool = False
     skolem: bool = False
     sizes: bool = False
+    sums: Literal["pairs", "triples"] | None = None
 
 
 @frozen
@@ -93,6 +96,9 @@ class Writer:
         if self.style.sizes:
             counts = counted([goal, *(fact.formula for fact in facts)])
             facts = [*facts, *(Assumption("sizes of sets", law) for law in laws(counts, self.vocabulary))]
+        if self.style.sums:
+            known = sums.laws(goal, [f.formula for f in facts], self.vocabulary, triples=self.style.sums == "triples")
+            facts = [*facts, *(Assumption("laws of sums", law) for law in known)]
         pieces = self.pieces_of(facts, goal)
         if same := [*choices.congruences(chosen for piece in pieces for chosen in piece.firsts)]:
             facts = [*facts, *(Assumption("choices from equal sets", formula) for formula in same)]
@@ -193,6 +199,8 @@ class _Text:
         return self._quantifier("forall", axiom.variables, t.renamed(body), *([x] for x in axiom.triggers))
 
     def first_order(self, formula: Term) -> Term:
+        if self.style.sums:
+            return sums.as_integers(formula)
         return first_order(as_integers(formula) if self.style.sizes else formula, self.vocabulary, self.style.generous)
 
     def comparable(self, a: Term, b: Term) -> bool:

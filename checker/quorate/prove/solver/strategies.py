@@ -1,7 +1,7 @@
 """Strategies for unbounded queries. A strategy is an encoding and a selection of premises.
 
 No single strategy decides all obligations. None can prove a false one: marks (see `smtlib`), fewer hypotheses and case
-splits only weaken or instantiate the assumptions, and the laws of sizes are true of all finite sets.
+splits only weaken or instantiate the assumptions, and the laws of sizes and sums are true of all finite sets.
 """
 
 from __future__ import annotations
@@ -92,4 +92,6 @@ ENCODINGS = {
     "default solver": QueryEncoding(_PLAIN, mbqi=True, simple=False),
     "case splits": QueryEncoding(Style("free"), relevancy=0, split=True),
     "sizes": QueryEncoding(Style("free", marks=False, witnesses=False, sizes=True), mbqi=True),
+    "sums": QueryEncoding(Style("int", marks=False, witnesses=False, sums="pairs"), mbqi=True),
+    "sums, triples": QueryEncoding(Style("int", marks=False, witnesses=False, sums="triples"), mbqi=True),
 }

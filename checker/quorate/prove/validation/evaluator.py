@@ -100,8 +100,16 @@ class TermEvaluator:
             case "count":
                 solutions = self._solutions(x.bound, x.args[0])
                 return lambda values: len(solutions(values))
+            case "sum":
+                return self._sum(x.bound, x.args[0])
             case _:
                 assert_never(x.op)
+
+    def _sum(self, variables: Sequence[Term], term: Term) -> Code:
+        is_filtered = term.op == "ite" and term.args[2] == t.integer(0)
+        solutions = self._solutions(variables, term.args[0] if is_filtered else t.TRUE)
+        slots, code = [*map(self.slot, variables)], self.code(term)
+        return lambda values: sum(code(values | dict(zip(slots, row, strict=True))) for row in solutions(values))
 
     def _solutions(self, variables: Sequence[Term], formula: Term) -> Callable[[Values], set[Row]]:
         rows, row = set[Row](), self._row(variables)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import itertools
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import cache
 
+from quorate.prove.counting import sums
 from quorate.prove.counting.differences import counted, laws
 from quorate.prove.counting.first_order import SizeRemover, has_count
 from quorate.prove.counting.thresholds import Threshold, parameters, unknown_size
@@ -61,11 +62,11 @@ class Formulas:
             raise TooCostly
         return None
 
-    def laws_of_sizes(self, formulas: Iterable[Term]) -> list[Term]:
-        """The laws about the sets that the formulas count. Their unknown integers get the values of the counts."""
-        counts = counted(formulas)
-        self.evaluator.sizes |= {unknown_size(count).symbol: (count, parameters(count)) for count in counts}
-        return [*laws(counts, self.plan.vocabulary)]
+    def laws_of_sizes(self, goal: Term, facts: Sequence[Term]) -> list[Term]:
+        """The laws about the sizes and sums in the formulas. Their unknown integers get their real values."""
+        formulas, vocabulary = [goal, *facts], self.plan.vocabulary
+        self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas)}
+        return [*laws(counted(formulas), vocabulary), *sums.laws(goal, facts, vocabulary, triples=False)]
 
     def _is_confirmed(self, formula: Term) -> bool:
         """Whether the solver confirms that a formula is false. It is asked about each formula once or twice."""
@@ -128,8 +129,8 @@ class _RecordedSizes(SizeRemover):
 
     evaluator: TermEvaluator
 
-    def unknown(self, size: Term, obstacle: str) -> Term:
-        found = super().unknown(size, obstacle)
+    def unknown(self, size: Term) -> Term:
+        found = super().unknown(size)
         self.evaluator.sizes[found.symbol] = size, found.args
         return found
 

@@ -227,7 +227,7 @@ class Rules:
     def _laws_of_sizes(self, o: Obligation) -> list[Term]:
         if o.decided or o.unguided is not None or not has_count(o.goal):
             return []
-        return self.formulas.laws_of_sizes([o.goal, *(f.formula for f in o.hypotheses if f.source == o.about)])
+        return self.formulas.laws_of_sizes(o.goal, [f.formula for f in o.hypotheses if f.source == o.about])
 
     def _least_tried(self, items: Iterable[T], count: int) -> list[T]:
         """Some of the items. One that was tested waits longer than one whose clause had the wrong value for a test."""

@@ -17,6 +17,7 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
+from quorate.prove.logic.evaluate import counted_type
 from quorate.source import SpecError
 from quorate.support.work import Meter
 
@@ -43,7 +44,7 @@ class Sampler:
         literals = {int(e.value) for e in parts if isinstance(e, ir.Const) and isinstance(e.type, ty.Int | ty.Range)}
         self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
         self.types = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Set | ty.Map | ty.Seq))]
-        self.counts = any(isinstance(part, ir.Size | ir.SizeOf) for part in parts)
+        self.counts = any(isinstance(part, ir.SizeOf) or counted_type(part) for part in parts)
         self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
         self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
         self._density = 2

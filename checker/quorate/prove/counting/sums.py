@@ -1,0 +1,175 @@
+"""Sums as integers. A size is the sum of 1 over a set. All facts about them are cases of one law.
+
+If no term of a finite sum is negative, the sum is at least each of its terms, and at least 0. A query gets this for the
+difference of any two of its sums, without the terms at a few *points*, such as the keys that a step writes. It can also
+get it for the difference between one sum and two others. Sums of a constant take part with their known values.
+
+The law is true for any points and constants, so their choice can only make a proof fail.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache, partial, reduce
+from itertools import combinations_with_replacement, count, islice, product
+from typing import TypeAlias
+
+from quorate.prove.counting.first_order import has_count
+from quorate.prove.counting.linear import ONE, added, as_term
+from quorate.prove.counting.regions import is_finite, size_of
+from quorate.prove.counting.thresholds import parameters, unknown_size
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
+from quorate.prove.logic.symbols import Element, LogicVariable, Sort, Uninterpreted, Vocabulary
+from quorate.prove.logic.terms import Term
+from quorate.support.frozen import frozen
+
+_MOST_SUMS = 10  # over one type in one query; the number of facts grows with its square or cube
+_MOST_POINTS = 8
+_MOST_CONSTANTS = 3
+_ZERO = t.integer(0)
+
+_Point: TypeAlias = tuple[Term, ...]
+"""A value for each variable of a sum."""
+
+
+def as_integers(formula: Term) -> Term:
+    """The formula with an unknown integer for each sum and size."""
+    return t.map_quantified(formula, lambda f, args: unknown_size(f) if f.op in t.TOTALS else t.rebuild(f, args))
+
+
+def totals(formulas: Iterable[Term]) -> list[Term]:
+    """The different sums and sizes in the formulas."""
+    return list({unknown_size(x).symbol: x for f in formulas for x in _totals(f)}.values())
+
+
+@lru_cache(maxsize=256)
+def _totals(formula: Term) -> tuple[Term, ...]:
+    whole = with_axioms(formula)
+    return tuple(x for x in t.subterms(whole) if x.op in t.TOTALS) if has_count(whole) else ()
+
+
+@frozen
+class _Sum:
+    """The `value` of the sum of a `term`, for all values of the `parameters`. The term singles out the `points`."""
+
+    term: Term
+    value: Term
+    parameters: tuple[Term, ...] = ()
+    points: tuple[_Point, ...] = ()
+
+
+def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, *, triples: bool) -> Iterator[Term]:
+    """Closed formulas that are true if the `unknown_size` of each sum is its value."""
+    by_sorts: dict[tuple[Sort, ...], list[Term]] = {}
+    for x in totals([goal, *facts]):
+        if is_finite(x, vocabulary):
+            by_sorts.setdefault(tuple(v.sort for v in x.bound), []).append(x)
+    products = [x for f in (goal, *facts) for x in t.subterms(f) if x.op == "mul" and not x.free]
+    for sorts, alike in by_sorts.items():
+        yield from _Laws(sorts, vocabulary).about(alike[:_MOST_SUMS], goal, products, triples)
+
+
+class _Laws:
+    """The laws about sums whose variables have the same sorts. Each of them gets the variables of `element`."""
+
+    def __init__(self, sorts: Sequence[Sort], vocabulary: Vocabulary) -> None:
+        self.vocabulary, self.numbers = vocabulary, count()
+        self.element = tuple(map(self.fresh, sorts))
+
+    def about(self, found: Sequence[Term], goal: Term, products: Sequence[Term], triples: bool) -> Iterator[Term]:
+        sums, copies, thirds = ([*map(self.opened, found)] for _ in range(3))  # each with parameters of its own
+        constants = [*dict.fromkeys(c for each in sums for c in self.constants(each, products))]
+        pairs = [(sums[i], copies[j]) for i, j in combinations_with_replacement(range(len(sums)), 2)]
+        pairs = [(a, b) for a, b in pairs if a != b]
+        points = [*self.keys(goal)]
+        for sign in (1, -1):
+            for a, b in product(sums, [_Sum(_ZERO, _ZERO), *constants]):
+                yield self.law([(sign, a), (-sign, b)], [*a.points, *points], bounds_terms=True)
+            for a, b in pairs:
+                yield self.law([(sign, a), (-sign, b)], [*a.points, *b.points, *points], bounds_terms=triples)
+            for (a, b), c in product(pairs, [*thirds, *constants]) if triples else ():
+                if c not in (a, b):
+                    yield self.law([(sign, a), (sign, b), (-sign, c)], (), bounds_terms=False)
+
+    def law(self, parts: Sequence[tuple[int, _Sum]], points: Sequence[_Point], *, bounds_terms: bool) -> Term:
+        """The law for the sum of the parts with their factors, without the terms at the points."""
+        x, points = self.element, [*dict.fromkeys(points)][:_MOST_POINTS]
+        term = as_term((each.term, factor) for factor, each in parts)
+        values = (t.substitute(term, {v.name: y for v, y in zip(x, p, strict=True)}) for p in points)
+        apart = [t.ite(_is_among(points[i], points[:i]), _ZERO, value) for i, value in enumerate(values)]
+        rest = t.arithmetic("sub", as_term((each.value, factor) for factor, each in parts), added(apart))
+
+        def elsewhere(claim: Term) -> Term:
+            return t.forall(x, t.or_(_is_among(x, points), claim))
+
+        bounds = t.and_(t.le(_ZERO, rest), elsewhere(t.le(term, rest)) if bounds_terms else t.TRUE)
+        free = dict.fromkeys(p for _, each in parts for p in each.parameters)
+        return t.renamed(t.forall(free, t.implies(elsewhere(t.le(_ZERO, term)), bounds)))
+
+    def fresh(self, sort: Sort) -> Term:
+        return t.var(LogicVariable("v", next(self.numbers)), sort)
+
+    def opened(self, total: Term) -> _Sum:
+        """A sum or size, with new parameters."""
+        new = {p.name: self.fresh(p.sort) for p in parameters(total)}
+        body = t.renamed(total.args[0], free=new | {v.name: x for v, x in zip(total.bound, self.element, strict=True)})
+        term = t.ite(body, ONE, _ZERO) if total.op == "count" else body
+        known = {p.name for p in new.values()}
+        points = (p for p in self.points(term) if all(y.free <= known and not y.quantified for y in p))
+        return _Sum(as_integers(term), t.substitute(unknown_size(total), new), tuple(new.values()), tuple(points))
+
+    def constants(self, like: _Sum, products: Sequence[Term]) -> Iterator[_Sum]:
+        """Sums of a constant over the same sorts or ranges: of 1, of a term of this sum, or of a factor of the size."""
+        inside, sizes = list[Term](), list[Term]()
+        for v in self.element:
+            if v.sort != t.INT:
+                sizes.append(size_of(v.sort, self.vocabulary))
+                continue
+            sides = [x.args for x in t.subterms(like.term) if x.op == "le" and x.free == v.free]
+            low = next((a for a, b in sides if b == v and not a.free), None)
+            high = next((b for a, b in sides if a == v and not b.free), None)
+            if low is None or high is None:
+                return
+            inside += [t.le(low, v), t.le(v, high)]
+            sizes.append(t.ite(t.le(low, high), added([t.arithmetic("sub", high, low), ONE]), _ZERO))
+        size = reduce(partial(t.arithmetic, "mul"), sizes)
+        parts = {x for x in t.subterms(size) if x.op == "app"}
+        factors = (a for x in products for a, b in (x.args, x.args[::-1]) if not parts.isdisjoint(t.subterms(b)))
+        for c in islice(dict.fromkeys([ONE, *_default(like.term), *factors]), _MOST_CONSTANTS):
+            yield _Sum(t.ite(t.and_(*inside), c, _ZERO), t.arithmetic("mul", c, size))
+
+    # --- the choice of points
+
+    def points(self, term: Term) -> Iterator[_Point]:
+        """The values with which one test in the term compares all variables. An enum offers all of its values."""
+        for test in t.subterms(term):
+            literals = test.args if test.op in ("and", "or") else (test,)
+            atoms = (x.args[0] if x.op == "not" else x for x in literals)
+            sides = [pair for x in atoms if x.op in ("eq", "le") for pair in (x.args, x.args[::-1])]
+            yield from product(*([b for a, b in sides if a == v] or self.listed(v.sort) for v in self.element))
+
+    def listed(self, sort: Sort) -> list[Term]:
+        size = self.vocabulary.enums.get(sort, 0)
+        return [
+            t.app(Element(i, sort), (), sort) for i in range(size if size ** len(self.element) <= _MOST_POINTS else 0)
+        ]
+
+    def keys(self, goal: Term) -> Iterator[_Point]:
+        """The keys at which the goal reads the state."""
+        sorts = [v.sort for v in self.element]
+        for x in t.subterms(goal):
+            if isinstance(x.name, Uninterpreted) and not x.free and not x.quantified:
+                yield from (p for p in (x.args, *zip(x.args)) if [y.sort for y in p] == sorts)
+
+
+def _default(term: Term) -> Iterator[Term]:
+    """The constant other than 0 that a term has unless it tests for a special key."""
+    if not term.free:
+        yield from [term] if term != _ZERO else []
+    elif term.op == "ite":
+        yield from _default(term.args[1 if term.args[2] == _ZERO and term.args[0].op != "eq" else 2])
+
+
+def _is_among(point: _Point, points: Sequence[_Point]) -> Term:
+    return t.or_(*(t.and_(*map(t.eq, point, other)) for other in points))
