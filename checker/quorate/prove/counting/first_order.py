@@ -70,8 +70,8 @@ class SizeRemover:
     """Translates formulas, and collects their thresholds.
 
     A denied comparison also says that the complements contain a quorum of the opposite threshold. Below a universal
-    quantifier this creates many quorums, so it is stated there only if `generous` is set. A sum, or a size that cannot be
-    translated, becomes an unknown integer, and `obstacle` says why if no encoding supports it.
+    quantifier this creates many quorums, so it is stated there only if `generous` is set. A sum, or a size that
+    cannot be translated, becomes an unknown integer, and `obstacle` says why if no encoding supports it.
     """
 
     def __init__(self, vocabulary: Vocabulary, generous: bool) -> None:

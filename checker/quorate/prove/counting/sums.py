@@ -10,6 +10,7 @@ The law is true for any points and constants, so their choice can only make a pr
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from enum import Enum, auto
 from functools import lru_cache, partial, reduce
 from itertools import combinations_with_replacement, count, islice, product
 from typing import TypeAlias
@@ -31,6 +32,14 @@ _ZERO = t.integer(0)
 
 _Point: TypeAlias = tuple[Term, ...]
 """A value for each variable of a sum."""
+
+
+class Reach(Enum):
+    """The sums that a query compares. Each comparison gives the solver one more element to reason about."""
+
+    SIMILAR = auto()  # those that read the same maps and sets
+    PAIRS = auto()
+    TRIPLES = auto()
 
 
 def as_integers(formula: Term) -> Term:
@@ -58,8 +67,12 @@ class _Sum:
     parameters: tuple[Term, ...] = ()
     points: tuple[_Point, ...] = ()
 
+    @property
+    def reads(self) -> set[t.Name]:
+        return {x.name for x in t.subterms(self.term) if x.free and isinstance(x.name, Uninterpreted)}
 
-def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, *, triples: bool) -> Iterator[Term]:
+
+def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, reach: Reach) -> Iterator[Term]:
     """Closed formulas that are true if the `unknown_size` of each sum is its value."""
     by_sorts: dict[tuple[Sort, ...], list[Term]] = {}
     for x in totals([goal, *facts]):
@@ -67,7 +80,7 @@ def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, *, triples: 
             by_sorts.setdefault(tuple(v.sort for v in x.bound), []).append(x)
     products = [x for f in (goal, *facts) for x in t.subterms(f) if x.op == "mul" and not x.free]
     for sorts, alike in by_sorts.items():
-        yield from _Laws(sorts, vocabulary).about(alike[:_MOST_SUMS], goal, products, triples)
+        yield from _Laws(sorts, vocabulary).about(alike[:_MOST_SUMS], goal, products, reach)
 
 
 class _Laws:
@@ -77,19 +90,20 @@ class _Laws:
         self.vocabulary, self.numbers = vocabulary, count()
         self.element = tuple(map(self.fresh, sorts))
 
-    def about(self, found: Sequence[Term], goal: Term, products: Sequence[Term], triples: bool) -> Iterator[Term]:
-        sums, copies, thirds = ([*map(self.opened, found)] for _ in range(3))  # each with parameters of its own
+    def about(self, found: Sequence[Term], goal: Term, products: Sequence[Term], reach: Reach) -> Iterator[Term]:
+        sums, seconds, thirds = ([*map(self.opened, found)] for _ in range(3))  # each with parameters of its own
         constants = [*dict.fromkeys(c for each in sums for c in self.constants(each, products))]
-        pairs = [(sums[i], copies[j]) for i, j in combinations_with_replacement(range(len(sums)), 2)]
-        pairs = [(a, b) for a, b in pairs if a != b]
-        points = [*self.keys(goal)]
+        pairs = [(sums[i], seconds[j]) for i, j in combinations_with_replacement(range(len(sums)), 2)]
+        pairs, keys = [(a, b) for a, b in pairs if a != b], [*self.keys(goal)]
         for sign in (1, -1):
-            for a, b in product(sums, [_Sum(_ZERO, _ZERO), *constants]):
-                yield self.law([(sign, a), (-sign, b)], [*a.points, *points], bounds_terms=True)
-            for a, b in pairs:
-                yield self.law([(sign, a), (-sign, b)], [*a.points, *b.points, *points], bounds_terms=triples)
-            for (a, b), c in product(pairs, [*thirds, *constants]) if triples else ():
-                if c not in (a, b):
+            for a in sums:
+                yield self.law([(sign, a)], [*a.points, *keys], bounds_terms=True)
+            for a, b in (*pairs, *product(sums, constants)):
+                if reach is not Reach.SIMILAR or a.reads == b.reads:
+                    parts, points = [(sign, a), (-sign, b)], [*a.points, *b.points, *keys]
+                    yield self.law(parts, points, bounds_terms=reach is Reach.PAIRS)
+            for (a, b), c in product(pairs, [*thirds, *constants]):
+                if c not in (a, b) and (reach is Reach.TRIPLES or _are_halves(a.term, b.term, c.term)):
                     yield self.law([(sign, a), (sign, b), (-sign, c)], (), bounds_terms=False)
 
     def law(self, parts: Sequence[tuple[int, _Sum]], points: Sequence[_Point], *, bounds_terms: bool) -> Term:
@@ -169,6 +183,11 @@ def _default(term: Term) -> Iterator[Term]:
         yield from [term] if term != _ZERO else []
     elif term.op == "ite":
         yield from _default(term.args[1 if term.args[2] == _ZERO and term.args[0].op != "eq" else 2])
+
+
+def _are_halves(a: Term, b: Term, whole: Term) -> bool:
+    """Whether a test splits the whole term into the other two."""
+    return a.op == "ite" and a.args[1:] == (whole, _ZERO) and b == t.ite(t.not_(a.args[0]), whole, _ZERO)
 
 
 def _is_among(point: _Point, points: Sequence[_Point]) -> Term:

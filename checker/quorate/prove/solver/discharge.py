@@ -16,6 +16,7 @@ from typing import assert_never
 
 from quorate.explore.engine import Engine
 from quorate.explore.interpreted.reference import INTERPRETER
+from quorate.prove.counting.sums import totals
 from quorate.prove.failures.recall import EarlierFailures, FailureStore
 from quorate.prove.failures.refutation import Refuter
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -181,6 +182,9 @@ class Discharger:
     def applies(self, query: Query, work: ObligationWork) -> bool:
         if query.only == "universal":
             return self.is_small and all(f.name in self.writer.relevance.universal for f in self.plan.invariants)
+        if query.only == "sums":
+            formulas = (work.obligation.goal, *(f.formula for f in self.writer.premises(work, query.premises)))
+            return any(x.op == "sum" for x in totals(formulas))
         return query.only in (None, "named" if work.obligation.named else "unnamed")
 
     def keep_proof(self, work: ObligationWork, proof: Proof | None, recalled: bool = False) -> Discharged | None:

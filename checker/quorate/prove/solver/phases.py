@@ -20,7 +20,7 @@ class Query:
 
     `encoding` is a key of `ENCODINGS`. `widens`: it allows more instances than the query before it, so it is skipped if
     that one ran out of work. `only`: it is for obligations whose premises are `named` in the spec, or `unnamed`, or for
-    a small spec whose properties are all `universal`.
+    a small spec whose properties are all `universal`, or for those whose formulas have `sums`.
     """
 
     encoding: str
@@ -28,7 +28,7 @@ class Query:
     seconds: float
     seed: int = 0
     widens: bool = False
-    only: Literal["named", "unnamed", "universal"] | None = None
+    only: Literal["named", "unnamed", "universal", "sums"] | None = None
 
     @property
     def strategy(self) -> str:
@@ -65,17 +65,22 @@ NAMED_PREMISES = tuple(
     Query(encoding, "all", 0.05, only="named")
     for encoding in ("marks", "more triggers", "marks, integers, eager", "plain")
 )
+SUMS = (
+    Query("sums", "own", 0.1, only="sums"),
+    Query("sums", "core", 0.3, only="sums"),
+    *(Query(encoding, "all", 0.3, only="sums") for encoding in ("sums", "pairs of sums", "triples of sums")),
+)
 CORE = (
     Query("marks", "core", 0.06),
+    *SUMS,
     Query("more triggers", "core", 0.035, widens=True),
     Query("instances", "core first", 1.0),
     Query("marks, integers", "core", 0.06),
     Query("plain", "core", 0.035),
     Query("sizes", "own", 0.05),
     Query("sizes", "core", 0.1),
-    Query("sums", "own", 0.1),
-    Query("sums", "core", 0.2),
-    Query("sums, triples", "core", 0.3),
+    Query("sums", "core", 0.1),
+    Query("pairs of sums", "core", 0.1),
 )
 CORE_WITH_MORE_WORK = (
     *_each("core", 0.15, "marks", "marks, integers"),

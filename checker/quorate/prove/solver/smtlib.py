@@ -17,6 +17,7 @@ from quorate.language import types as ty
 from quorate.prove.counting import sums
 from quorate.prove.counting.differences import as_integers, counted, laws
 from quorate.prove.counting.first_order import first_order
+from quorate.prove.counting.sums import Reach
 from quorate.prove.logic import choices, normal_forms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import Axiom
@@ -51,7 +52,7 @@ class Style:
     formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
     that the state has for marked terms, and choose some triggers (see `_trigger`). `skolem`: in Skolem normal form.
     `sizes`: the sizes of sets are integers, with the laws of `counting.differences`.
-    `sums`: all sums and sizes are integers, with the laws of `counting.sums` about two of them, or also about three.
+    `sums`: all sums and sizes are integers, with the laws of `counting.sums`.
     """
 
     orders: Literal["free", "int", "naturals"] = "free"
@@ -61,7 +62,7 @@ class Style:
     thorough: bool = False
     skolem: bool = False
     sizes: bool = False
-    sums: Literal["pairs", "triples"] | None = None
+    sums: Reach | None = None
 
 
 @frozen
@@ -97,7 +98,7 @@ class Writer:
             counts = counted([goal, *(fact.formula for fact in facts)])
             facts = [*facts, *(Assumption("sizes of sets", law) for law in laws(counts, self.vocabulary))]
         if self.style.sums:
-            known = sums.laws(goal, [f.formula for f in facts], self.vocabulary, triples=self.style.sums == "triples")
+            known = sums.laws(goal, [f.formula for f in facts], self.vocabulary, self.style.sums)
             facts = [*facts, *(Assumption("laws of sums", law) for law in known)]
         pieces = self.pieces_of(facts, goal)
         if same := [*choices.congruences(chosen for piece in pieces for chosen in piece.firsts)]:

@@ -6,8 +6,10 @@ splits only weaken or instantiate the assumptions, and the laws of sizes and sum
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Literal
 
+from quorate.prove.counting.sums import Reach
 from quorate.prove.solver.process.requests import Prove
 from quorate.prove.solver.smtlib import Script, Style
 from quorate.support.frozen import frozen
@@ -92,6 +94,7 @@ ENCODINGS = {
     "default solver": QueryEncoding(_PLAIN, mbqi=True, simple=False),
     "case splits": QueryEncoding(Style("free"), relevancy=0, split=True),
     "sizes": QueryEncoding(Style("free", marks=False, witnesses=False, sizes=True), mbqi=True),
-    "sums": QueryEncoding(Style("int", marks=False, witnesses=False, sums="pairs"), mbqi=True),
-    "sums, triples": QueryEncoding(Style("int", marks=False, witnesses=False, sums="triples"), mbqi=True),
+    "sums": QueryEncoding(replace(_PLAIN, sums=Reach.SIMILAR), mbqi=True),
+    "pairs of sums": QueryEncoding(replace(_PLAIN, sums=Reach.PAIRS), mbqi=True),
+    "triples of sums": QueryEncoding(replace(_PLAIN, sums=Reach.TRIPLES), mbqi=True),
 }

@@ -66,7 +66,7 @@ class Formulas:
         """The laws about the sizes and sums in the formulas. Their unknown integers get their real values."""
         formulas, vocabulary = [goal, *facts], self.plan.vocabulary
         self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas)}
-        return [*laws(counted(formulas), vocabulary), *sums.laws(goal, facts, vocabulary, triples=False)]
+        return [*laws(counted(formulas), vocabulary), *sums.laws(goal, facts, vocabulary, sums.Reach.PAIRS)]
 
     def _is_confirmed(self, formula: Term) -> bool:
         """Whether the solver confirms that a formula is false. It is asked about each formula once or twice."""
