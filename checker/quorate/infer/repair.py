@@ -25,7 +25,7 @@ from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, Wr
 from quorate.language import ir
 from quorate.prove.counting.counters import counter_advice
 from quorate.prove.planning.known_start import with_known_steps
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import for_every_size, for_proof
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status
@@ -106,7 +106,7 @@ class _Session:
             self.enter("exploring")
             try:
                 self.clauses = ClauseSource(
-                    with_known_steps(for_proof(self.spec)), self.options.seed, lambda _: self.verifier.tick()
+                    with_known_steps(for_every_size(self.spec)[0]), self.options.seed, lambda _: self.verifier.tick()
                 )
             except Unavailable as reason:
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"

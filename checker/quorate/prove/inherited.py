@@ -34,9 +34,9 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Accepted]) -> Inherited:
         wanted = [name for name in refinement.inherited if within_refinement(refinement.name, name) in invariants]
         if not wanted:
             continue
-        abstract = replace(without_liveness(abstract_of(spec, refinement)), instances=())
+        abstract = abstract_of(spec, refinement)
         try:
-            proofs[refinement.name] = prove(abstract)
+            proofs[refinement.name] = prove(replace(without_liveness(abstract), instances=()))
         except Untranslatable:
             proofs[refinement.name] = Accepted()
         holding = proofs[refinement.name].inheritable
@@ -45,5 +45,6 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Accepted]) -> Inherited:
             file, what = refinement.abstract.name, ", ".join(lacking)
             if proofs[refinement.name].proved.intersection(lacking):
                 what = "that its steps are defined and within their ranges"
+            what += " without its constraints" if any(decl.constraints for decl in abstract.instances) else ""
             notes.append(f"`quorate prove {file}` does not prove {what}, so this proof cannot rely on it")
     return Inherited(proofs, frozenset(proved), tuple(notes))

@@ -26,6 +26,7 @@ from quorate.prove.kernel import Accepted, accept
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.logic import terms as t
+from quorate.prove.planning.constraints import Constraints, constraints_of
 from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, plan
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import as_part, may_select, selected
@@ -118,12 +119,12 @@ def _proof(
     with options.profile.phase("validation"):
         found = _validated(obligations, found, spec, options.seed)
     with options.profile.phase("cross-check"):
-        found = _cross_checked(spec, found)
+        found = _cross_checked(spec, found, obligations.constraints)
         if spec.rankings:
             from quorate.prove.liveness.vacuity import with_vacuity  # most proofs do not need the search
 
             found = with_vacuity(spec, found)
-    advice = _ranking_notes(spec, found, options, obligations.refused.keys())
+    advice = () if obligations.constraints.assumed else _ranking_notes(spec, found, options, obligations.refused.keys())
     return replace(
         found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *delivery_notes(spec), *advice)
     ), accepted
@@ -189,7 +190,7 @@ def planned(
     With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
     left to prove. `endless`: no order is known to have a last element.
     """
-    spec = for_proof(spec)
+    spec, constraints = for_every_size(spec)
     refusals: list[Refusal] = []
     while True:
         try:
@@ -202,7 +203,8 @@ def planned(
             refusals.append(error.refusal)
     if refusals and all(p.name in found.refused for p in spec.provable):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
-    return selected(numbered(found), only) if only else numbered(found)
+    found = numbered(replace(found, constraints=constraints))
+    return selected(found, only) if only else found
 
 
 def _cut_short(found: Verdict, cut: Cut) -> Verdict:
@@ -219,7 +221,7 @@ def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) ->
     if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
     if declared.has_transit:
-        validate_network(as_written(declared), plan.spec, seed)
+        validate_network(plan.constraints.applied(as_written(declared)), plan.spec, seed)
     return with_validation(found, validate(plan, seed))
 
 
@@ -229,14 +231,17 @@ def with_validation(found: Verdict, validation: Validation) -> Verdict:
     return replace(found, validation=validation, notes=(*found.notes, *notes))
 
 
-def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
-    """The verdict, after the interpreter has tested the properties that it calls proved. Raises FalseProof."""
+def _cross_checked(spec: ir.Spec, found: Verdict, constraints: Constraints) -> Verdict:
+    """The verdict, after the interpreter has tested the properties that it calls proved. Raises FalseProof.
+
+    The test goes beyond the constraints, where values can leave their ranges.
+    """
     holding = {p.name for p in found.properties if p.status is Status.HOLDS}
     if not holding and found.assurance is not Assurance.PROVED:
         return found
-    claims = [p for p in spec.properties if p.name in holding]
+    claims = [p for p in spec.properties if p.name in holding - constraints.dependent]
     seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 25)
-    if cross_check(spec, claims, seconds, complete=found.assurance is Assurance.PROVED):
+    if cross_check(spec, claims, seconds, complete=found.assurance is Assurance.PROVED and not constraints.assumed):
         return found
     return replace(found, notes=(*found.notes, "the interpreter did not test this proof: no instance is small enough"))
 
@@ -347,6 +352,13 @@ def for_proof(spec: ir.Spec) -> ir.Spec:
     """
     check_private_proofs(spec)
     return reloaded(spec, "set").written if spec.has_transit else as_written(spec)
+
+
+def for_every_size(spec: ir.Spec) -> tuple[ir.Spec, Constraints]:
+    """`for_proof`, with steps that require the constraints that a proof may assume, and these constraints."""
+    written = for_proof(spec)
+    constraints = constraints_of(written) if spec.instances else Constraints()  # an abstract spec has lost them
+    return constraints.applied(written), constraints
 
 
 def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, PropertyResult], ...]:

@@ -26,6 +26,7 @@ from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.guidance import ClauseGoal, Guide
 from quorate.prove.planning.known_start import is_step_known
 from quorate.prove.planning.quorums import compared_quorums, extensionality, intersections
@@ -33,6 +34,7 @@ from quorate.prove.planning.refusals import Part, Refusal, explained, translatin
 from quorate.prove.planning.transitions import (
     DEFINEDNESS,
     DEFINEDNESS_IN_VERDICTS,
+    Condition,
     ObligationKind,
     Transition,
     clause_name,
@@ -108,6 +110,7 @@ class ProofPlan:
     `ends` has the liveness properties whose assumptions may need an order to end, and `never_start` those whose
     premise does.
     The facts about sizes are about the `thresholds`, and the sizes of the `constant_sets`.
+    The steps of the `spec` require the `constraints` that the proof assumes.
     """
 
     spec: ir.Spec
@@ -129,6 +132,7 @@ class ProofPlan:
     never_start: frozenset[str] = frozenset()
     thresholds: tuple[Threshold, ...] = ()
     constant_sets: tuple[Term, ...] = ()
+    constraints: Constraints = field(default_factory=Constraints)
 
 
 def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:
@@ -426,7 +430,9 @@ class _Planner:
         known = self.offering(self.invariants, *named) if self.explicit.intersection(named) else self.offered
         for c in step.checks:
             name, facts = f"{where}: {c.text}", (*self.ranges, *c.facts)
-            self.add(Obligation(name, c.kind, c.span, c.formula, facts, known, about=c.owner, path=path))
+            self.add(
+                Obligation(name, c.kind, c.span, c.formula, facts, self.with_defined(known, c), c.owner, path=path)
+            )
         givens += step.conditions
         asserted: list[Assumption] = []
         for p, condition in self.guide.asserted(step):
@@ -438,6 +444,12 @@ class _Planner:
                 earlier = asserted[: order.index(p.name)] if p.name in order else asserted
                 self.add_preservation(p, step, where, (*givens, *earlier), proofs.get(p.name))
             self.add_definedness(p, step, where, givens)
+
+    def with_defined(self, known: tuple[Assumption, ...], check: Condition) -> tuple[Assumption, ...]:
+        """The clauses, and that they are defined if they share a `max`, `min` or `choose` with the condition."""
+        own = _selections(check.formula)
+        partial = filter(None, (self.partial.get((fact.source, fact.clause)) for fact in known)) if own else ()
+        return known + tuple(fact for fact in partial if own & _selections(fact.formula))
 
     def add_preservation(
         self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...], proof: ir.Proof | None
@@ -548,6 +560,10 @@ class _Planner:
                 self.found.append(replace(o, rests_on=(by, start_of(by))))
         for name, refusal in self.refused.items():
             self.found.append(Obligation(name, "refused", refusal.why.span or self.spec.span, t.FALSE, about=name))
+
+
+def _selections(formula: Term) -> set[t.Selection]:
+    return {x.name.selection for x in t.subterms(formula) if isinstance(x.name, t.Choice) and x.name.selection.rank}
 
 
 def whole_kinds(spec: ir.Spec) -> Iterable[ty.Type]:

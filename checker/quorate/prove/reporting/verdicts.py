@@ -36,11 +36,16 @@ def verdict(plan: ProofPlan, premises: Vacuity, results: Sequence[Discharged], a
         "every size",
         "prover",
         Assurance.PROVED if accepted.complete else Assurance.VIOLATED if violated else Assurance.INCONCLUSIVE,
-        tuple(map(premises.qualified, rows)),
+        tuple(_within_constraints(plan, premises.qualified(row)) for row in rows),
         reason="" if accepted.complete else reason or f"no proof of {', '.join(unproved)}",
         obligations=tuple(map(result, results)),
         graph=proof_graph(plan.spec, results),
-        notes=(*_notes(plan, premises), *liveness_notes(plan, liveness), *counting_notes(plan, results)),
+        notes=(
+            *_notes(plan, premises),
+            *_constraint_notes(plan, results),
+            *liveness_notes(plan, liveness),
+            *counting_notes(plan, results),
+        ),
         size_limit=premises.size_limit,
     )
 
@@ -59,6 +64,23 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
         clauses = () if run.clause is None else (run.clause,)
         return PropertyResult(p.name, p.kind, Status.VIOLATED, place(p.span), run.run, clauses)
     return PropertyResult(p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, place(p.span), message=message)
+
+
+def _within_constraints(plan: ProofPlan, row: PropertyResult) -> PropertyResult:
+    if row.status is Status.HOLDS and row.name in plan.constraints.dependent:
+        return replace(row, message=", and ".join(filter(None, ["only for runs within the constraint", row.message])))
+    return row
+
+
+def _constraint_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterable[str]:
+    if names := " and ".join(f"`{name}`" for name in sorted(plan.constraints.constants)):
+        yield (
+            f"the proof assumes the constraint before each step, for every value of {names}. "
+            "This covers runs of any length, but values stay in their ranges only within the constraint"
+        )
+    if any(r.status != "proved" and r.obligation.kind in ("range", "defined") for r in results):
+        for reason in dict.fromkeys(plan.constraints.ignored):
+            yield f"the proof ignores {reason}. If only this constraint keeps a value in its range, no lemma can help"
 
 
 def _why(failed: Discharged) -> str:

@@ -1,0 +1,183 @@
+"""The constraints that a proof may assume before each step: those that only keep a counter or a queue finite.
+
+Such a constraint is `term <= most`, where the constant `most` only widens types, and may be as large as one likes. A
+finite run stays below some value of it, and is also a run with that value. So a proof for all values of the constant
+covers all runs, for each property that does not depend on the constant. An infinite run may exceed each value, so the
+argument does not apply to liveness.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from collections.abc import Set as AbstractSet
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis, conjuncts
+from quorate.language.analyses.liveness import is_about_steps
+from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.canonical import canonical_form
+from quorate.language.traverse import (
+    binders,
+    computed_names,
+    expressions,
+    freshened,
+    reached,
+    statements,
+    subterms,
+)
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Constraints:
+    """The parts of the constraints that a proof has `assumed`, and why it has `ignored` each other one.
+
+    The `dependent` properties depend on the `constants` that are the bounds. They are proved only within these.
+    """
+
+    assumed: tuple[ir.Expr, ...] = ()
+    constants: frozenset[str] = frozenset()
+    dependent: frozenset[str] = frozenset()
+    ignored: tuple[str, ...] = ()
+
+    def applied(self, spec: ir.Spec) -> ir.Spec:
+        """The spec in which each step requires the assumed parts."""
+
+        def guarded(action: ir.ActionDecl) -> ir.ActionDecl:
+            return replace(action, body=(*(ir.Require(freshened(x), x.span) for x in self.assumed), *action.body))
+
+        return replace(spec, actions=tuple(map(guarded, spec.actions))) if self.assumed else spec
+
+
+def constraints_of(spec: ir.Spec) -> Constraints:
+    """The constraints of the instances, as a proof treats them."""
+    if not any(decl.constraints for decl in spec.instances):
+        return Constraints()
+    analysis = Analysis(spec)
+    by_instance = [
+        {canonical_form(part): part for whole in decl.constraints for part in _parts(analysis.inlined(whole))}
+        for decl in spec.instances
+    ]
+    parts = {form: part for own in by_instance for form, part in own.items()}
+    names = {c.name for c in spec.constants if c.type == ty.Int()}
+    bounds = {form: found for form, part in parts.items() if (found := _upper_bound(part, names))}
+    any_bound = _Dependence(analysis, {name for name, _ in bounds.values()})
+    declared = {v.name for v in spec.variables if not v.holds_messages}
+
+    def obstacles(form: tuple[object, ...]) -> Iterator[str]:
+        if form not in bounds or is_about_steps(parts[form]) or any(map(any_bound.of_value, bounds[form][1])):
+            yield "it is not of the form `term <= most`, with a `constant most: Int`"
+        if passed_orders(spec, parts[form]) or not analysis.reads(parts[form]) <= declared:
+            yield "it reads messages, or can pass the end of an order"
+        if not all(form in own for own in by_instance):
+            yield "another instance does not have it"
+        if spec.rankings:
+            yield "the spec has a proof of liveness"
+        yield from _other_uses(analysis, bounds[form][0])
+
+    reasons = {form: next(obstacles(form), None) for form in parts}
+    assumed = [form for form in parts if reasons[form] is None]
+    used = _Dependence(analysis, constants := frozenset(bounds[form][0] for form in assumed))
+    return Constraints(
+        tuple(parts[form] for form in assumed),
+        constants,
+        frozenset(p.name for p in spec.properties if any(map(used.of_value, p.clauses))),
+        tuple(f"the constraint in line {parts[form].span.line}, because {why}" for form, why in reasons.items() if why),
+    )
+
+
+def _parts(formula: ir.Expr) -> Iterator[ir.Expr]:
+    """The conjuncts of a formula, also of those below `forall`."""
+    for part in conjuncts(formula):
+        if isinstance(part, ir.Quantified) and part.kind == "forall":
+            yield from (replace(part, body=each) for each in _parts(part.body))
+        else:
+            yield part
+
+
+def _upper_bound(formula: ir.Expr, names: AbstractSet[str]) -> tuple[str, tuple[ir.Expr, ...]] | None:
+    """For `term <= name`, possibly below `forall`: the name, and all else in the formula."""
+    match formula:
+        case ir.Binary("<" | "<=", term, ir.Read(name)) if name in names:
+            return name, (term,)
+        case ir.Binary(">" | ">=", ir.Read(name), term) if name in names:
+            return name, (term,)
+        case ir.Quantified(kind="forall") if found := _upper_bound(formula.body, names):
+            return found[0], (*found[1], replace(formula, body=ir.Const(True, type=formula.type, span=formula.span)))
+        case _:
+            return None
+
+
+def _other_uses(analysis: Analysis, name: str) -> Iterator[str]:
+    """The reasons why a run may not be a run with a greater value of the constant."""
+    spec, depends = analysis.spec, _Dependence(analysis, {name})
+    if not any(depends.of_type(v.type) for v in spec.variables):
+        yield f"the type of no variable depends on `{name}`"
+    assumed = (x for p in spec.properties if p.kind == "assume" for c in p.clauses for x in _parts(analysis.inlined(c)))
+    rest = (y for x in assumed for y in (_upper_bound(x, {name}) or (name, (x,)))[1])
+    uses = [x.span for x in (*rest, *_of_runs(spec)) if depends.of_value(x)]
+    uses += [c.span for c in spec.constants if depends.of_type(c.type)]
+    yield from (f"line {use.line} depends on `{name}` too" for use in uses)
+    for part in reached(spec, (spec.records, spec.messages, spec.variables, spec.actions)):
+        if isinstance(part, ty.Map) and depends.of_type(part.key):
+            yield f"the keys of a map depend on `{name}`"
+        if isinstance(part, ty.Range) and not (depends.moves(part.low, -1) and depends.moves(part.high, 1)):
+            yield f"`{ty.show(part)}` may lose values if `{name}` grows"
+
+
+def _of_runs(spec: ir.Spec) -> Iterable[ir.Expr]:
+    """The expressions that decide which runs there are. A choice from a whole type is none: it only gains values."""
+    yield from (v.initial for v in spec.variables if v.initial is not None)
+    yield from spec.initially
+    yield from (b.domain for action in spec.actions for b in action.parameters if b.domain is not None)
+    bodies = (*(action.body + action.ghost_updates for action in spec.actions), *(p.body for p in spec.procedures))
+    yield from (x for body in bodies for statement in statements(body) for x in expressions(statement))
+
+
+class _Dependence:
+    """What depends on some constants."""
+
+    def __init__(self, analysis: Analysis, names: AbstractSet[str]) -> None:
+        self.analysis, self.names = analysis, names
+        self.definitions: dict[str, bool] = {}
+
+    def of_type(self, type_: ty.Type) -> bool:
+        ranges = (part for part in ty.types_in(type_, self.analysis.spec) if isinstance(part, ty.Range))
+        return any(self.of_value(each.low) or self.of_value(each.high) for each in ranges)
+
+    def of_value(self, expr: ir.Expr) -> bool:
+        return any(map(self._of_operation, subterms(expr)))
+
+    def _of_operation(self, x: ir.Expr) -> bool:
+        match x:
+            case ir.Read(name):
+                return name in self.names
+            case ir.Call(name):
+                if name not in self.definitions:
+                    self.definitions[name] = self.of_value(self.analysis.body_of(name))
+                return self.definitions[name]
+            case ir.SizeOf(of):
+                return self.of_type(of)
+            case _:
+                return any(b.domain is None and b not in computed_names(x) and self.of_type(b.type) for b in binders(x))
+
+    def moves(self, x: ir.Expr, sign: int) -> bool:
+        """Whether the form of a number shows that it stays, or moves in this direction, if the constants grow."""
+        match x:
+            case _ if not self.of_value(x):
+                return True
+            case ir.Read():
+                return sign > 0
+            case ir.Call():
+                return self.moves(self.analysis.unfolded(x), sign)
+            case ir.Binary("+" | "-" as operator, left, right):
+                return self.moves(left, sign) and self.moves(right, sign if operator == "+" else -sign)
+            case ir.Binary("*", left, right):
+                return any(self._is_natural(a) and self.moves(b, sign) for a, b in ((left, right), (right, left)))
+            case _:
+                return False
+
+    def _is_natural(self, x: ir.Expr) -> bool:
+        return (isinstance(x, ir.Const) and x.value >= 0) or (isinstance(x, ir.SizeOf) and not self.of_value(x))
