@@ -232,11 +232,11 @@ def test_a_failed_proof_is_not_a_success(project: Project) -> None:
     outcomes = {r["name"]: r["outcome"] for r in json.loads((project.root / "o.json").read_text())["results"]}
     assert ran.code == 4 and outcomes["proof"] == "unknown" and "not proved:" in ran.out
     assert "Unseen is not preserved by see" in ran.out
-    counting = replaced(PROVED, ("token == n\n\nlemma", "(sum m in {n}: 1) < 2\n\nlemma"))
+    counting = replaced(PROVED, ("token == n\n\nlemma", "(sum g in {{n}}: size(g)) < 2\n\nlemma"))
     project.write("a.spec", counting)
     ran = project.quorate("ci")
     assert ran.code == 4 and "prevents the proof of OneHolder" in " ".join(ran.out.split())
-    project.write("a.spec", replaced(counting, ("=> n == m", "=> (sum k in {n, m}: 1) == 1")))
+    project.write("a.spec", replaced(counting, ("=> n == m", "=> (sum g in {{n, m}}: size(g)) == 1")))
     ran = project.quorate("ci", "--json", "o.json")
     outcomes = {r["name"]: r["outcome"] for r in json.loads((project.root / "o.json").read_text())["results"]}
     assert ran.code == 2 and outcomes == {"small": "passed", "proof": "invalid"} and "error[Q0902]" in ran.err

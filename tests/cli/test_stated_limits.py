@@ -21,6 +21,7 @@ LIMITS = [
     ("Q0612", "language.ir", "MOST_IN_SUBSETS"),
     ("Q0902", "prove.instance.integers", "_MOST_NAMED _MOST_COMPUTED"),
     ("Q0902", "prove.counting.thresholds", "MOST_SETS"),
+    ("Q0902", "prove.counting.sums", "_MOST_SUMS _MOST_POINTS"),
     ("Q1001", "history.values", "_DEEPEST"),
     ("Q1021", "interpret.instance", "MOST_ELEMENTS"),
     ("limits", "native.kernels", "MOST_CAPACITY"),

@@ -43,7 +43,7 @@ from tests.fuzz.checks import (
 )
 from tests.fuzz.choice_specs import choices_text
 from tests.fuzz.combined_specs import combined_text
-from tests.fuzz.counter_specs import counters_text
+from tests.fuzz.counter_specs import counters_text, sums_text
 from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
@@ -227,6 +227,7 @@ KINDS = {
     "guards": (guards_text, {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "counting": (counting_text, COUNTING),
     "counters": (counters_text, {counting.counts_hold: 1, validation.formulas_agree: 3}),
+    "sums": (sums_text, {counting.counts_hold: 1, validation.formulas_agree: 2}),
     "ranges": (ranges_text, {safety.bounded_runs_agree: 1, safety.induction_agrees: 1}),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),

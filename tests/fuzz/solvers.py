@@ -58,4 +58,6 @@ def solving_here() -> Iterator[None]:
 
 def without_cross_check() -> AbstractContextManager[object]:
     """Let `prove` give its verdict without the interpreter's tests, for the duration of a `with` statement."""
-    return patch.multiple(prove, _cross_checked=lambda _, found: found, _validated=lambda _, found, *__: found)
+    return patch.multiple(
+        prove, _cross_checked=lambda _, found, _constraints: found, _validated=lambda _, found, *__: found
+    )

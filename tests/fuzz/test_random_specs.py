@@ -77,7 +77,7 @@ def test_names_change_no_proof() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", ["counting", "counters"])
+@pytest.mark.parametrize("kind", ["counting", "counters", "sums"])
 def test_proofs_about_sizes_hold(kind: str) -> None:
     campaign = compare(seed=1, specs=4, kind=kind)
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.unsupported.total()
@@ -119,6 +119,7 @@ def test_engines_agree_where_they_did_not(path: Path) -> None:
         ("formulas", 10),
         ("counting", 10),
         ("counters", 4),
+        ("sums", 4),
         ("extremes", 10),
         ("arguments", 10),
     ],

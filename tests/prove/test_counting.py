@@ -60,6 +60,9 @@ def claiming(claim: str, assumed: str = "true") -> str:
         ("size(a) <= size(Node) + f", "f >= 0"),
         ("size(rounds) <= 1 => (forall r, s in rounds: r == s)", "true"),
         ("size(colours) == size(Colour) <=> {red, green, blue} subset colours", "true"),
+        ("size(a) * size(b) >= 0", "true"),
+        ("size(rounds) <= size(Round)", "true"),
+        ("(sum k in Colour: if k == red then 5 else 1) == 7", "true"),
     ],
 )
 @pytest.mark.slow
@@ -75,6 +78,9 @@ def test_true_claim_is_proved(claim: str, assumed: str) -> None:
         ("strong(a) and strong(b) => (a intersect b) minus faulty != {}", replaced(BYZANTINE, (">", ">="))),
         ("size(a) > size(Node) + f", "f >= 0"),  # a threshold without a quorum makes nothing else true
         ("2 * size(a) == size(Node) => 2 * size(a union b) == size(Node)", "true"),
+        ("size(rounds) <= size(a)", "true"),
+        ("(sum n in a union {x, y}: 1) >= 2", "true"),
+        ("(sum i in 3..f: 1) == f - 2", "true"),
     ],
 )
 def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) -> None:
@@ -83,19 +89,11 @@ def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) 
     assert [o.name for o in found.obligations if o.failure is not None] == ["P initially"]
 
 
-@pytest.mark.parametrize(
-    ("claim", "reason"),
-    [
-        ("size(a) * size(b) >= 0", "only in comparisons"),
-        ("forall k in 0..f: size(rounds) >= k", "unless the elements are of a `sort`"),
-        ("size(rounds) <= f", "unless the elements are of a `sort`"),
-        ("size(rounds) <= size(a)", "sets of one type"),
-    ],
-)
-def test_other_uses_are_refused(claim: str, reason: str) -> None:
+@pytest.mark.parametrize("claim", ["size(rounds) <= f", "(sum r in rounds: 1) >= 0", "size({f for r in rounds}) <= f"])
+def test_an_endless_order_is_not_counted(claim: str) -> None:
     with pytest.raises(SpecError) as error:
-        planned(spec(claiming(claim)))
-    assert [(d.code, reason in d.message) for d in error.value.diagnostics] == [("Q0902", True)]
+        planned(spec(claiming(claim)), endless=True)
+    assert [(d.code, "has no end" in d.message) for d in error.value.diagnostics] == [("Q0902", True)]
 
 
 @pytest.mark.slow
@@ -113,8 +111,8 @@ def test_wrong_threshold_has_a_counterexample_of_the_size_that_it_needs(claim: s
 
 
 def test_a_size_that_an_assertion_cannot_compare_prevents_no_other_proof() -> None:
-    text = "action grow(k in 0..2)\n    a := a union b\nafter grow\n    assert Large: size(a) % 3 >= k\n"
-    assert list(planned(spec(claiming("strong(a) => strong(a union b)") + text)).refused) == ["Large"]
+    text = "action grow(k in 0..2)\n    a := a union b\nafter grow\n    assert Large: size(rounds) % 3 >= k\n"
+    assert list(planned(spec(claiming("strong(a) => strong(a union b)") + text), endless=True).refused) == ["Large"]
 
 
 def test_a_count_of_options_is_reported_as_a_count_of_their_sort() -> None:

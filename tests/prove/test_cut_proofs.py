@@ -59,7 +59,7 @@ def test_obligations_have_different_labels():
 def test_obligations_with_one_label_have_their_own_results(monkeypatch):
     plan = prover.planned(spec(NOT_TOTAL))
     same = replace(plan, obligations=tuple(replace(o, name="same") for o in plan.obligations))
-    monkeypatch.setattr(prover, "planned", lambda *_: same)
+    monkeypatch.setattr(prover, "planned", lambda *_, **__: same)
     for _ in ("first", "from the cache"):
         found = prover.prove(plan.spec, OPTIONS)
         assert found.assurance is Assurance.INCONCLUSIVE

@@ -181,7 +181,9 @@ def test_an_instance_with_an_undefined_initial_state_is_an_error_for_each_engine
 
 
 def test_a_counterexample_has_the_initial_value_that_the_proof_left_out():
-    found = proof(f"    state s: 0..9 = sum i in 1..3: i\n{FLIP}    invariant I\n        b\n", options=BRIEF)
+    found = proof(
+        f"    state s: 0..9 = fold i in 1..3 from a = 0: a + i\n{FLIP}    invariant I\n        b\n", options=BRIEF
+    )
     assert [p.name for p in found.violations] == ["I"]
 
 
@@ -341,7 +343,7 @@ def test_a_refinement_cannot_have_the_name_of_an_assertion():
 
 def test_an_unsupported_entry_that_no_formula_reads_does_not_prevent_a_proof():
     text = f"    sort Node\n{FLIP}    state m: Map[Node, Bool] = [n in Node -> false]\n    action count\n"
-    text += "        m := [n in Node -> (sum x in Node: 1) > 1]\n    invariant I\n        b or not b\n"
+    text += "        m := [n in Node -> (sum g in {Node}: size(g)) > 1]\n    invariant I\n        b or not b\n"
     found = prove(loaded(text).spec, OPTIONS)
     assert found.assurance is Assurance.PROVED and found.validation.untested == ("count",)
 

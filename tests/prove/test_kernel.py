@@ -232,7 +232,7 @@ def test_cached_answers_pass_through_the_kernel(monkeypatch):
         assert prove(spec, OPTIONS, hints=cache).assurance is Assurance.PROVED
         monkeypatch.setattr(QuerySession, "ask", lambda *_: pytest.fail("the cache has the answer"))
         assert prove(spec, OPTIONS, hints=cache).assurance is Assurance.PROVED
-        monkeypatch.setattr(prover, "planned", lambda *given: without("EachHasOne by store")(planned(*given)))
+        monkeypatch.setattr(prover, "planned", lambda *given, **_: without("EachHasOne by store")(planned(*given)))
         with pytest.raises(InvalidProof):
             prove(spec, OPTIONS, hints=cache)
 
@@ -357,7 +357,7 @@ def test_a_hint_for_a_refused_step_is_ignored():
         state weight: Map[Node, 0..3] = [n in Node -> 0]
         state total: 0..99 = 0
         action count(n in Node)
-            total := min(99, sum m in Node: weight[m])
+            total := min(99, sum g in {Node}, m in g: weight[m])
         lemma Small
             forall n in Node: weight[n] <= 3
         step Grows

@@ -25,8 +25,8 @@ action vote(n in asked)
 invariant OnlyAsked
     yes subset asked
 """
-FINISH = "action finish\n    require size(yes) % 2 == 1\n    done := true\n"
-SIZE = "proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N`"
+FINISH = "action finish\n    require (sum g in {yes}: size(g)) % 2 == 1\n    done := true\n"
+SIZE = "proofs for every size cannot count values that contain sets, maps or sequences"
 
 
 def proved(found: Verdict) -> set[str]:
@@ -39,7 +39,7 @@ def message(found: Verdict, name: str) -> str:
 
 
 def test_a_property_is_refused_by_name_and_the_others_are_proved() -> None:
-    found = verdict(VOTES + "invariant Few\n    size(yes) % 2 <= size(asked)\n")
+    found = verdict(VOTES + "invariant Few\n    (sum g in {yes}: size(g)) % 2 <= size(asked)\n")
     assert proved(found) == {"OnlyAsked"}
     assert message(found, "Few") == f"{SIZE} (line 13)"
     assert "not proved: an unsupported construct prevents the proof of Few" in report(found, Style())
@@ -60,6 +60,8 @@ def test_initial_conditions_are_hypotheses() -> None:
 
 def test_no_search_for_lemmas_is_recommended(tmp_path, capsys) -> None:
     path = tmp_path / "votes.spec"
-    path.write_text(VOTES + "invariant Few\n    size(yes) % 2 <= 1\ninvariant Weak\n    done => yes == {}\n")
+    path.write_text(
+        VOTES + "invariant Few\n    (sum g in {yes}: size(g)) % 2 <= 1\ninvariant Weak\n    done => yes == {}\n"
+    )
     assert run(["prove", str(path), "--no-hunt"]) == 4
     assert capsys.readouterr().err.endswith("quorate explain Q0902\n")

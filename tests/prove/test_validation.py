@@ -35,7 +35,7 @@ WITH_TEXT = 600_000
 
 @pytest.fixture(autouse=True)
 def validation_alone() -> Iterator[None]:
-    with solving_here(), patch.object(prover, "_cross_checked", lambda _, found: found):
+    with solving_here(), patch.object(prover, "_cross_checked", lambda _, found, _constraints: found):
         yield
 
 
@@ -182,7 +182,7 @@ CORRECT = {
         state up: Bool = false
         action add(b in Bool)
             if b
-                x := sum n in Node: 1
+                x := sum g in {Node}: size(g)
             else
                 x := 0
         invariant Down

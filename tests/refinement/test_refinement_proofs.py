@@ -110,7 +110,7 @@ def test_the_premises_of_a_step_can_be_named() -> None:
 
 def test_an_unsupported_abstract_step_costs_the_refinement_and_what_it_gives() -> None:
     own = "    invariant Own\n        taken or not taken\n"
-    verdict = proof(FLAG + own, replaced(MUTEX, ("require inside == {}", "require (sum m in inside: 1) == 0")))
+    verdict = proof(FLAG + own, replaced(MUTEX, ("require inside == {}", "require (sum g in {inside}: size(g)) == 0")))
     assert "Own" in proved(verdict) and "R" not in proved(verdict)
 
 

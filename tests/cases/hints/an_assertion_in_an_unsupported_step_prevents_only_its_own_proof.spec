@@ -23,6 +23,6 @@ lemma Step
     forall t in Term: t in done and t != zero => t.prev in done
 state k: 0..1 = 0
 action add(j in 0..1)
-    k := (sum i in 0..j: i)
+    k := (fold i in 0..j from a = 0: a + i)
 after add(j)
     assert Small: j <= 1

@@ -9,4 +9,4 @@ state x: Set[N] = {}
 action a(n in N)
     x := x union {n}
 invariant A
-    (sum n in x: 1) <= size(N)
+    (sum g in {x}: size(g)) <= size(N)

@@ -4,11 +4,11 @@
 # assurance: not proved
 # status OnlyAsked: holds
 # status Few: unknown
-# message Few: proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N` (`size(yes) % 2 <= size(asked)`)
+# message Few: proofs for every size cannot count values that contain sets, maps or sequences (`(sum g in {yes}: size(g)) % 2 <= size(asked)`)
 # status A: unknown
-# message A: it depends on `Few`, and proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N` (`size(yes) % 2 <= size(asked)`)
+# message A: it depends on `Few`, and proofs for every size cannot count values that contain sets, maps or sequences (`(sum g in {yes}: size(g)) % 2 <= size(asked)`)
 # status B: unknown
-# message B: it depends on `Few`, and proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N` (`size(yes) % 2 <= size(asked)`)
+# message B: it depends on `Few`, and proofs for every size cannot count values that contain sets, maps or sequences (`(sum g in {yes}: size(g)) % 2 <= size(asked)`)
 
 spec Votes
 sort Node
@@ -22,7 +22,7 @@ action vote(n in asked)
 invariant OnlyAsked
     yes subset asked
 lemma Few
-    size(yes) % 2 <= size(asked)
+    (sum g in {yes}: size(g)) % 2 <= size(asked)
 lemma A
     true
 lemma B

@@ -4,12 +4,12 @@
 # assurance: not proved
 # status OnlyAsked: holds
 # status Open: unknown
-# message Open: it depends on the step `finish`, and proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N` (`require size(yes) % 2 == 1`)
+# message Open: it depends on the step `finish`, and proofs for every size cannot count values that contain sets, maps or sequences (`require (sum g in {yes}: size(g)) % 2 == 1`)
 # status Stays: unknown
-# message Stays: it depends on the step `finish`, and proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N` (`require size(yes) % 2 == 1`)
+# message Stays: it depends on the step `finish`, and proofs for every size cannot count values that contain sets, maps or sequences (`require (sum g in {yes}: size(g)) % 2 == 1`)
 # status Grows: holds
 # status Needs: unknown
-# message Needs: it depends on the step `finish`, and proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N` (`require size(yes) % 2 == 1`)
+# message Needs: it depends on the step `finish`, and proofs for every size cannot count values that contain sets, maps or sequences (`require (sum g in {yes}: size(g)) % 2 == 1`)
 
 spec Votes
 sort Node
@@ -23,7 +23,7 @@ action vote(n in asked)
 invariant OnlyAsked
     yes subset asked
 action finish
-    require size(yes) % 2 == 1
+    require (sum g in {yes}: size(g)) % 2 == 1
     done := true
 invariant Open
     not done

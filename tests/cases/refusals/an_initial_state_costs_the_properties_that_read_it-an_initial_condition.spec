@@ -4,7 +4,7 @@
 # assurance: not proved
 # status OnlyAsked: holds
 # status Single: unknown
-# says Single: `sum`
+# says Single: cannot count
 
 spec Votes
 sort Node
@@ -19,6 +19,6 @@ invariant OnlyAsked
     yes subset asked
 state many: Bool = any
 constant Some: Set[Node]
-initially many == ((sum n in Some: 1) > 1)
+initially many == ((sum g in {Some}: size(g)) > 1)
 invariant Single
     not many

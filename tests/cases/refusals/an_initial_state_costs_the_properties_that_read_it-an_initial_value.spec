@@ -4,7 +4,7 @@
 # assurance: not proved
 # status OnlyAsked: holds
 # status Single: unknown
-# says Single: `sum`
+# says Single: cannot count
 
 spec Votes
 sort Node
@@ -17,6 +17,6 @@ action vote(n in asked)
     yes := yes union {n}
 invariant OnlyAsked
     yes subset asked
-state many: Bool = (sum n in Node: 1) > 1
+state many: Bool = (sum g in {Node}: size(g)) > 1
 invariant Single
     not many

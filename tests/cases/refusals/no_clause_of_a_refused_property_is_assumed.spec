@@ -19,7 +19,7 @@ invariant OnlyAsked
     yes subset asked
 lemma Wrong
     yes == {}
-    size(yes) % 2 == 0
+    (sum g in {yes}: size(g)) % 2 == 0
 action finish(n in yes)
     done := true
 invariant Open

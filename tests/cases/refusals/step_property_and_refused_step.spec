@@ -12,7 +12,7 @@ state done: Bool = false
 action flip
     on := not on
 action finish
-    require size(s) % 2 > 0
+    require (sum g in {s}: size(g)) % 2 > 0
     done := true
 step Flips
     on != old(on)

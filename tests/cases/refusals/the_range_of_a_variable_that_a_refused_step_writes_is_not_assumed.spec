@@ -18,7 +18,7 @@ invariant OnlyAsked
     yes subset asked
 state count: 0..1 = 0
 action tally
-    count := size(yes) * size(yes)
+    count := (sum g in {yes}: size(g)) * size(yes)
 action finish
     require count > 1
     done := true

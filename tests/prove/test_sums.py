@@ -1,0 +1,63 @@
+"""A mistake in a design with sums is not proved, and the validation finds a wrong law."""
+
+import pytest
+from quorate.prove.counting import sums
+from quorate.prove.logic import terms as t
+from quorate.prove.prove import planned
+from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.process.worker_pool import SolverProcess
+from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.validation.cross_check import FalseProof
+from quorate.prove.validation.validate import validate
+
+from tests.cases.headers import CASES
+from tests.edits import replaced
+from tests.fuzz.solvers import solving_here
+from tests.prove.proving import spec, verdict
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def solvers():
+    with solving_here():
+        yield
+
+
+def design(name):
+    return (CASES / "sums" / f"{name}.spec").read_text(encoding="utf-8")
+
+
+MISTAKES = {
+    "transfers": ("Conserved by move", "balance[b] + amount", "if a == b then start else balance[b] + amount"),
+    "cheques": ("Conserved by write", "c not in open and ", ""),
+    "shards": ("Conserved initially", "(sum i in 1..N", "(sum i in 2..N"),
+    "journal": ("Total.1 by add", "total + x", "total + 1"),
+    "quotas": ("Own by store", "used[u][d] + 1", "1"),
+    "stake": ("OneWinner by cast", ") > sum n in Node: weight[n]", ") >= max(1, sum n in Node: weight[n])"),
+    "settlement": ("Conserved by settle", "paid[b] + due[b]", "due[b]"),
+    "grants": ("Few by Office.grant", "left - 1", "if late then left else left - 1"),
+    "majority_of_messages": ("OneWinner by cast", "> size(Voter)", ">= size(Voter)"),
+}
+
+
+@pytest.mark.parametrize("name", MISTAKES)
+def test_no_encoding_proves_a_mistake(name):
+    """A proof would stop at the counterexample of a finite scope, so the solver gets the laws directly."""
+    label, *edit = MISTAKES[name]
+    text = replaced(design(name), tuple(edit))
+    assert [o.name for o in verdict(text, only=(label,)).obligations if o.failure] == [label]
+    plan, child, limit = planned(spec(text)), SolverProcess(), steps(0.05)
+    (o,) = (o for o in plan.obligations if o.name == label)
+    for encoding in (each for each in ENCODINGS.values() if each.style.sums):
+        script = Writer(plan.vocabulary, encoding.style).script(o.facts, o.goal)
+        assert child.ask(encoding.request(script, limit), patience(limit))["answer"] in ("sat", "unknown")
+    child.close()
+
+
+def test_the_validation_finds_a_law_that_counts_a_key_twice(monkeypatch):
+    among = sums._is_among
+    monkeypatch.setattr(sums, "_is_among", lambda point, points: among(point, points) if point[0].free else t.FALSE)
+    with pytest.raises(FalseProof, match="a law of sizes is false"):
+        validate(planned(spec(design("transfers"))), work=500_000)
