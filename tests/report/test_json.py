@@ -43,6 +43,7 @@ from quorate.verdict import (
 )
 from quorate.verdict.agenda import NO_ERRORS
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
+from quorate.verdict.proof import ImpossibleStep, SpuriousRun
 
 from tests.report.report_examples import disagreement, holding, violated, violated_as_expected
 
@@ -97,7 +98,19 @@ def everything() -> Verdict:
     census = Census(2, 1, 1, 1, holding().census.actions, (("crashes", 2),), (clause,), ("Value",), reduced=True)
     expectation = Expectation("violated P", False, "nothing", place, "P")
     failure = InductionFailure(
-        trace, (("n", "2"),), ("v",), clause, True, trace, ("x > 0",), "Small", (("n", "3"),), ("Small",)
+        trace,
+        (("n", "2"),),
+        ("v",),
+        clause,
+        True,
+        trace,
+        ("x > 0",),
+        "Small",
+        (("n", "3"),),
+        ("Small",),
+        spurious=SpuriousRun(
+            trace, (("R", "2"),), clause, ImpossibleStep(1, True, RecordValue("A", ()), RecordValue("B", ()))
+        ),
     )
     obligation = ObligationResult(
         "P on M",

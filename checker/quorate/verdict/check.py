@@ -136,6 +136,11 @@ class Verdict:
         return tuple(p for p in self.properties if p.status is Status.UNKNOWN and p.trace is not None)
 
     @property
+    def needs_declared_network(self) -> bool:
+        """Whether a spurious run shows that no lemma can complete the proof."""
+        return any(o.failure and o.failure.spurious for o in self.obligations)
+
+    @property
     def qualified(self) -> tuple[PropertyResult, ...]:
         """Liveness properties that hold, and proved properties, with a `message` that limits what this means."""
         limited = (p for p in self.properties if p.status is Status.HOLDS and p.message)

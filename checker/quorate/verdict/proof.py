@@ -7,6 +7,30 @@ from typing import Literal
 from quorate.support.frozen import frozen
 from quorate.verdict.outcome import Status
 from quorate.verdict.trace import Clause, Place, Trace
+from quorate.verdict.values import RecordValue
+
+
+@frozen
+class ImpossibleStep:
+    """A step that the declared network does not allow. Its `number` counts from 1.
+
+    It `repeats` the receipt of a message, or its message `overtakes` an earlier one, or was `overtaken_by` a later one.
+    """
+
+    number: int
+    repeats: bool = False
+    overtakes: RecordValue | None = None
+    overtaken_by: RecordValue | None = None
+
+
+@frozen
+class SpuriousRun:
+    """A run on the network of proofs in which the `clause` fails. It is not a run of the spec, because of `step`."""
+
+    trace: Trace
+    sizes: tuple[tuple[str, str], ...]
+    clause: Clause
+    step: ImpossibleStep
 
 
 @frozen
@@ -20,7 +44,7 @@ class InductionFailure:
 
     `suggestions` are clauses that exclude the state and hold in every state of the finite instances. `excluded_by` is a
     property that the state violates, but that is missing in the `from` of the proof. `missing` has the properties with
-    which the obligation was proved in a second attempt.
+    which the obligation was proved in a second attempt. With a `spurious` run, no lemma can complete the proof.
     """
 
     trace: Trace
@@ -33,6 +57,7 @@ class InductionFailure:
     excluded_by: str = ""
     larger: tuple[tuple[str, str], ...] = ()
     missing: tuple[str, ...] = ()
+    spurious: SpuriousRun | None = None
 
 
 @frozen
