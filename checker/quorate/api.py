@@ -228,7 +228,7 @@ class Spec:
 
             options = suggesting(options)
         verdict = prove(self.typed, options)
-        if hunt and not patterns and verdict.outcome is Outcome.UNKNOWN:
+        if hunt and not patterns and verdict.outcome is not Outcome.PASSED:
             from quorate.hunt.suspects import with_hunt
 
             verdict = with_hunt(self.typed, verdict, options.total, options.jobs, engine=options.engine)
