@@ -209,6 +209,15 @@ def test_a_failure_ends_with_a_command_that_works(quorate, monkeypatch, command,
     assert found == code and (code != 0 or "\nTo " not in printed)
 
 
+@pytest.mark.parametrize(
+    ("claim", "is_suggested"), [("invariant Low\n    x >= 0", True), ("reachable Low\n    x < 0", False)]
+)
+def test_a_check_that_does_not_finish_suggests_a_proof(quorate, claim, is_suggested):
+    Path("a.spec").write_text(f"spec A\nstate x: 0..1000000000 = 0\naction up\n    x := x + 1\n{claim}\n")
+    printed = quorate("check", "a.spec", "--engine=interpreter", "--time-limit=0.2")[1]
+    assert "out of time" in printed and ("quorate prove a.spec" in printed) == is_suggested
+
+
 def test_advice_in_a_narrow_terminal_keeps_words_and_commands_whole(quorate, monkeypatch):
     quorate("init")
     monkeypatch.setenv("COLUMNS", "40")

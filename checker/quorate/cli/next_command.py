@@ -19,6 +19,7 @@ from quorate.source import Diagnostic
 from quorate.verdict import Outcome, Status, Verdict
 
 _WITHOUT_ADVICE = (Exit.OK, Exit.INTERRUPTED, Exit.INTERNAL)
+_PROVABLE = ("invariant", "lemma", "step", "liveness")
 
 
 class Next(NamedTuple):
@@ -57,6 +58,9 @@ def recommend(
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
     if result.verdict is not None and _lacks_coverage(result.verdict, context):
         console.note("  `--coverage` shows which variables make the states grow")
+    if result.verdict is not None and _may_be_proved(result.verdict, context) and Path(result.file).is_file():
+        words = ["quorate", "prove", result.file, *_expressions(context)]
+        console.note(f"  a proof covers every size, and does not visit the states: {shlex.join(words)}")
     if by_file and (advice := by_file.get(result.file)):
         console.note(str(advice))
     elif code not in _WITHOUT_ADVICE and not can_resume:
@@ -72,6 +76,15 @@ def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
     from quorate.checking import obstacle_to_plain_search
 
     return not obstacle_to_plain_search(given["engine"], on_disk=bool(given["disk"]), hashed=given["hash_compact"])
+
+
+def _may_be_proved(verdict: Verdict, context: click.Context) -> bool:
+    """Whether a check was cut short without a violation, and has left open a property that proofs are about."""
+    is_open = any(p.status is Status.UNKNOWN and p.kind in _PROVABLE for p in verdict.properties)
+    is_refuted = any(p.status is Status.VIOLATED for p in verdict.properties)
+    return (
+        context.info_name == "check" and bool(verdict.cut) and verdict.engine != "hunt" and is_open and not is_refuted
+    )
 
 
 def recommend_manual(console: Console, code: Exit) -> None:
@@ -163,6 +176,8 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
     if any(p.kind != "lemma" for p in verdict.violations):
         return _as_page(verdict, context)
+    if verdict.needs_declared_network:
+        return Next("check instances on the declared network", ["check", file, *_expressions(context)])
     if any(o.kind == "refused" for o in verdict.obligations):
         return Next("replace the unsupported construct", ["explain", "Q0902"])
     if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):

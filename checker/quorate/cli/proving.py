@@ -126,7 +126,7 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
 
         if request.instance is None:
             verdict = prove(loaded.spec, options, progress)
-            if request.solver["hunt"] and not options.only and verdict.assurance is Assurance.INCONCLUSIVE:
+            if request.solver["hunt"] and not options.only and verdict.assurance is not Assurance.PROVED:
                 from quorate.hunt.suspects import with_hunt
 
                 with options.profile.phase("exploration"):
