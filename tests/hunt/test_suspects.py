@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from dataclasses import replace
 from functools import cache
+from pathlib import Path
 
 import pytest
 import quorate
-from quorate.hunt import suspects
+from quorate.hunt import growing, suspects
+from quorate.infer.hunting import seconds_at_end, seconds_due
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget as ProofBudget
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.report.findings import PLAIN
+from quorate.report.text.proof import report
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Outcome
 
@@ -56,7 +61,7 @@ def hunted(text: str, budget: Budget = UNLIMITED) -> quorate.Verdict:
 
 
 def test_a_run_with_one_more_element_is_found_without_a_compiler(monkeypatch):
-    monkeypatch.setattr(suspects, "hunt", None)
+    monkeypatch.setattr(growing, "hunt", None)
     verdict = hunted(TICKETS)
     assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Different", 2)]
     assert dict(verdict.sizes) == {"Counter": "2", "Client": "2", "Ticket": "3"}
@@ -79,6 +84,41 @@ def test_a_successful_proof_does_not_hunt(monkeypatch):
     monkeypatch.setattr(suspects, "refutation", None)
     text = replaced(TICKETS, ("a != b and held[a] != zero => held[a] != held[b]", "a == b => held[a] == held[b]"))
     assert quorate.loads(text).prove(jobs=1).outcome is Outcome.PASSED
+
+
+ONE_TICKET = "lemma OneTicket\n    forall c in Client, k in Counter: held[c] == zero or held[c] == last[k]\n"
+
+
+def test_a_false_lemma_does_not_hide_the_violation_of_a_property():
+    verdict = quorate.loads(TICKETS + ONE_TICKET).prove(jobs=1)
+    assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Different", 2)]
+    assert verdict.properties[1].message == "a run violates it too"
+
+
+def test_a_false_lemma_is_shown_if_the_properties_survive():
+    verdict = quorate.loads(TICKETS + ONE_TICKET + ONE).prove(jobs=1)
+    assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("OneTicket", 2)]
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+@pytest.mark.optimised
+def test_figure_8_of_raft_is_found_beyond_the_declared_instances():
+    text = (Path(__file__).parents[2] / "specs" / "raft.spec").read_text()
+    spec = quorate.loads(replaced(text, ("require has(n, term)", "require log[n] != none"))).typed
+    searches = growing.ShortSearches(replace(spec, instances=spec.instances[:1]), seed=0, threads=1)
+    found = suspects.refutation(searches, ["LeaderCompleteness"], UNLIMITED)
+    assert [p.name for p in found.violations] == ["LeaderCompleteness"]
+    assert "--set=Term=" in found.notes[0] and "--set=timeouts=" in found.notes[0]
+    assert "not proved, apart from lemmas: ElectionSafety," in report(found, PLAIN)
+
+
+def test_the_turns_beside_a_search_for_lemmas_take_a_fifth_of_the_time():
+    hunted = 0.0
+    for searched in range(200):
+        hunted += seconds_due(searched + hunted, hunted)
+        assert searched / 8 - 1 <= hunted <= searched / 4 + 1e-9
+    assert seconds_at_end(20.0, hunted=1.0) == 3.0
 
 
 # The counters open only after a long code, so no short search finds the run.

@@ -30,7 +30,7 @@ MAY_IMPORT = {
     "interpret": SEMANTICS,
     "explore": SEMANTICS,
     "native": SEMANTICS | {"explore"},
-    "hunt": SEMANTICS | {"explore", "native", "steering"},
+    "hunt": SEMANTICS | {"explore", "native", "steering", "prove"},
     "reduction": SEMANTICS | {"explore", "native", "hunt"},
     "engines": SEMANTICS | {"explore", "native", "reduction", "prove"},
     "portfolio": SEMANTICS | {"explore", "engines", "hunt", "native", "reduction"},

@@ -1,36 +1,21 @@
-"""A short hunt for a violation of the properties that a proof has left open. No lemma helps against one.
-
-A proof is about every size, so the hunt also covers an instance with one more element of each sort and order. Its work
-is counted in states and steps, so that the result does not depend on the machine.
-"""
+"""A short hunt for a violation of the properties that a proof has left open. No lemma helps against one."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
-from contextlib import suppress
 from dataclasses import replace
 
-from quorate.explore.check import check
 from quorate.explore.engine import Engine
 from quorate.explore.interpreted.reference import INTERPRETER
-from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
 from quorate.explore.reporting.forecast import command_line
-from quorate.hunt.hunt import hunt
-from quorate.hunt.rounds import Hunt
+from quorate.hunt.growing import ROUNDS, ShortSearches
+from quorate.hunt.spurious import SpuriousSearch, with_spurious_runs
 from quorate.hunt.unproved_liveness import liveness_refutation
-from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.replay import place
 from quorate.language import ir
-from quorate.source import SpecError
-from quorate.support.budget import STOPS, Budget, cause_of, stop_for
-from quorate.support.frozen import frozen
+from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
-
-PLAN = Hunt(rounds=5, steps=50_000)
-
-FEW_STATES = 200
-"""The states that the interpreter explores first. If they are all, or have a violation, nothing is compiled."""
 
 PATIENCE = 60.0
 """The seconds after which the hunt is given up, for a spec whose single steps are very slow."""
@@ -47,15 +32,27 @@ def with_hunt(
     *,
     engine: Engine = INTERPRETER,
 ) -> Verdict:
-    """The verdict of a proof for every size, or else one with a run that violates a property that it has left open."""
-    if proof.assurance is not Assurance.INCONCLUSIVE or proof.cut:
+    """The verdict of a proof for every size, or else one with a run that violates a property that it has left open.
+
+    A false lemma may be only a mistake in the proof, so the hunt then continues for the other properties.
+    """
+    if proof.assurance not in (Assurance.INCONCLUSIVE, Assurance.VIOLATED) or proof.cut:
         return proof
+    searches, turn = ShortSearches(spec, proof.seed or 0, threads, progress), budget.turn(PATIENCE)
     try:
-        found = refutation(spec, suspects(spec, proof.obligations), proof.seed or 0, budget, threads, progress)
-        found = found or liveness_refutation(spec, proof, engine, budget, progress)
+        if not proof.violations:
+            proof = _refuted(proof, refutation(searches, suspects(spec, proof.obligations), turn))
+        if {p.kind for p in proof.violations} == {"lemma"}:
+            proof = _refuted(proof, refutation(searches, lost(proof), turn, has_false_lemma=True))
+        if not proof.violations:
+            runs = SpuriousSearch(searches).runs(proof.obligations, budget.turn(PATIENCE / 4))
+            proof = with_spurious_runs(proof, runs)
+            budget.check_time()
+            if found := liveness_refutation(spec, proof, engine, budget, progress):
+                return replace(found, seconds=proof.seconds + found.seconds)
     except STOPS as stop:
         return replace(proof, cut=cause_of(stop))
-    return proof if found is None else replace(found, seconds=proof.seconds + found.seconds)
+    return proof
 
 
 def suspects(spec: ir.Spec, obligations: Iterable[ObligationResult]) -> tuple[str, ...]:
@@ -64,110 +61,83 @@ def suspects(spec: ir.Spec, obligations: Iterable[ObligationResult]) -> tuple[st
     return tuple(p.name for p in spec.properties if p.kind in _SAFETY and p.name in open_)
 
 
-def refutation(
-    spec: ir.Spec,
-    names: Collection[str],
-    seed: int,
-    budget: Budget,
-    threads: int | None = None,
-    progress: OnProgress = None,
-) -> Verdict | None:
-    """A verdict of the prover with a run that violates one of these properties, if the hunt finds one.
+def lost(proof: Verdict) -> tuple[str, ...]:
+    """The safety properties, other than lemmas, that are not proved."""
+    return tuple(p.name for p in proof.properties if p.kind in ("invariant", "step") and p.status is Status.UNKNOWN)
 
-    Raises KeyboardInterrupt, and Stopped if the time of the `budget` is up.
-    """
-    if not names:
-        return None
-    search = _Search(spec, tuple(names), seed, budget.turn(PATIENCE), threads, progress)
-    found = search.finding()
+
+def _refuted(proof: Verdict, found: Verdict | None) -> Verdict:
+    """The verdict of the hunt, with the other results of the proof. Their runs are left out: these have other sizes."""
     if found is None:
-        budget.check_time()
-    return found
+        return proof
+    earlier = {p.name: p for p in proof.properties}
+    for p in proof.violations:
+        earlier[p.name] = PropertyResult(p.name, p.kind, Status.UNKNOWN, p.place, message="a run violates it too")
+    properties = tuple(p if p.trace else earlier.get(p.name, p) for p in found.properties)
+    return replace(
+        found,
+        properties=properties,
+        seconds=proof.seconds + found.seconds,
+        size_limit=proof.size_limit,
+        validation=proof.validation,
+    )
 
 
-@frozen
-class _Search:
-    spec: ir.Spec
-    names: tuple[str, ...]
-    seed: int
-    budget: Budget
-    threads: int | None
-    progress: OnProgress
+def refutation(
+    searches: ShortSearches, names: Collection[str], budget: Budget, *, has_false_lemma: bool = False
+) -> Verdict | None:
+    """A verdict of the prover with a run that violates one of these properties, if the hunt finds one in time.
 
-    def finding(self) -> Verdict | None:
-        """Hunts in the largest instance, and in the first one with more elements."""
-        declared = [self._for_suspects(decl) for decl in self.spec.instances or [_made_up(self.spec)]]
-        if not (usable := list(filter(self._is_allowed, declared))):
-            return None
-        largest, first = max(usable, key=lambda decl: sum(size for _, size in decl.sizes)), usable[0]
-        if found := self._violation(largest, ()):
-            return found
-        grown: tuple[str, ...] = ()
-        for name, _ in sorted(first.sizes, key=lambda each: each[1]):
-            grown += (name,) * self._is_allowed(_larger(first, (*grown, name)))
-        if not grown or not (found := self._violation(first, grown)):
-            return None
-        fewer = [()] * (first is not largest) + [(name,) for name in grown if len(grown) > 1]
-        return next(filter(None, (self._violation(first, each) for each in fewer)), found)
+    It hunts in the largest instance, and then in the first one with ever more elements. Raises KeyboardInterrupt.
+    """
 
-    def _for_suspects(self, decl: ir.InstanceDecl) -> ir.InstanceDecl:
-        return replace(decl, only=self.names, expected=(), engine=None)
+    def within(declared: ir.InstanceDecl, decl: ir.InstanceDecl, rounds: int = ROUNDS) -> Verdict | None:
+        found = searches.violations(decl, budget, rounds)
+        return found and _as_proof(searches, found, names, tuple(_notes(searches.spec, declared, decl)))
 
-    def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
-        """Whether the instance has no error. In particular, it satisfies the assumptions."""
-        with suppress(SpecError):
-            return bool(instantiate(self.spec, decl))
-        return False
-
-    def _violation(self, decl: ir.InstanceDecl, grown: tuple[str, ...]) -> Verdict | None:
-        """The verdict about a violation in the instance with one more element of the `grown` sorts and orders."""
-        if self.budget.is_late:
-            return None
-        larger, options = _larger(decl, grown), Options(budget=self.budget, deadlock=False, threads=self.threads)
-        try:
-            found = check(self.spec, larger, replace(options, states=FEW_STATES), self.progress)
-            if found.cut == "states" and not found.violations:
-                found = hunt(self.spec, larger, replace(PLAN, seed=self.seed), options, self.progress)
-        except SpecError:  # also without a compiler. `check` reports errors of instances; proofs do not depend on them
-            return None
-        if found.cut == "interrupted":
-            raise stop_for(found.cut)
-        false = {p.name: p for p in found.violations if p.name in self.names and p.trace is not None}
-        if not false:
-            return None
-        properties = tuple(
-            false.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="not proved")
-            for p in self.spec.provable
-        )
-        return Verdict(
-            self.spec.name,
-            decl.name,
-            "prover",
-            Assurance.VIOLATED,
-            properties,
-            sizes=found.sizes,
-            seconds=found.seconds,
-            seed=self.seed,
-            graph=ProofGraph(),
-            notes=tuple(self._notes(larger, grown)),
-        )
-
-    def _notes(self, decl: ir.InstanceDecl, grown: tuple[str, ...]) -> Iterator[str]:
-        sizes = {name: size for name, size in decl.sizes if name in grown or not self.spec.instances}
-        command = command_line("hunt", self.spec, decl.name, [f"--set={name}={size}" for name, size in sizes.items()])
-        yield f"a proof failed, and a short hunt found this run; to hunt in the same instance: {command}"
-        if len(grown) == 1 and sizes[name := grown[0]] == 2 and any(sort.name == name for sort in self.spec.sorts):
-            assumption = f"assume forall a in {name}, b in {name}: a == b"
-            if any(role.name == name for role in self.spec.roles):
-                assumption = f"single role {name}"
-            yield f"this run has a second {name}. If there is only one, say so: `{assumption}`"
+    if not names or not (usable := searches.declared(names)):
+        return None
+    largest, first = max(usable, key=lambda decl: sum(size for _, size in decl.sizes)), usable[0]
+    if found := within(largest, largest):
+        return found
+    if found := within(first, larger := searches.grown(first)):
+        fewer = (first, *(searches.grown(first, {name: 1}) for name, _ in first.sizes))
+        return next(filter(None, (within(first, each) for each in fewer if each != larger)), found)
+    further = searches.further(first, at_least_one=has_false_lemma)
+    return next(filter(None, (within(first, *each) for each in further)), None)
 
 
-def _larger(decl: ir.InstanceDecl, grown: Collection[str]) -> ir.InstanceDecl:
-    return replace(decl, sizes=tuple((name, size + (name in grown)) for name, size in decl.sizes))
+def _as_proof(
+    searches: ShortSearches, found: Verdict, names: Collection[str], notes: tuple[str, ...]
+) -> Verdict | None:
+    false = {p.name: p for p in found.violations if p.name in names and p.trace is not None}
+    if not false:
+        return None
+    properties = tuple(
+        false.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span))
+        for p in searches.spec.provable
+    )
+    return Verdict(
+        found.spec,
+        found.instance,
+        "prover",
+        Assurance.VIOLATED,
+        properties,
+        sizes=found.sizes,
+        seconds=found.seconds,
+        seed=searches.seed,
+        graph=ProofGraph(),
+        notes=notes,
+    )
 
 
-def _made_up(spec: ir.Spec) -> ir.InstanceDecl:
-    """An instance for a spec that declares none."""
-    sizes = (*((sort.name, 2) for sort in spec.sorts if not sort.single), *((order.name, 3) for order in spec.orders))
-    return replace(default_instance(spec), sizes=sizes)
+def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> Iterator[str]:
+    grown = [each for each in (*decl.sizes, *decl.limits) if each not in (*declared.sizes, *declared.limits)]
+    settings = [f"--set={name}={size}" for name, size in (grown if spec.instances else decl.sizes)]
+    command = command_line("hunt", spec, decl.name, settings)
+    yield f"a proof failed, and a short hunt found this run; to hunt in the same instance: {command}"
+    for name in (sort.name for sort in spec.sorts if grown == [(sort.name, 2)]):
+        assumption = f"assume forall a in {name}, b in {name}: a == b"
+        if any(role.name == name for role in spec.roles):
+            assumption = f"single role {name}"
+        yield f"this run has a second {name}. If there is only one, say so: `{assumption}`"

@@ -21,7 +21,7 @@ from quorate.infer.search.goals import Goals, InductionGoal
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
-from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
+from quorate.infer.verifier import NoLemmaHelps, ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
 from quorate.prove.counting.counters import counter_advice
 from quorate.prove.planning.known_start import with_known_steps
@@ -56,7 +56,7 @@ def repair(
     """
     session = _Session(spec, options, progress)
     try:
-        with suppress(WrongProtocol):
+        with suppress(WrongProtocol, NoLemmaHelps):
             session.run()
     except STOPS as stop:
         return session.result(cause_of(stop))
@@ -80,7 +80,7 @@ class _Session:
         verdict, patch = self.verifier.verdict, self.verifier.patch
         false, seconds = tuple(self.verifier.false.values()), self.clock.seconds
         found = Repair(verdict, patch, false, counterexamples=self.now.counterexamples, seconds=seconds)
-        if found.proved or any(p.kind != "lemma" for p in verdict.violations):
+        if found.proved or verdict.needs_declared_network or any(p.kind != "lemma" for p in verdict.violations):
             return found
         if patch is None and self.clauses is not None:
             verdict = replace(verdict, notes=(*verdict.notes, *self.clauses.notes))
@@ -99,6 +99,8 @@ class _Session:
             self.obligation = search.purpose(goal) or self.obligation
         self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation, self.now.advice)
         self.verifier.tick()
+        if stage == "searching":
+            self.verifier.hunt()
 
     def source(self) -> ClauseSource:
         """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""
@@ -136,7 +138,7 @@ class _Session:
         if not failing:
             return
         self.explore(failing, _STATES_BEFORE)
-        self.verifier.hunt(failing)
+        self.verifier.start_hunt(failing)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         refuted = {o.property for o in failing if o.status is Status.VIOLATED}
         self.now = replace(self.now, advice=tuple(counter_advice(goals.plan, refuted)))
@@ -145,6 +147,9 @@ class _Session:
             fallbacks = Fallbacks(search)
             search.offer([*self.known, *self.rest_of_false()])
             self.run_rounds(fallbacks, base, failing)
+        if not self.verifier.is_safe:
+            self.enter("exploring")
+            self.verifier.hunt(at_end=True)
 
     def rest_of_false(self) -> Iterator[Conjecture]:
         """The clauses of false lemmas, some of which may be true."""

@@ -25,7 +25,7 @@ class RepairOptions:
     known: tuple[ir.Expr, ...] = ()
     """Clauses to try first, such as the `unproved` ones of an earlier search."""
     hunt: bool = False
-    """Whether a short hunt for a violation, also in a larger instance, comes before the search."""
+    """Whether a short hunt for a violation, also in larger instances, takes turns with the search."""
 
 
 @frozen

@@ -41,7 +41,7 @@ def with_suggestions(
     The options must be `suggesting`.
     """
     wanted = {o.name for o in verdict.obligations if _lacks_a_lemma(o)}
-    if not wanted or verdict.cut:
+    if not wanted or verdict.cut or verdict.needs_declared_network:
         return verdict
     goals, done = Goals(planned(spec)), ProofProgress(len(verdict.obligations), len(verdict.obligations))
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))

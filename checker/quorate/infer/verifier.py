@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
-from quorate.hunt.suspects import refutation, suspects
+from quorate.hunt.growing import ShortSearches
+from quorate.hunt.spurious import with_spurious_runs
+from quorate.hunt.suspects import lost, suspects
 from quorate.hunt.unproved_liveness import liveness_refutation
+from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, patched
@@ -24,6 +27,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.support import budget as limits
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
+from quorate.verdict.proof import SpuriousRun
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
 _OTHER_SEEDS = 2
@@ -40,6 +44,10 @@ class ProofEffort(Enum):
 
 class WrongProtocol(Exception):
     """A run violates a property that is not a lemma, or a lemma that the spec cannot do without."""
+
+
+class NoLemmaHelps(Exception):
+    """A property is false on the network of proofs."""
 
 
 class ObligationsChanged(Exception):
@@ -59,6 +67,9 @@ class Verifier:
         self.hints = HintCache(directory() if options.proof.cache else None)
         self.runs = RunFinder(spec, self.tick)
         self.may_hunt, self.hunted = options.hunt, set[str]()
+        self.searches = ShortSearches(spec, self.options.seed, self.options.jobs, lambda _: self.tick())
+        self.hunting: HuntInTurns | None = None
+        self.hunted_seconds = 0.0
         self.false: dict[str, PropertyResult] = {}
         """The lemmas of the spec that a run violates."""
         self.dropped: list[Premises] = []
@@ -126,15 +137,38 @@ class Verifier:
         if (found := self.runs.violation({o.property for o in failing}, self.false, states)) is not None:
             self._note_violations(found)
 
-    def hunt(self, failing: Sequence[ObligationResult]) -> None:
-        """Hunt for a violation of the properties of these obligations, if the options ask for it. Once for each."""
-        names = [name for name in suspects(self.spec, failing) if name not in {*self.hunted, *self.false}]
-        if self.may_hunt and names:
-            options = self.options
-            found = refutation(self.spec, names, options.seed, options.total, options.jobs, lambda _: self.tick())
-            if found is not None:
-                self._note_violations(found)
-            self.hunted.update(names)
+    def start_hunt(self, failing: Sequence[ObligationResult]) -> None:
+        """Hunt from now on for a violation of the properties of these obligations, if the options ask for it."""
+        if not self.may_hunt:
+            return
+        names = {*suspects(self.spec, failing), *lost(self.verdict)} - self.false.keys()
+        self.hunting = HuntInTurns(self.searches, sorted(names), failing, has_false_lemma=bool(self.false))
+        turn = self.options.total.turn(seconds_at_end(self.options.total.seconds, self.hunted_seconds))
+        self.hunting.glance(turn)
+        self.hunted_seconds += turn.clock.seconds
+        self.hunt(at_end=bool(self.hunting.spurious))
+
+    def hunt(self, *, at_end: bool = False) -> None:
+        """Give the hunt a turn if one is due. Raises NoLemmaHelps, WrongProtocol and ObligationsChanged."""
+        hunting, total, spent = self.hunting, self.options.total, self.hunted_seconds
+        seconds = seconds_at_end(total.seconds, spent) if at_end else seconds_due(total.clock.seconds, spent)
+        if hunting is None or hunting.is_done or not (seconds or at_end):
+            return
+        found = hunting.violation(turn := total.turn(seconds))
+        if found is not None and turn.is_late:  # the run or its instance may be larger than necessary
+            found = hunting.violation(total.extra(seconds)) or found
+        self.hunted_seconds += turn.clock.seconds
+        if found is not None:
+            self._note_violations(found)
+        if hunting.spurious:
+            self._give_up(hunting.spurious)
+
+    def _give_up(self, runs: Mapping[str, SpuriousRun]) -> None:
+        """Take the verdict without the false lemmas, since they can hide the counterexamples to induction."""
+        base = self.patched(Additions())
+        verdict = self._proof(base.spec if base else self.spec, self.options, ProofEffort.BRIEF, self.hints)
+        self.verdict, self.patch = with_spurious_runs(verdict, runs), None
+        raise NoLemmaHelps
 
     def check_liveness(self) -> None:
         """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""

@@ -208,7 +208,7 @@ def _not_inductive(result: Result, o: ObligationResult) -> Finding:
         proof.render_failure(o, PLAIN),
         _subject(o),
         o.place,
-        trace=o.failure.trace,
+        trace=(o.failure.spurious or o.failure).trace,
     )
 
 

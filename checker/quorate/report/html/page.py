@@ -299,6 +299,10 @@ def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verd
     remarks += [f"Try: {suggestion}" for suggestion in failure.suggestions]
     tone = "bad" if failure.reachable else "warn"
     title, section, handled = printable(proof.headline(o)), tuple(map(printable, remarks)), _handled(verdict)
+    if spurious := failure.spurious:
+        about = printable(f"{verdict.spec}, on the network of proofs: {sizes_text(spurious.sizes)}")
+        yield _Run(title, about, tone, spurious.trace, (spurious.clause,), handled=handled, remarks=section)
+        return
     start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
     run = _Run(title, about, tone, failure.trace, why, handled=handled)
     yield replace(run, place=o.place, remarks=section, start=start, given=given)

@@ -11,7 +11,7 @@ from quorate.report.stored_names import denial_of, is_about_statement, variable_
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
-from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
+from quorate.report.text.trace import DEFAULT_VIEW, View, message, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
     Assurance,
@@ -27,6 +27,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import FAILED_ASSERTION
+from quorate.verdict.proof import SpuriousRun
 from quorate.verdict.values import sizes_text
 
 _SLOW = 0.5  # seconds; a slower obligation is named
@@ -121,7 +122,7 @@ def _error_in_step(o: ObligationResult) -> Clause | None:
 
 def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
     """The shortest run from an initial state explains most, and an undefined operation least."""
-    run = None if o.failure is None else o.failure.run
+    run = o.failure and (o.failure.spurious.trace if o.failure.spurious else o.failure.run)
     return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range")
 
 
@@ -138,6 +139,11 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
     """A counterexample to induction: the state, the step, the clause that fails, and whether the state is reachable."""
     failure = o.failure
     assert failure is not None
+    if (spurious := failure.spurious) is not None:
+        opening = style.paragraph(printable(f"{headline(o)} ({sizes_text(spurious.sizes)})"), "warn")
+        why = _why(replace(o, action_place=None), replace(failure, clause=spurious.clause), style)
+        label = "  A run that the proof must cover, but that the spec does not have:"
+        return "\n\n".join([opening, label, render_trace(spurious.trace, style, view), "\n".join(why)])
     run = failure.run if failure.run is not None and failure.run.steps else None
     only_run = run is not None and not view.full
     sizes = sizes_text(failure.larger if only_run and failure.larger else failure.sizes)
@@ -164,6 +170,9 @@ def _run(run: Trace, style: Style, view: View) -> str:
 def headline(o: ObligationResult) -> str:
     """The failure of an obligation, as a sentence without a full stop."""
     match o.kind:
+        case _ if o.failure and o.failure.spurious:
+            subject = f"`{o.name}`" if o.kind in ("range", "defined") else o.property
+            return f"{subject} cannot be proved without the guarantees of the declared network"
         case "kept":
             return f"{o.property} is not preserved by {o.action}"
         case "invariant" | "lemma":
@@ -223,6 +232,11 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable:
         larger = f" with {sizes_text(failure.larger)}" if failure.larger else ""
         return f"a run{larger} violates the property: the protocol or the property is wrong"
+    if failure.spurious:
+        return (
+            "no lemma can help, because proofs let a message arrive repeatedly and in any order. "
+            f"{_impossible(failure.spurious)}, which the declared network does not allow"
+        )
     if failure.missing:
         names = (f"`{name}`{' itself' if name == o.property else ''}" for name in failure.missing)
         return f"a premise is missing: the obligation is proved if `from` also names {', '.join(names)}"
@@ -243,6 +257,18 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
         )
     what = "this state" if failure.relevant else "this failure"
     return f"it is unknown whether {what} is reachable: the lemmas are too weak, or the protocol is wrong"
+
+
+def _impossible(run: SpuriousRun) -> str:
+    step, taken = run.step, run.trace.steps[run.step.number - 1]
+    if taken.received is None or taken.kind == "lose":
+        return f"Step {step.number} takes {taken.action}"
+    start = f"In step {step.number}, {message(taken.received)}"
+    if step.overtakes:
+        return f"{start} overtakes {message(step.overtakes)}"
+    if step.overtaken_by:
+        return f"{start} arrives after the later {message(step.overtaken_by)}"
+    return f"{start} arrives {'again' if step.repeats else 'when it is not in transit'}"
 
 
 def _undecided(verdict: Verdict, style: Style, view: View) -> Iterator[str]:
@@ -307,7 +333,9 @@ def _properties(verdict: Verdict, style: Style, view: View) -> str:
         else:
             rows.append([(f"{len(same)} properties", "plain"), ("", "soft"), (printable(text), tone)])
     hidden = "  " + style.paint("--full lists all properties, and the dependencies of their proofs", "soft")
-    return f"{table(rows[:_MOST_ROWS], style)}\n{hidden}"
+    lost = ", ".join(p.name for p in verdict.properties if p.kind != "lemma" and p.status is Status.UNKNOWN)
+    named = style.indented(printable(f"not proved, apart from lemmas: {lost}"), 2, "warn") if lost else ()
+    return "\n".join([table(rows[:_MOST_ROWS], style), *named, hidden])
 
 
 def _has_failed(verdict: Verdict) -> bool:

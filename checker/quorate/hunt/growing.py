@@ -1,0 +1,103 @@
+"""Short searches for a violation in growing instances, because a proof is about every size.
+
+The work is counted in states and steps, so that the result does not depend on the machine.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.explore.progress import OnProgress
+from quorate.hunt.hunt import hunt
+from quorate.hunt.rounds import Hunt
+from quorate.interpret.instance import default_instance, instantiate
+from quorate.language import ir
+from quorate.source import SpecError
+from quorate.support.budget import Budget, stop_for
+from quorate.verdict import Verdict
+
+ROUNDS, _STEPS = 5, 50_000
+"""The rounds of the shortest hunt that is worth compiling, and the steps of its first round."""
+
+_MOST_ROUNDS = 30
+_OBLIGATIONS_PER_ROUND = 20
+
+_FEW_STATES = 200
+"""The states that the interpreter explores first. If they are all, or have a violation, nothing is compiled."""
+
+_FEW_NODES = 3
+"""Each further node makes a long run much harder to find. So orders grow first once a sort has this size."""
+
+
+@dataclass
+class ShortSearches:
+    """The searches in the instances of a spec. One that has ended without a violation is not repeated."""
+
+    spec: ir.Spec
+    seed: int
+    threads: int | None = None
+    progress: OnProgress = None
+    _in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
+
+    def declared(self, names: Collection[str]) -> list[ir.InstanceDecl]:
+        """The usable instances of the spec, which check only these properties."""
+        decls = self.spec.instances or [_made_up(self.spec)]
+        plain = (replace(decl, only=tuple(names), expected=(), engine=None) for decl in decls)
+        return list(filter(self._is_allowed, plain))
+
+    def grown(self, decl: ir.InstanceDecl, more: Mapping[str, int] | None = None) -> ir.InstanceDecl:
+        """The instance with `more` elements where the assumptions allow it. The default is one more of each kind."""
+        for name, _ in sorted(decl.sizes, key=lambda each: each[1]):
+            added = 1 if more is None else more.get(name, 0)
+            larger = replace(decl, sizes=tuple((each, size + added * (each == name)) for each, size in decl.sizes))
+            decl = larger if added and self._is_allowed(larger) else decl
+        return decl
+
+    def further(self, decl: ir.InstanceDecl, *, at_least_one: bool) -> Iterator[tuple[ir.InstanceDecl, int]]:
+        """Instances with room for longer runs, each with its rounds. The work is in proportion to that of a proof."""
+        obligations = len(self.spec.actions) * sum(len(p.clauses) for p in self.spec.properties)
+        rounds = min(_MOST_ROUNDS, max(obligations // _OBLIGATIONS_PER_ROUND, ROUNDS * at_least_one))
+        loose = replace(decl, limits=tuple((name, 4 * (most + 1)) for name, most in decl.limits))
+        few = {name: int(size < _FEW_NODES) for name, size in decl.sizes}
+        for sorts, orders in ((few, 2), (few, 4), (dict.fromkeys(few, 2), 2)):
+            if rounds >= ROUNDS:
+                yield self.grown(loose, sorts | {order.name: orders for order in self.spec.orders}), rounds
+            rounds //= 2
+
+    def violations(self, decl: ir.InstanceDecl, budget: Budget, rounds: int = ROUNDS) -> Verdict | None:
+        """The verdict of a search that finds a violation or an error. Without rounds, only the interpreter searches.
+
+        Raises KeyboardInterrupt.
+        """
+        if budget.is_late or any(decl == other and rounds <= done for other, done in self._in_vain):
+            return None
+        options = Options(budget=budget, deadlock=False, threads=self.threads)
+        try:
+            found = check(self.spec, decl, replace(options, states=_FEW_STATES), self.progress)
+            if rounds and found.cut == "states" and not found.violations:
+                found = hunt(self.spec, decl, Hunt(self.seed, rounds, _STEPS), options, self.progress)
+        except SpecError:  # also without a compiler. `check` reports errors of instances; proofs do not depend on them
+            return None
+        if found.cut == "interrupted":
+            raise stop_for(found.cut)
+        if found.violations:
+            return found
+        if found.cut != "time":
+            self._in_vain.append((decl, rounds))
+        return None
+
+    def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
+        """Whether the instance has no error. In particular, it satisfies the assumptions."""
+        with suppress(SpecError):
+            return bool(instantiate(self.spec, decl))
+        return False
+
+
+def _made_up(spec: ir.Spec) -> ir.InstanceDecl:
+    """An instance for a spec that declares none."""
+    sizes = (*((sort.name, 2) for sort in spec.sorts if not sort.single), *((order.name, 3) for order in spec.orders))
+    return replace(default_instance(spec), sizes=sizes)

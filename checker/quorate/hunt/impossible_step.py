@@ -1,0 +1,69 @@
+"""The replay of a run of the prover's network on the declared one, up to the first step that is impossible there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.replay import TraceWriter
+from quorate.interpret.restored_runs import columns, first_states, instance_of
+from quorate.language import ir
+from quorate.language.load import as_written
+from quorate.source import SpecError
+from quorate.verdict import RecordValue, Step, Trace
+from quorate.verdict.proof import ImpossibleStep
+
+
+def impossible_step(spec: ir.Spec, trace: Trace) -> ImpossibleStep | None:
+    """The first step that the declared spec cannot take. None if it takes all, or cannot be evaluated."""
+    assert trace.origin is not None
+    with suppress(SpecError):
+        interpreter = Interpreter(instance_of(as_written(spec), trace.origin))
+        runs: dict[State, tuple[Step, ...]]
+        runs = dict.fromkeys(first_states(interpreter, columns(interpreter.instance, trace)), ())
+        for number, step in enumerate(trace.steps if runs else (), start=1):
+            longer = {end: (*run, own) for state, run in runs.items() for own, end in _like(step, interpreter, state)}
+            if not longer:
+                return _explained(spec, next(iter(runs.values())), step.received, number)
+            runs = longer
+    return None
+
+
+def _like(step: Step, interpreter: Interpreter, state: State) -> Iterator[tuple[Step, State]]:
+    """The steps with the same choices, and their states. Before them, a lossy queue may lose what is in the way."""
+    spec, writer, choices = interpreter.spec, TraceWriter(interpreter, state), dict(step.arguments)
+    for taken in (each for each in interpreter.steps(state) if isinstance(each, Taken)):
+        own = writer.step(state, taken)
+        if (own.action, own.node, own.received) == (step.action, step.node, step.received):
+            ours = dict(own.arguments)  # each network has some choices of its own
+            if all(ours[name] == choices[name] for name in ours.keys() & choices.keys()):
+                yield own, taken.state
+        elif own.kind == "lose" and own.received and step.received and _share_queue(spec, own.received, step.received):
+            yield from _like(step, interpreter, taken.state)
+
+
+def _share_queue(spec: ir.Spec, one: RecordValue, other: RecordValue) -> bool:
+    """The last two fields of a message in a queue are its sender and its receiver."""
+    network = spec.network_of(one.name)
+    is_queued = network.kind == "fifo" and any(a.handles and a.message == one.name for a in spec.actions)
+    return is_queued and network is spec.network_of(other.name) and one.fields[-2:] == other.fields[-2:]
+
+
+def _explained(spec: ir.Spec, run: Sequence[Step], message: RecordValue | None, number: int) -> ImpossibleStep:
+    """Why a message cannot be received after a run of the declared spec."""
+    if message is None:
+        return ImpossibleStep(number)
+    network, waiting, overtakers = spec.network_of(message.name), list[RecordValue](), list[RecordValue]()
+    for step in run:
+        if step.received is not None and step.received in waiting:
+            position = waiting.index(step.received)
+            overtakers += [step.received] * (message in waiting[:position])
+            del waiting[position]
+        waiting += (each for each in step.sent if each == message or _share_queue(spec, each, message))
+    if message not in waiting:
+        return ImpossibleStep(number, repeats=any(step.received == message for step in run))
+    if overtakers:
+        return ImpossibleStep(number, overtaken_by=overtakers[0])
+    is_first = waiting[0] == message or network.lossy
+    return ImpossibleStep(number, overtakes=None if is_first else waiting[0])

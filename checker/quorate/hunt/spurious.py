@@ -1,0 +1,83 @@
+"""The search for spurious runs, which violate a property on the network of proofs but not on the declared one.
+
+All that can be proved is true in such a run, so no lemma can complete the proof.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import cached_property
+
+from quorate.hunt.growing import ROUNDS, ShortSearches
+from quorate.hunt.impossible_step import impossible_step
+from quorate.language import ir
+from quorate.prove.planning.known_start import counts_copies, is_start_known, with_known_steps
+from quorate.prove.prove import for_proof
+from quorate.support.budget import Budget
+from quorate.verdict import Clause, ObligationResult, PropertyResult, Verdict
+from quorate.verdict.proof import SpuriousRun
+
+
+class SpuriousSearch:
+    """Searches like those in the `declared` spec, with the network of proofs."""
+
+    def __init__(self, declared: ShortSearches) -> None:
+        self.declared = declared
+
+    def runs(self, among: Iterable[ObligationResult], budget: Budget, rounds: int = ROUNDS) -> dict[str, SpuriousRun]:
+        """The runs that are found for obligations with a counterexample, by name. Raises KeyboardInterrupt."""
+        liveness = {p.name for p in self.declared.spec.liveness}
+        broken = [o for o in among if o.failure is not None and o.property not in liveness]
+        if not broken or (searches := self._searches) is None:
+            return {}
+        names = [p.name for p in searches.spec.provable if any(o.property == p.name for o in broken)]
+        if not (usable := searches.declared(names)):
+            return {}
+        found = searches.violations(usable[0], budget, 0)
+        if found is None and rounds:
+            found = searches.violations(searches.grown(usable[0]), budget, rounds)
+        if found is None:
+            return {}
+        runs = ((p, self._spurious(p, found)) for p in found.violations)
+        return {o.name: run for p, run in runs for o in broken if run and _is_about(o, p)}
+
+    def _spurious(self, result: PropertyResult, found: Verdict) -> SpuriousRun | None:
+        if result.trace is None or (step := impossible_step(self.declared.spec, result.trace)) is None:
+            return None
+        clause = result.clauses[0] if result.clauses else Clause(result.message, (), result.place)
+        return SpuriousRun(result.trace, found.sizes, clause, step)
+
+    @cached_property
+    def _searches(self) -> ShortSearches | None:
+        """The searches without all that reads the messages in transit, if the networks differ."""
+        own = self.declared
+        if not own.spec.has_transit:
+            return None
+        spec = with_known_steps(for_proof(own.spec))
+        if not is_start_known(spec) or counts_copies(spec, spec.actions):
+            return None
+        properties = tuple(p for p in spec.properties if not counts_copies(spec, p))
+        spec = replace(spec, properties=properties, instances=tuple(_without_transit(spec, d) for d in spec.instances))
+        return ShortSearches(spec, own.seed, own.threads, own.progress)
+
+
+def _without_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:
+    constraints = tuple(each for each in decl.constraints if not counts_copies(spec, each))
+    limits = tuple((name, most) for name, most in decl.limits if name != "messages")
+    return replace(decl, constraints=constraints, limits=limits, view=None)
+
+
+def _is_about(o: ObligationResult, result: PropertyResult) -> bool:
+    if not result.is_error:
+        return o.property == result.name
+    is_here = o.place and result.place and (o.place.file, o.place.line) == (result.place.file, result.place.line)
+    return bool(is_here) and o.kind == ("range" if result.kind == "range" else "defined")
+
+
+def with_spurious_runs(proof: Verdict, runs: Mapping[str, SpuriousRun]) -> Verdict:
+    """The verdict with these runs beside its counterexamples to induction. No status changes."""
+    obligations = (
+        replace(o, failure=replace(o.failure, spurious=runs.get(o.name))) if o.failure else o for o in proof.obligations
+    )
+    return replace(proof, obligations=tuple(obligations))

@@ -1,0 +1,55 @@
+"""The hunt beside a search for lemmas. Most specs that get this far are correct, so it has a fifth of the time."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from quorate.hunt.growing import ShortSearches
+from quorate.hunt.spurious import SpuriousSearch
+from quorate.hunt.suspects import PATIENCE, refutation
+from quorate.support.budget import Budget
+from quorate.verdict import ObligationResult, Verdict
+from quorate.verdict.proof import SpuriousRun
+
+_SHARE = 1 / 5
+_FIRST_TURN = 1.0  # seconds; a shorter turn would only compile
+
+
+class HuntInTurns:
+    """A hunt for violations of the properties `names`, and for spurious runs against the obligations `failing`."""
+
+    def __init__(
+        self,
+        searches: ShortSearches,
+        names: Collection[str],
+        failing: Sequence[ObligationResult],
+        *,
+        has_false_lemma: bool,
+    ) -> None:
+        self.searches, self.names, self.failing, self.has_false_lemma = searches, names, failing, has_false_lemma
+        self.abstract = SpuriousSearch(searches)
+        self.spurious: dict[str, SpuriousRun] = {}
+        self.is_done = False
+
+    def glance(self, budget: Budget) -> None:
+        """Look for a spurious run in a few states, without compiling."""
+        self.spurious = self.abstract.runs(self.failing, budget, rounds=0)
+
+    def violation(self, budget: Budget) -> Verdict | None:
+        """Continue with the instance in which the last turn has ended."""
+        found = refutation(self.searches, self.names, budget, has_false_lemma=self.has_false_lemma)
+        if found is None and not self.spurious:
+            self.spurious = self.abstract.runs(self.failing, budget)
+        self.is_done = not budget.is_late
+        return found
+
+
+def seconds_due(elapsed: float, hunted: float) -> float:
+    """The length of a turn that begins now, or 0. Turns double, because each repeats the search that was cut short."""
+    due = (_SHARE * elapsed - hunted) / (1 - _SHARE)
+    return due if due >= max(_FIRST_TURN, hunted) and hunted < PATIENCE else 0.0
+
+
+def seconds_at_end(limit: float | None, hunted: float) -> float:
+    """The length of the turn after the search has failed."""
+    return PATIENCE if limit is None else min(PATIENCE, _SHARE * limit - hunted)

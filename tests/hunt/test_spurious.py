@@ -1,0 +1,88 @@
+"""Properties that are false only on the network of proofs."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+import quorate
+from quorate.hunt.impossible_step import impossible_step
+from quorate.infer import repair
+from quorate.report.findings import PLAIN
+from quorate.report.formats.json import read_document
+from quorate.report.text.proof import report
+from quorate.verdict import Outcome
+
+from tests.edits import replaced
+from tests.hunt.test_hunted_instances import command  # noqa: F401 (a fixture)
+from tests.report.format_examples import VERDICTS
+
+CLAIM = "invariant Right\n    not Reader.confused\n"
+STREAM = f"""\
+spec Stream
+message Part(n: 1..2) from Writer to Reader
+network fifo
+single role Writer
+    durable written: 0..2 = 0
+    action write
+        require written < 2
+        written := written + 1
+        send Part(written) to Reader
+single role Reader
+    durable seen: 0..2 = 0
+    durable confused: Bool = false
+    on Part(m)
+        confused := m.n < seen
+        seen := m.n
+{CLAIM}instance small
+    allow deadlock
+"""
+BAG, TWICE = ("fifo", "reordering"), ("m.n < seen", "m.n == seen")
+COUNTS = ("seen := m.n", "seen := seen + 1"), ("m.n < seen", "false")
+TRANSIT = (
+    "allow deadlock",
+    "messages <= 1\n    constraint size(flying Part) <= 1\nterminal Done\n    flying Part == {}",
+)
+AGAIN = "Part(n: 1) from Writer to Reader arrives again"
+
+
+@pytest.mark.parametrize(
+    ("edits", "said"),
+    [
+        ((), "In step 3, Part(n: 2) from Writer to Reader overtakes Part(n: 1)"),
+        ((("fifo", "fifo, lossy"),), "In step 4, Part(n: 1) from Writer to Reader arrives after the later Part(n: 2)"),
+        ((BAG, TWICE), f"In step 3, {AGAIN}"),
+        ((BAG, TWICE, TRANSIT), f"In step 3, {AGAIN}"),
+        (COUNTS, AGAIN),
+        ((("fifo", "fifo, lossy"), (CLAIM, "step Right\n    old(Reader.seen) <= Reader.seen\n")), "after the later"),
+    ],
+    ids=["overtakes", "late", "repeated", "reads transit", "range", "step"],
+)
+def test_the_report_names_the_message(edits, said):
+    verdict = quorate.loads(replaced(STREAM, *edits)).prove(jobs=1)
+    text = " ".join(report(verdict, PLAIN).split())
+    assert verdict.outcome is Outcome.UNKNOWN and not any(p.trace for p in verdict.properties)
+    assert "no lemma can help" in text and said in text
+
+
+def test_a_missing_lemma_is_not_blamed_on_the_network():
+    verdict = quorate.loads(replaced(STREAM, ("not Reader.confused", "Reader.seen <= Writer.written"))).prove(jobs=1)
+    assert verdict.outcome is Outcome.UNKNOWN and not verdict.needs_declared_network
+
+
+def test_a_run_of_the_spec_is_a_violation_although_a_spurious_one_is_shorter():
+    spec = quorate.loads(replaced(STREAM, ("Part(written)", "Part(1)"), TWICE))
+    [false] = spec.prove(jobs=1).violations
+    assert len(false.trace.steps) == 4 and impossible_step(spec.typed, false.trace) is None
+
+
+@pytest.mark.parametrize("verb", ["prove", "infer"])
+def test_no_search_for_lemmas_starts_or_is_recommended(command, tmp_path, monkeypatch, verb):  # noqa: F811
+    monkeypatch.setattr(repair, "Strengthening", None)
+    monkeypatch.setattr("quorate.cli.output.console.Console.note", lambda _, text, *__: print(text))
+    formats = [f"--{name}=report.{name}" for name in ("json", "html", "sarif", "junit")]
+    code, out = command(STREAM, verb, "safe.spec", "--jobs=1", *formats)
+    assert code == 4 and out.endswith("quorate check safe.spec") and "quorate infer" not in out
+    assert all("no lemma can help" in (tmp_path / f"report.{name}").read_text() for name in ("html", "sarif", "junit"))
+    VERDICTS.validate(document := json.loads((tmp_path / "report.json").read_text()))
+    assert read_document(document)[0].needs_declared_network
