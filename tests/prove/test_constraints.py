@@ -70,8 +70,10 @@ def test_a_mistake_is_not_proved(old, new, obligation):
         ("entered <= most", "entered <= 2", "not of the form"),
         ("entered <= most", "entered + most <= most", "not of the form"),
         ("entered <= most", "forall k in Count: entered + k <= most", "not of the form"),
-        ("entered <= most", "old(entered) <= most", "not of the form"),
-        ("entered <= most", "(if day.next > day then entered else 0) <= most", "end of an order"),
+        ("entered <= most", "old(entered) <= most", "not a plain counter"),
+        ("entered <= most", "(max k in {entered, gone}) <= most", "not a plain counter"),
+        ("entered <= most", "size({{entered}}) <= most", "not a plain counter"),
+        ("entered <= most", "(if day.next > day then entered else 0) <= most", "`day.next` is not"),
         ("instance small", "instance other\n    Day = 1\n    most = 1\ninstance small", "another instance"),
         ("most > 0", "most > 0 and most < 3", "line 4 depends"),
         ("most > 0", "most > 0\nconstant step: Count", "line 5 depends"),
@@ -88,6 +90,15 @@ def test_a_mistake_is_not_proved(old, new, obligation):
 def test_a_constraint_that_may_hide_a_run_is_ignored(old, new, reason):
     found = constraints_of(spec(replaced(DOOR, (old, new))))
     assert not found.assumed and reason in found.ignored[0]
+
+
+@pytest.mark.parametrize("bounded", ["forall i in 1..2: load[i]", "(sum i in 1..2: load[i])"])
+def test_counters_can_have_a_range_of_keys(bounded):
+    edits = (
+        ("action enter", "state load: Map[1..2, Count] = []\naction enter"),
+        ("entered <= most", f"{bounded} <= most"),
+    )
+    assert constraints_of(spec(replaced(DOOR, *edits))).constants == {"most"}
 
 
 def test_the_report_says_why_a_constraint_is_ignored():

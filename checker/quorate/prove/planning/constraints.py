@@ -15,8 +15,6 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
-from quorate.language.analyses.liveness import is_about_steps
-from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.canonical import canonical_form
 from quorate.language.traverse import (
     binders,
@@ -28,6 +26,11 @@ from quorate.language.traverse import (
     subterms,
 )
 from quorate.support.frozen import frozen
+
+_PLAIN = (
+    *(ir.Const, ir.Local, ir.NoneValue, ir.Lift, ir.FieldOf, ir.At, ir.Length, ir.SizeOf, ir.Interval, ir.SetOf),
+    *(ir.Binary, ir.Not, ir.And, ir.Or, ir.If, ir.Quantified),
+)
 
 
 @frozen
@@ -64,13 +67,13 @@ def constraints_of(spec: ir.Spec) -> Constraints:
     names = {c.name for c in spec.constants if c.type == ty.Int()}
     bounds = {form: found for form, part in parts.items() if (found := _upper_bound(part, names))}
     any_bound = _Dependence(analysis, {name for name, _ in bounds.values()})
-    declared = {v.name for v in spec.variables if not v.holds_messages}
 
     def obstacles(form: tuple[object, ...]) -> Iterator[str]:
-        if form not in bounds or is_about_steps(parts[form]) or any(map(any_bound.of_value, bounds[form][1])):
+        if form not in bounds or any(map(any_bound.of_value, bounds[form][1])):
             yield "it is not of the form `term <= most`, with a `constant most: Int`"
-        if passed_orders(spec, parts[form]) or not analysis.reads(parts[form]) <= declared:
-            yield "it reads messages, or can pass the end of an order"
+        for x in subterms(parts[form]):
+            if not _is_plain(x, parts[form], analysis):
+                yield f"`{x.span.text}` is not a plain counter, length, size or sum that is always defined"
         if not all(form in own for own in by_instance):
             yield "another instance does not have it"
         if spec.rankings:
@@ -108,6 +111,23 @@ def _upper_bound(formula: ir.Expr, names: AbstractSet[str]) -> tuple[str, tuple[
             return found[0], (*found[1], replace(formula, body=ir.Const(True, type=formula.type, span=formula.span)))
         case _:
             return None
+
+
+def _is_plain(x: ir.Expr, guard: ir.Expr, analysis: Analysis) -> bool:
+    """Whether the guard can have this operation without a new obligation, and without a refusal."""
+    spec = analysis.spec
+    match x:
+        case ir.Read(name):
+            return not any(v.holds_messages for v in spec.variables if v.name == name)
+        case ir.At(ir.Node(type=ty.Map(ty.Range() as keys)), ir.Local(uid=uid)):
+            key = next(b for part in subterms(guard) for b in binders(part) if b.uid == uid)
+            if isinstance(key.domain, ir.Interval):
+                return (key.domain.low, key.domain.high) == (keys.low, keys.high)
+            return key.domain is None and key.type == keys
+        case ir.Size(ir.Node(type=ty.Set(item))) | ir.Fold("sum", (ir.Binder(type=item), _)):
+            return ty.is_flat(item, spec) and not any(isinstance(each, ty.Quorum) for each in ty.types_in(item, spec))
+        case _:
+            return isinstance(x, _PLAIN) and analysis.total_root(x)
 
 
 def _other_uses(analysis: Analysis, name: str) -> Iterator[str]:
