@@ -81,7 +81,7 @@ _CONTAINS = "self.contains(binder.domain, env)(value)"
 
 FAULTS = {
     "assumption_broken": fault(
-        "proofs_hold", 18, (counterexample.confirmed, "not interpreter.holds(assumed, state)", "False")
+        "proofs_hold", 18, (counterexample.state_of, "not interpreter.holds(assumed, state)", "False")
     ),
     "capture": fault(
         "names_for_solvers",

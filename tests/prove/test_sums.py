@@ -10,6 +10,7 @@ from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import validate
+from quorate.verdict import Assurance
 
 from tests.cases.headers import CASES
 from tests.edits import replaced
@@ -61,3 +62,25 @@ def test_the_validation_finds_a_law_that_counts_a_key_twice(monkeypatch):
     monkeypatch.setattr(sums, "_is_among", lambda point, points: among(point, points) if point[0].free else t.FALSE)
     with pytest.raises(FalseProof, match="a law of sizes is false"):
         validate(planned(spec(design("transfers"))), work=500_000)
+
+
+FLAG = "spec Flag\nstate up: Bool = false\naction hoist\n    up := true\ninvariant Down\n    not up\n"
+
+
+@pytest.mark.parametrize(
+    "impossible",
+    [
+        "assume (sum i in 1..100: 1) < 50",
+        "assume size({i in 1..100 | true}) < 50",
+        "constant w: Map[1..100, 1..5]\nassume (sum i in 1..100: w[i]) < 50",
+    ],
+)
+def test_a_sum_beyond_the_finite_scopes_does_not_hide_a_contradiction(impossible):
+    found = verdict(f"{FLAG}{impossible}\n", portfolio=False)
+    assert found.assurance is Assurance.INCONCLUSIVE and "vacuous" in found.reason
+
+
+@pytest.mark.parametrize("declared", ["constant w: Map[1..20, 1..2]", "state w: Map[1..20, 1..2] = any"])
+def test_a_sum_beyond_the_finite_scopes_gives_no_counterexample(declared):
+    text = replaced(FLAG, ("not up", "(sum i in 1..20: w[i]) >= 20"))
+    assert verdict(f"{text}{declared}\n").assurance is Assurance.PROVED

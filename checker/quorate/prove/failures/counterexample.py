@@ -7,7 +7,7 @@ initial state reaches a violation.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 
@@ -33,7 +33,7 @@ from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Choice, Term
-from quorate.prove.logic.values import NotInLogic
+from quorate.prove.logic.values import NotInLogic, SymbolicValue
 from quorate.prove.planning.known_start import is_start_known, with_known_steps
 from quorate.prove.planning.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
@@ -48,6 +48,7 @@ Sizes = tuple[tuple[str, str], ...]
 _SECOND_TRY = 2.0  # seconds of work for a structure that satisfies the premises, after one that does not
 _MORE_ELEMENTS = 3  # the most that are added to each sort in the search for a run
 _MOST_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
+_NOT_A_STATE = (SpecError, NotInLogic, NotARun, EvaluationError, IndexError, KeyError, ValueError)
 
 
 @frozen
@@ -60,30 +61,50 @@ class Counterexample:
     clause: Clause | None
 
 
-def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> Counterexample | None:
-    """The counterexample that a structure represents, if the interpreter confirms it."""
-    decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+def state_of(
+    plan: ProofPlan, model: FiniteModel, check: FiniteCheck, values: Mapping[str, SymbolicValue], *, initial: bool
+) -> tuple[Interpreter, State] | None:
+    """The state that the values represent in a structure, if it satisfies the assumptions, and is `initial` if asked.
+
+    A scope has only some integers, so a map can have entries outside of their range at the other keys.
+    """
+    spec, decoder = plan.spec, Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+    if initial and not is_start_known(spec):
+        return None
     try:
         instance = decoder.instance()
         interpreter = Interpreter(replace(instance, spec=with_known_steps(instance.spec)))
-        assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
-        state = decoder.state(instance, plan.start if o.initial else plan.state)
-        if o.initial and _clauses(plan, o):
-            if not is_start_known(plan.spec):
-                return None
-            state, assumed = _with_initial_values(interpreter, state), [*assumed, *plan.spec.initially]
-        if not interpreter.holds(assumed, state):
+        assumed = [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses]
+        state, (world,) = decoder.state(instance, values), instance.worlds
+        chosen = [(c.type, world.constants[c.name]) for c in spec.constants]
+        if initial:
+            chosen += [(v.type, x) for v, x in zip(spec.variables, state, strict=False) if v.initial is None]
+            state, assumed = _with_initial_values(interpreter, state), [*assumed, *spec.initially]
+        if any((outside := world.domains.outside(type_)) and outside(x) for type_, x in chosen):
             return None
+        return None if not interpreter.holds(assumed, state) else (interpreter, state)
+    except _NOT_A_STATE:
+        return None
+
+
+def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> Counterexample | None:
+    """The counterexample that a structure represents, if the interpreter confirms it."""
+    values, initial = (plan.start, bool(_clauses(plan, o))) if o.initial else (plan.state, False)
+    if (found := state_of(plan, model, check, values, initial=initial)) is None:
+        return None
+    (interpreter, state), decoder = found, Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+    try:
         if not satisfies_premises(plan, o, interpreter, state):
             return None
         claim = claims(plan.spec).get(o.about)
         if claim is not None:
-            names = {b.uid: decoder.decode(instance.worlds[0].domains, b.type, value) for b, value in o.names}
+            domains = interpreter.instance.worlds[0].domains
+            names = {b.uid: decoder.decode(domains, b.type, value) for b, value in o.names}
             broken = RankingInState(claim, interpreter, names).refutes(o, state)
             return None if broken is None else Counterexample(interpreter, state, *broken)
         return _confirm(plan, o, interpreter, state)
-    except (SpecError, NotInLogic, NotARun, EvaluationError, IndexError, KeyError, ValueError):
-        return None  # the structure does not represent a state; a number may be outside its range, for example
+    except _NOT_A_STATE:
+        return None
 
 
 def _with_initial_values(interpreter: Interpreter, state: State) -> State:

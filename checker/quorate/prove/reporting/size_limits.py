@@ -10,6 +10,7 @@ from contextlib import closing
 from itertools import combinations
 
 from quorate.language import types as ty
+from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable
 from quorate.prove.logic.terms import Term
@@ -21,7 +22,6 @@ from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
 
 _SECONDS = 0.2  # of work for each limit
-_ENCODING = ENCODINGS["plain"]
 
 
 def size_limits(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[tuple[str, int]]:
@@ -34,6 +34,17 @@ def size_limits(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[tuple[
                 yield sort.name, 1 if _follows(child, plan, facts, _at_most(sort, 1)) else 2
 
 
+def are_refuted(plan: ProofPlan, facts: Sequence[Assumption]) -> bool:
+    """Whether the solver shows that the facts allow no size at all."""
+    with closing(SolverProcess()) as child:
+        return _follows(child, plan, facts, t.FALSE)
+
+
+def has_sum(fact: Assumption) -> bool:
+    """Whether the fact has a sum, or counts integers. A finite scope may lack some terms, or have too many results."""
+    return any(x.op == "sum" or any(v.sort == t.INT for v in x.bound) for x in totals([fact.formula]))
+
+
 def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
     """The limit in terms of elements, or of `size`. The two are equivalent, but not for the solver."""
     elements = [t.var(LogicVariable("a", i), sort) for i in range(most + 1)]
@@ -42,6 +53,7 @@ def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
 
 
 def _follows(child: SolverProcess, plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
-    script = Writer(plan.vocabulary, _ENCODING.style).script(facts, goal)
+    encoding = ENCODINGS["pairs of sums" if any(map(has_sum, facts)) else "plain"]
+    script = Writer(plan.vocabulary, encoding.style).script(facts, goal)
     limit = steps(_SECONDS)
-    return child.ask(_ENCODING.request(script, limit), patience(limit))["answer"] == "unsat"
+    return child.ask(encoding.request(script, limit), patience(limit))["answer"] == "unsat"

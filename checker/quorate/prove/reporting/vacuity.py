@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
-from itertools import chain
+from itertools import chain, filterfalse
 
 from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.reporting.size_limits import size_limits
+from quorate.prove.reporting.size_limits import are_refuted, has_sum, size_limits
 from quorate.prove.solver.finite_scope import (
     FiniteCheck,
     contradiction,
@@ -56,7 +56,7 @@ class Vacuity:
 
 def vacuity(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Vacuity:
     """Search for a finite structure that satisfies the premises."""
-    if not _possible_anywhere(plan, checks, (*plan.axioms, *plan.initial)):
+    if not _can_start(plan, checks):
         return Vacuity(
             "no initial state with a few elements of each sort satisfies the axioms and assumptions, "
             "so a proof would be vacuous"
@@ -76,6 +76,15 @@ def vacuity(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Vacuity:
     )
 
 
+def _can_start(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> bool:
+    facts = (*plan.axioms, *plan.initial)
+    if not any(map(has_sum, facts)):
+        return _possible_anywhere(plan, checks, facts)
+    from quorate.prove.reporting.initial_state import has_initial_state  # most proofs do not need it
+
+    return has_initial_state(plan, chain((check.scope for check in checks), _other_scopes(plan, facts)))
+
+
 def image_changes(plan: ProofPlan) -> Iterator[tuple[str, list[tuple[Assumption, ...]]]]:
     """Each refinement of a spec that has steps, with the conditions under which a transition changes its image."""
     for refinement in plan.spec.refinements:
@@ -91,11 +100,12 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
     if not plan.spec.initially and not any(p.kind == "assume" for p in plan.spec.properties):
         return ""
     facts = (*plan.axioms, *plan.initial)
-    if _possible(checks[-1:], facts):
+    if not any(map(has_sum, facts)) and _possible(checks[-1:], facts):
         return ""
     words = {1: "one element", 2: "two elements"}
     if limits := [f"at most {words[most]} of {sort}" for sort, most in size_limits(plan, facts)]:
         return f"the assumptions allow {' and '.join(limits)}"
+    facts = tuple(filterfalse(has_sum, facts))
     sorts = [sort for sort in checks[0].scope.sizes if isinstance(sort, ty.Sort | ty.Order)]
     sorts = [sort for sort in sorts if sort not in plan.vocabulary.enums]
     several = (each for each in _other_scopes(plan, facts) if all(each.sizes[sort] > 1 for sort in sorts))
@@ -105,7 +115,13 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
 
 
 def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
-    """Whether the facts are satisfiable in one of the usual scopes, or with fewer or more elements."""
+    """Whether the facts are satisfiable in one of the usual scopes, or with fewer or more elements.
+
+    Those with sums are left out there, and it is enough that the solver does not refute them.
+    """
+    if any(map(has_sum, chain(*alternatives))):
+        open_ = (facts for facts in alternatives if not are_refuted(plan, facts))
+        return any(_possible_anywhere(plan, checks, [*filterfalse(has_sum, facts)]) for facts in open_)
     return _possible(checks, *alternatives) or _possible_in(
         chain(without_slots(checks), _other_scopes(plan, *alternatives)), *alternatives
     )

@@ -15,7 +15,7 @@ from typing import assert_never
 from quorate.language import types as ty
 from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort
-from quorate.prove.logic.terms import TOTALS, Choice, Name, Term, computed, exists, require_closed
+from quorate.prove.logic.terms import INT, TOTALS, Choice, Name, Term, computed, exists, require_closed
 from quorate.support.frozen import frozen
 from quorate.support.work import Meter
 
@@ -164,11 +164,19 @@ def instances(formula: Term, scope: FiniteScope) -> int:
     """An upper bound on the number of subformulas after all quantifiers are expanded."""
     memo: dict[Term, int] = {}
 
+    def results(x: Term) -> int:
+        """An estimate of the number of values of a sum, or of its term."""
+        if x.op in TOTALS:
+            return results(x.args[0]) * prod(len(scope.elements(v.sort)) for v in x.bound)
+        return 2 if x.sort != INT else max([len(scope.integers), *(results(a) for a in x.args if a.quantified)])
+
     def count(x: Term) -> int:
         if x not in memo:
             inside = 1 + sum(map(count, x.args))
             if isinstance(x.name, Choice):
                 inside += count(exists(*candidates(x)))
+            if x.op == "sum" or (x.op == "count" and len(x.bound) > 1):  # each term is added to each result so far
+                inside += results(x) * results(x.args[0])
             memo[x] = inside * prod(len(scope.elements(v.sort)) for v in x.bound)
         return memo[x]
 

@@ -40,9 +40,7 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     The instances are those of the spec, the smallest first, and one with a few elements of each sort. `complete`: all
     obligations are proved, so no operation may be undefined either. Raises FalseProof.
     """
-    declared = sorted(spec.instances, key=lambda decl: sum(size for _, size in decl.sizes))
-    instances = [*(partial(instantiate, spec, decl) for decl in declared), partial(small_instance, spec)]
-    end, checked = thread_time() + seconds, False
+    instances, end, checked = _instances(spec), thread_time() + seconds, False
     for done, instance in enumerate(instances):
         begin, waiting = thread_time(), len(instances) - done
         left = end - begin
@@ -53,6 +51,20 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
                 if thread_time() > (end if count < _LEAST_STATES else begin + left / waiting):
                     break
     return checked
+
+
+def starts_somewhere(spec: ir.Spec, seconds: float) -> bool:
+    """Whether the interpreter finds an initial state of one of the same instances, with this CPU time for each."""
+    for instance in _instances(spec):
+        with suppress(_OutOfTime, SpecError, RecursionError), _time_limit(seconds):
+            if any(Interpreter(instance()).initial()):
+                return True
+    return False
+
+
+def _instances(spec: ir.Spec) -> list[Callable[[], Instance]]:
+    declared = sorted(spec.instances, key=lambda decl: sum(size for _, size in decl.sizes))
+    return [*(partial(instantiate, spec, decl) for decl in declared), partial(small_instance, spec)]
 
 
 class _Comparison:
