@@ -16,8 +16,13 @@ from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import everything
+from quorate.prove.prove import planned
+from quorate.prove.solver.cache import HintCache
+from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.second_solver import rechecked
 from quorate.report.formats.cache import VerdictCache
 from quorate.source import Source, SpecError
+from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, Verdict
 
 from tests.catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
@@ -68,6 +73,18 @@ def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) ->
     else:
         kinds = {type(expected) for expected in decl.expected}
         assert kinds & {ir.ExpectStates, ir.ExpectViolated} or (_name(path), name) in UNCOUNTED
+
+
+@pytest.mark.parametrize("name", ["paxos", "raft", "zab"])
+@pytest.mark.slow
+def test_cvc5_confirms_all_obligations_of_the_solver(name: str) -> None:
+    """`quorate ci` has validated these proofs, and has left their queries in the cache."""
+    proof, options = planned(loaded(SPECS / f"{name}.spec").spec), ProofOptions(jobs=1)
+    discharger = Discharger(proof, options, HintCache(directory()))
+    results = discharger.run(o for o in proof.obligations if not o.decided)
+    confirmed, notes = rechecked(results, discharger.writer, options.timeout, options.jobs)
+    assert [r.obligation.name for r in confirmed if r.status != "proved"] == []
+    assert results and notes == (f"cvc5 agrees on {len(results)} of {len(results)} obligations",)
 
 
 @pytest.mark.parametrize("path", by_spec(FILES))

@@ -19,7 +19,7 @@ from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
 from quorate.support.store import Store
 
-_ENTRY = "proofs-1"  # change the number with the fields of `Hint`
+_ENTRY = "proofs-2"  # change the number with the fields of `Hint`
 _MOST = 20_000  # hints kept; the oldest are removed first
 _SECONDS = 1.0  # of work for the query of a hint
 
@@ -34,6 +34,7 @@ class Hint:
     facts: tuple[str, ...] = ()
     used: tuple[str, ...] = ()
     proved: str = ""
+    unlikely: tuple[str, ...] = ()
 
 
 def seal(*texts: str) -> str:
@@ -66,7 +67,7 @@ class HintCache:
     def _stored(self) -> dict[str, Hint]:
         """The hints in the store, the oldest first."""
         stored = json.loads(self.store.get(_ENTRY) or "{}")
-        return {key: Hint(e, p, n, tuple(f), tuple(u), proved) for key, (e, p, n, f, u, proved) in stored.items()}
+        return {key: Hint(e, p, n, tuple(f), tuple(u), s, tuple(x)) for key, (e, p, n, f, u, s, x) in stored.items()}
 
 
 class CachedProofs:
@@ -92,7 +93,7 @@ class CachedProofs:
         hint = next(filter(None, map(self.hints.get, (self.key(o), *(digest(s, o.name) for s in self.specs)))), None)
         if hint is None or hint.encoding not in ENCODINGS:
             return None
-        query = Query(hint.encoding, hint.premises, _SECONDS, hint.seed)
+        query = Query(hint.encoding, hint.premises, _SECONDS, hint.seed, unlikely=hint.unlikely)
         facts = [f for f in o.facts if f.name in hint.facts]
         proof = Proof(query, facts, hint.used, self.writer.script(o, facts, query))
         return proof, hint.proved == seal(query.encoding, proof.script.text)
@@ -101,4 +102,6 @@ class CachedProofs:
         query, facts = proof.query, tuple(dict.fromkeys(f.name for f in proof.facts))
         proved = seal(query.encoding, proof.script.text)
         for key in (self.key(o), digest(self.specs[0], o.name)):
-            self.hints.put(key, Hint(query.encoding, query.premises, query.seed, facts, proof.used, proved))
+            self.hints.put(
+                key, Hint(query.encoding, query.premises, query.seed, facts, proof.used, proved, query.unlikely)
+            )

@@ -193,7 +193,9 @@ class Discharger:
         o = work.obligation
         self.cache.keep(o, proof)
         how = proof.query.strategy
-        return Discharged(o, "proved", how, proof.used, work.seconds, recalled=recalled, script=proof.script)
+        return Discharged(
+            o, "proved", how, proof.used, work.seconds, recalled=recalled, script=proof.script, query=proof.query
+        )
 
     def counterexample(self, work: ObligationWork, size: int | None) -> FiniteModel | None:
         return None if size is None or self.stopped else self.refuter.structure(work, size)

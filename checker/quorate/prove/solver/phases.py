@@ -21,6 +21,7 @@ class Query:
     `encoding` is a key of `ENCODINGS`. `widens`: it allows more instances than the query before it, so it is skipped if
     that one ran out of work. `only`: it is for obligations whose premises are `named` in the spec, or `unnamed`, or for
     a small spec whose properties are all `universal`, or for those whose formulas have `sums`.
+    `unlikely`: the premises that `core first` puts last.
     """
 
     encoding: str
@@ -29,6 +30,7 @@ class Query:
     seed: int = 0
     widens: bool = False
     only: Literal["named", "unnamed", "universal", "sums"] | None = None
+    unlikely: tuple[str, ...] = ()
 
     @property
     def strategy(self) -> str:

@@ -146,6 +146,8 @@ class QuerySession:
         if work.failed.get(same, 0) >= limit or (query.widens and not work.gave_up):
             return None
         work.tried[query.strategy] = None
+        if query.premises == "core first":
+            query = replace(query, unlikely=tuple(work.unlikely))
         proof = self.prove(work, facts, query, limit)
         if proof is None:
             work.failed[same] = sys.maxsize if work.gave_up else limit
@@ -176,7 +178,7 @@ class QuerySession:
     def unsat_core(self, work: ObligationWork, script: Script, query: Query, limit: int) -> Sequence[str] | None:
         """The labels of assertions that contradict each other; None if the solver finds none."""
         limit = max(1, min(limit, work.left))
-        answer = self.ask(script, query, limit, unlikely=work.unlikely if query.premises == "core first" else ())
+        answer = self.ask(script, query, limit)
         taken = answer.get("steps", limit)
         work.left -= max(steps(_LEAST), taken)
         work.gave_up = taken < limit
@@ -184,9 +186,9 @@ class QuerySession:
         return answer["used"] if answer["answer"] == "unsat" else None
 
     def ask(
-        self, script: Script, query: Query, limit: int, statistics: bool = False, unlikely: Sequence[str] = ()
+        self, script: Script, query: Query, limit: int, statistics: bool = False, export: bool = False
     ) -> SolverAnswer:
-        """The solver's answer after at most `limit` steps."""
+        """The solver's answer after at most `limit` steps. See `Prove` and `Instantiate` for the options."""
         encoding = ENCODINGS[query.encoding]
         request: Prove | Instantiate
         if encoding.style.skolem:
@@ -194,7 +196,8 @@ class QuerySession:
                 op="instantiate",
                 declarations=script.declarations,
                 assertions=script.assertions,
-                unlikely=unlikely,
+                unlikely=query.unlikely,
+                export=export,
                 seed=query.seed,
                 steps=limit,
             )

@@ -7,6 +7,7 @@ from typing import Literal
 
 from quorate.interpret.replay import place
 from quorate.prove.planning.obligations import Obligation
+from quorate.prove.solver.phases import Query
 from quorate.prove.solver.smtlib import Script
 from quorate.support.frozen import frozen
 from quorate.verdict import Diagnosis, InductionFailure, ObligationResult, Status
@@ -19,7 +20,7 @@ class Discharged:
     """The result of one obligation.
 
     `used`: the facts in the unsat core of the successful query. `failure`: a counterexample. `seconds`: the time that
-    solvers worked, without waiting.
+    solvers worked, without waiting. `script`, `query`: the text and the settings of the successful query.
     """
 
     obligation: Obligation
@@ -33,6 +34,7 @@ class Discharged:
     diagnosis: Diagnosis | None = None
     recalled: bool = False
     script: Script | None = field(default=None, repr=False)
+    query: Query | None = field(default=None, repr=False)
 
 
 def result(r: Discharged) -> ObligationResult:

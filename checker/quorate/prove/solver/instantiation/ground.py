@@ -40,6 +40,7 @@ class GroundSolver:
         self.switches = {label: f"core {i}" for i, label in enumerate(self.labels)}
         self.assumed = [z3.Bool(name, context) for name in self.switches.values()]
         self.terms: dict[tuple[str, str], None] = {}
+        self.instances: list[tuple[str, str]] = []
         self.waiting: list[str] = []
         self.context, self.result = context, z3.unknown
         self.solver = z3.SimpleSolver(ctx=context)
@@ -50,6 +51,7 @@ class GroundSolver:
         text = _COMPARISON.sub(r"(define-fun \1 ((a Int) (b Int)) Bool (<= a b))", self.declarations)
         for order in self.comparisons.values():
             text = text.replace(f"(declare-sort {order} 0)", f"(define-sort {order} () Int)")
+        self.with_integers = text
         self.parser.from_string(text + "".join(f"(declare-const |{name}| Bool)" for name in self.switches.values()))
 
     def add(self, number: int, terms: Sequence[str]) -> None:
@@ -59,6 +61,7 @@ class GroundSolver:
         self.terms |= {(term, sort): None for (_, sort), term in pairs}
         values = "".join(f"({name} {term})" for (name, _), term in pairs)
         instance = f"(let ({values}) {body})" if values else body
+        self.instances.append((self.labels[number], instance))
         self.waiting.append(f"(=> |{self.switches[self.labels[number]]}| {instance})")
 
     def check(self, steps: int) -> int:
@@ -71,14 +74,23 @@ class GroundSolver:
         self.result, before, self.taken = z3.CheckSatResult(result), self.taken, taken(self.solver)
         return self.taken - before
 
-    def answer(self) -> SolverAnswer:
-        """Whether the assertions are refuted. Raises Z3Exception if a term does not have the sort of its variable."""
+    def answer(self, export: bool = False) -> SolverAnswer:
+        """Whether the assertions are refuted. Raises Z3Exception if a term does not have the sort of its variable.
+
+        With `export`, the answer has a text with which another solver checks both the sorts and the refutation.
+        """
         if self.result != z3.unsat:
             return {"answer": "unknown"}
         typed = (f"(define-fun |term {i}| () {sort} {term})" for i, (term, sort) in enumerate(self.terms))
-        z3.parse_smt2_string("\n".join([self.declarations, *typed]), ctx=self.context)
+        sorts = "\n".join([self.declarations, *typed])
+        z3.parse_smt2_string(sorts, ctx=self.context)
         core = {x.decl().name() for x in self.solver.unsat_core()}
-        return {"answer": "unsat", "used": sorted(label for label, name in self.switches.items() if name in core)}
+        used = sorted(label for label, name in self.switches.items() if name in core)
+        if not export:
+            return {"answer": "unsat", "used": used}
+        instances = (f"(assert {instance})" for label, instance in self.instances if label in used)
+        lines = ["(set-logic QF_ALL)", "(push 1)", sorts, "(pop 1)", self.with_integers, *instances, "(check-sat)"]
+        return {"answer": "unsat", "used": used, "text": "\n".join(lines)}
 
 
 def _opened(formula: str) -> tuple[list[tuple[str, str]], str]:

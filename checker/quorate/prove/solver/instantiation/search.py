@@ -33,7 +33,7 @@ def refute(request: Instantiate, context: z3.Context) -> SolverAnswer:
         meter.spent_already(max(0, meter.left))
     finally:
         z3.set_param("model.compact", True)
-    return ground.answer() | {"steps": meter.spent}
+    return ground.answer(request.get("export", False)) | {"steps": meter.spent}
 
 
 class _Search:

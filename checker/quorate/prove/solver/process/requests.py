@@ -31,20 +31,25 @@ class Instantiate(TypedDict):
     """Whether ground instances of labelled formulas contradict each other (see `instantiation`).
 
     `unlikely`: the labels of those that a proof probably does not need. They get fewer instances.
+    `export`: the answer `unsat` has the instances as a `text` for another solver.
     """
 
     op: Literal["instantiate"]
     declarations: str
     assertions: Sequence[tuple[str, str]]
     unlikely: Sequence[str]
+    export: NotRequired[bool]
     seed: int
     steps: int
 
 
 class Recheck(TypedDict):
+    """Whether cvc5 refutes an SMT-LIB 2 text. `enumerate`: if triggers give no more instances, try all terms."""
+
     op: Literal["recheck"]
     text: str
-    ms: int
+    enumerate: bool
+    steps: int
 
 
 class AddClauses(TypedDict):
@@ -73,7 +78,7 @@ Request = Prove | Instantiate | Recheck | AddClauses | Solve | Shrink
 
 
 class SolverAnswer(TypedDict, total=False):
-    """`answer` is `sat`, `unsat`, `unknown`, `added`, `missing` or `error`. `used`: the labels in an unsat core.
+    """`answer` is `sat`, `unsat`, `unknown`, `added` or `error`. `used`: the labels in an unsat core.
 
     `instances`: for each assertion, how often its quantifiers were instantiated.
     `seconds`, `started`: CPU time of the request, and of the start of the process. The last three have literals.
@@ -85,6 +90,7 @@ class SolverAnswer(TypedDict, total=False):
     started: float
     steps: int
     used: list[str]
+    text: str
     instances: list[int]
     core: list[int]
     smallest: list[int]

@@ -36,6 +36,9 @@ _MORE_TRIGGERS = 4
 _SIMPLIFICATIONS = ("elim_vars", "probing", "asymm_branch", "subsumption", "scc")
 """These passes over all clauses take longer than they save, because each SAT query uses only a few of the clauses."""
 
+_CVC5_STEP = 20
+"""The steps of Z3 that take about as long as one of cvc5."""
+
 _INSTANCES = re.compile(r"\[quantifier_instances\] +k!(\d+) : +(\d+)")
 """A row of Z3's statistics: the line of a quantifier in the input, and the number of its instances."""
 
@@ -113,13 +116,12 @@ def _names_in_core(solver: z3.Solver) -> Iterator[str]:
 
 
 def recheck(request: Recheck) -> SolverAnswer:
-    """The answer of cvc5 for a complete SMT-LIB 2 text, or `missing` if cvc5 is not installed."""
-    try:
-        import cvc5  # type: ignore[import-not-found]
-    except ImportError:
-        return {"answer": "missing"}
+    """The answer of cvc5. It is `unsat` only if cvc5 prints nothing else, such as an error."""
+    import cvc5  # type: ignore[import-untyped]
+
     solver = cvc5.Solver(cvc5.TermManager())
-    solver.setOption("tlimit-per", str(request["ms"]))
+    solver.setOption("rlimit-per", str(max(1, request["steps"] // _CVC5_STEP)))
+    solver.setOption("enum-inst", str(request["enumerate"]).lower())
     parser = cvc5.InputParser(solver)
     parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, request["text"], "obligation")
     symbols = parser.getSymbolManager()
