@@ -109,7 +109,7 @@ def _proof(
     finally:
         discharger.close()
         cache.save()
-    results, remarks = _for_other_solvers(results, options)
+    results, remarks = _for_other_solvers(results, discharger)
     with options.profile.phase("kernel"):
         accepted = accept(obligations, results, known.proofs, _vacuous(spec, premises))
     found = verdict(obligations, premises, results, accepted)
@@ -151,19 +151,20 @@ def _part(
         results = _run(discharger, plan, progress, lambda: None)
     finally:
         cache.save()
-    results, remarks = _for_other_solvers(results, options)
+    results, remarks = _for_other_solvers(results, discharger)
     found = as_part(verdict(plan, Vacuity(), results, Accepted()), options.only)
     notes = (*found.notes, *counting_notes(plan, results), *remarks)
     return _cut_short(replace(found, seconds=clock.seconds, seed=options.seed, notes=notes), discharger.cut)
 
 
 def _for_other_solvers(
-    results: tuple[Discharged, ...], options: ProofOptions
+    results: tuple[Discharged, ...], discharger: Discharger
 ) -> tuple[tuple[Discharged, ...], tuple[str, ...]]:
     """The results and notes after the proved obligations are written and checked again, if the options say so."""
+    options = discharger.options
     if options.smt2 is not None:
         _write(options.smt2, results)
-    return rechecked(results, options.timeout, options.jobs) if options.recheck else (results, ())
+    return rechecked(results, discharger.writer, options.timeout, options.jobs) if options.recheck else (results, ())
 
 
 def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None]) -> Inherited:
