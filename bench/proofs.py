@@ -1,6 +1,7 @@
 """`python -m bench.proofs`: the CPU time of proofs, compared with another checkout of Quorate and with mypyvy.
 
-Times are those of whole commands, with their solver processes. The compared commands run in turn.
+Times are those of whole commands, with their solver processes. The compared commands run in turn. The solver's steps do
+not depend on the machine's load.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from pathlib import Path
 from shutil import copytree
 from statistics import median
 from tempfile import TemporaryDirectory
+from typing import NamedTuple
 
 import click
 
@@ -42,33 +44,54 @@ LARGEST = ("raft_membership", "raft_joint_consensus", "raft_complete", "real/raf
 """The proofs that `--relative` measures by default."""
 
 
-def proof(checkout: Path, spec: Path, cache: str, *options: str) -> float:
-    """The CPU seconds in which the Quorate of a checkout proves a spec. Raises Failed if it does not."""
+class Cost(NamedTuple):
+    """CPU seconds, the solver's steps, and the steps of failed queries. Only this checkout's steps are counted."""
+
+    seconds: float = 0.0
+    steps: float = 0
+    wasted: float = 0
+
+
+def medians(costs: Iterable[Cost]) -> Cost:
+    return Cost(*map(median, zip(*costs, strict=True)))
+
+
+def total(costs: Iterable[Cost]) -> Cost:
+    return Cost(*map(sum, zip(*costs, strict=True)))
+
+
+def proof(checkout: Path, spec: Path, cache: str, *options: str) -> Cost:
+    """The cost at which the Quorate of a checkout proves a spec. Raises Failed if it does not."""
     command = [*python(checkout, cache), "-m", package(checkout).name, "prove", str(spec), *options]
-    return run(command, checkout).cpu
+    if checkout != ROOT:
+        return Cost(run(command, checkout).cpu)
+    finished = run([*command, "--profile"], checkout)
+    (steps,) = re.findall(r"solver steps: (\d+) of which (\d+)", finished.output.replace(",", ""))
+    return Cost(finished.cpu, *map(int, steps))
 
 
-def from_empty_cache(checkout: Path, name: str, edits: Iterable[tuple[str, str]] = ()) -> list[float]:
-    """The seconds for the first proof of a spec of the checkout, and for the proof after each edit."""
+def from_empty_cache(checkout: Path, name: str, edits: Iterable[tuple[str, str]] = ()) -> list[Cost]:
+    """The cost of the first proof of a spec of the checkout, and of the proof after each edit."""
     with TemporaryDirectory() as cache, TemporaryDirectory() as directory:
         spec = Path(copytree(checkout / "specs", Path(directory) / "specs")) / f"{name}.spec"
-        seconds = [proof(checkout, spec, cache)]
+        costs = [proof(checkout, spec, cache)]
         for old, new in edits:
             text = spec.read_text(encoding="utf-8")
             if old not in text:
                 raise Failed(f"{spec.name} does not contain `{old}`")
             spec.write_text(text.replace(old, new), encoding="utf-8")
-            seconds.append(proof(checkout, spec, cache))
-        return seconds
+            costs.append(proof(checkout, spec, cache))
+        return costs
 
 
-def row(name: str, ours: float, other: float) -> None:
+def row(name: str, ours: Cost, other: Cost) -> None:
     """Print a row of a table. `other` is zero if there is nothing to compare with."""
-    click.echo(f"| {name} | {ours:.2f} | " + (f"{other:.2f} | {ours / other:.3f} |" if other else "- | - |"))
+    compared = f"{other.seconds:.2f} | {ours.seconds / other.seconds:.3f}" if other.seconds else "- | -"
+    click.echo(f"| {name} | {ours.steps:,.0f} | {ours.wasted:,.0f} | {ours.seconds:.2f} | {compared} |")
 
 
 def head(other: str) -> None:
-    click.echo(f"\n| spec | CPU s | {other}, CPU s | ratio |\n|---|--:|--:|--:|")
+    click.echo(f"\n| spec | solver steps | in failed queries | CPU s | {other}, CPU s | ratio |\n|---|" + "--:|" * 5)
 
 
 def compare_with_baseline(names: Sequence[str], baseline: Path | None, runs: int) -> None:
@@ -77,24 +100,24 @@ def compare_with_baseline(names: Sequence[str], baseline: Path | None, runs: int
     for name in names:
         edits = RAFT_EDITS if name == "raft" else {}
         samples = [
-            (from_empty_cache(baseline, name) if baseline else [0.0]) + from_empty_cache(ROOT, name, edits.values())
+            (from_empty_cache(baseline, name) if baseline else [Cost()]) + from_empty_cache(ROOT, name, edits.values())
             for _ in range(runs)
         ]
-        before, first, *later = map(median, zip(*samples, strict=True))
+        before, first, *later = map(medians, zip(*samples, strict=True))
         row(name, first, before)
-        for edit, seconds in zip(edits, later, strict=True):
-            row(f"{name}, {edit}", seconds, before)
+        for edit, cost in zip(edits, later, strict=True):
+            row(f"{name}, {edit}", cost, before)
         totals.append((first, before))
-    row("all first proofs", sum(first for first, _ in totals), sum(before for _, before in totals))
+    row("all first proofs", *map(total, zip(*totals, strict=True)))
 
 
 def compare_with_raft(names: Sequence[str], runs: int) -> None:
     """Ratios to the proof of `raft.spec` depend less on the machine and its load than seconds do."""
     head("raft")
     samples = [[from_empty_cache(ROOT, name)[0] for name in ("raft", *names)] for _ in range(runs)]
-    raft, *others = map(median, zip(*samples, strict=True))
-    for name, seconds in zip(names, others, strict=True):
-        row(name, seconds, raft)
+    raft, *others = map(medians, zip(*samples, strict=True))
+    for name, cost in zip(names, others, strict=True):
+        row(name, cost, raft)
 
 
 def try_seeds(names: Sequence[str], seeds: int) -> None:
@@ -113,7 +136,7 @@ def try_seeds(names: Sequence[str], seeds: int) -> None:
 
 def _with_seed(name: str, seed: int) -> float | None:
     with TemporaryDirectory() as cache, suppress(Failed):
-        return proof(ROOT, ROOT / "specs" / f"{name}.spec", cache, "--seed", str(seed))
+        return proof(ROOT, ROOT / "specs" / f"{name}.spec", cache, "--seed", str(seed)).seconds
     return None
 
 
@@ -124,14 +147,14 @@ def compare_with_mypyvy(checkout: Path, runs: int) -> None:
         with TemporaryDirectory() as cache:
             spec = RELATIONAL / f"{name}.spec"
             samples = [(proof(ROOT, spec, cache, "--no-cache"), _mypyvy(checkout, example)) for _ in range(runs + 1)]
-        row(name, *map(median, zip(*samples[1:], strict=True)))
+        row(name, *map(medians, zip(*samples[1:], strict=True)))
 
 
-def _mypyvy(checkout: Path, example: str) -> float:
+def _mypyvy(checkout: Path, example: str) -> Cost:
     finished = run([sys.executable, "src/mypyvy.py", "verify", f"examples/{example}.pyv"], checkout)
     if "all ok!" not in finished.output:
         raise Failed(f"mypyvy did not prove {example}")
-    return finished.cpu
+    return Cost(finished.cpu)
 
 
 def _with_proofs(checkout: Path) -> Iterator[str]:

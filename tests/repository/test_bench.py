@@ -26,7 +26,8 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
 @pytest.mark.slow
 @pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
 def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
-    proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise
+    cost = proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise
+    assert cost.steps > cost.wasted
 
 
 @pytest.mark.slow

@@ -207,4 +207,5 @@ class QuerySession:
         answer = self.child.ask(request, patience(limit))
         if answer["answer"] == "error":
             raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
+        self.writer.profile.add_steps(answer.get("steps", limit), proved=answer["answer"] == "unsat")
         return answer
