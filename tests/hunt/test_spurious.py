@@ -86,3 +86,17 @@ def test_no_search_for_lemmas_starts_or_is_recommended(command, tmp_path, monkey
     assert all("no lemma can help" in (tmp_path / f"report.{name}").read_text() for name in ("html", "sarif", "junit"))
     VERDICTS.validate(document := json.loads((tmp_path / "report.json").read_text()))
     assert read_document(document)[0].needs_declared_network
+
+
+def test_a_run_beyond_an_assumed_constraint_is_not_blamed_on_the_network():
+    text = replaced(
+        STREAM,
+        ("network fifo", "network fifo\nconstant most: Int\nassume most > 0"),
+        ("seen: 0..2", "seen: 0..most+1"),
+        ("Part(written)", "Part(1)"),
+        ("seen := m.n", "seen := seen + m.n"),
+        ("m.n < seen", "false"),
+        ("allow deadlock", "most = 2\n    constraint Reader.seen <= most and copies(flying Part) <= 2"),
+    )
+    verdict = quorate.loads(text).prove(jobs=1)
+    assert verdict.outcome is Outcome.UNKNOWN and not verdict.needs_declared_network

@@ -13,7 +13,7 @@ from quorate.hunt.growing import ROUNDS, ShortSearches
 from quorate.hunt.impossible_step import impossible_step
 from quorate.language import ir
 from quorate.prove.planning.known_start import counts_copies, is_start_known, with_known_steps
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import for_every_size
 from quorate.support.budget import Budget
 from quorate.verdict import Clause, ObligationResult, PropertyResult, Verdict
 from quorate.verdict.proof import SpuriousRun
@@ -54,7 +54,7 @@ class SpuriousSearch:
         own = self.declared
         if not own.spec.has_transit:
             return None
-        spec = with_known_steps(for_proof(own.spec))
+        spec = with_known_steps(for_every_size(own.spec)[0])
         if not is_start_known(spec) or counts_copies(spec, spec.actions):
             return None
         properties = tuple(p for p in spec.properties if not counts_copies(spec, p))

@@ -140,7 +140,8 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
     failure = o.failure
     assert failure is not None
     if (spurious := failure.spurious) is not None:
-        opening = style.paragraph(printable(f"{headline(o)} ({sizes_text(spurious.sizes)})"), "warn")
+        within = f" ({sizes_text(spurious.sizes)})" if spurious.sizes else ""
+        opening = style.paragraph(printable(headline(o) + within), "warn")
         why = _why(replace(o, action_place=None), replace(failure, clause=spurious.clause), style)
         label = "  A run that the proof must cover, but that the spec does not have:"
         return "\n\n".join([opening, label, render_trace(spurious.trace, style, view), "\n".join(why)])
