@@ -70,7 +70,7 @@ def test_a_mistake_is_not_proved(old, new, obligation):
         ("entered <= most", "entered <= 2", "not of the form"),
         ("entered <= most", "entered + most <= most", "not of the form"),
         ("entered <= most", "forall k in Count: entered + k <= most", "not of the form"),
-        ("entered <= most", "old(entered) <= most", "not a plain counter"),
+        ("entered <= most", "entered <= most and entered <= old(entered) + 1", "not of the form"),
         ("entered <= most", "(max k in {entered, gone}) <= most", "not a plain counter"),
         ("entered <= most", "size({{entered}}) <= most", "not a plain counter"),
         ("entered <= most", "(if day.next > day then entered else 0) <= most", "`day.next` is not"),

@@ -15,6 +15,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
+from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.canonical import canonical_form
 from quorate.language.traverse import (
     binders,
@@ -69,7 +70,7 @@ def constraints_of(spec: ir.Spec) -> Constraints:
     any_bound = _Dependence(analysis, {name for name, _ in bounds.values()})
 
     def obstacles(form: tuple[object, ...]) -> Iterator[str]:
-        if form not in bounds or any(map(any_bound.of_value, bounds[form][1])):
+        if form not in bounds or is_about_steps(parts[form]) or any(map(any_bound.of_value, bounds[form][1])):
             yield "it is not of the form `term <= most`, with a `constant most: Int`"
         for x in subterms(parts[form]):
             if not _is_plain(x, parts[form], analysis):
@@ -92,7 +93,10 @@ def constraints_of(spec: ir.Spec) -> Constraints:
 
 
 def _parts(formula: ir.Expr) -> Iterator[ir.Expr]:
-    """The conjuncts of a formula, also of those below `forall`."""
+    """The conjuncts of a formula, also of those below `forall`. One about steps stays whole: it excludes no state."""
+    if is_about_steps(formula):
+        yield formula
+        return
     for part in conjuncts(formula):
         if isinstance(part, ir.Quantified) and part.kind == "forall":
             yield from (replace(part, body=each) for each in _parts(part.body))
