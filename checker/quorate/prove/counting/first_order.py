@@ -15,6 +15,7 @@ from quorate.prove.counting.linear import ONE, Sum, as_term, combined, linear, l
 from quorate.prove.counting.regions import binding_parts, finite_sort, is_finite, member, projected, size_of
 from quorate.prove.counting.thresholds import MOST_SETS, Levels, Threshold, is_inside, levels, unknown_size
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Sort, Stored, Uninterpreted, Vocabulary
 from quorate.prove.logic.terms import Name, Term
 from quorate.support.frozen import frozen
@@ -30,6 +31,13 @@ _NOT_FINITE = (
 def first_order(formula: Term, vocabulary: Vocabulary, generous: bool = False) -> Term:
     """The formula without counts. For `generous`, see `SizeRemover`."""
     return SizeRemover(vocabulary, generous).without_sizes(formula) if has_count(formula) else formula
+
+
+def unknown_totals(formula: Term, vocabulary: Vocabulary) -> list[Term]:
+    """The sums and sizes of which `first_order` keeps nothing but an unknown integer."""
+    sizes = SizeRemover(vocabulary, generous=False)
+    sizes.without_sizes(with_axioms(formula))
+    return sizes.unknowns
 
 
 def has_count(f: Term) -> bool:
@@ -79,6 +87,7 @@ class SizeRemover:
         self.thresholds: dict[Threshold, None] = {}
         self.constant_sets: dict[Term, None] = {}
         self.sorts: dict[Sort, None] = {}
+        self.unknowns: list[Term] = []
         self.obstacle = ""
         self.numbers = count(1)
 
@@ -113,8 +122,10 @@ class SizeRemover:
     def unknown(self, size: Term) -> Term:
         if self.counts_a_sort(size) and self.is_constant(size):
             self.constant_sets[t.renamed(size)] = self.sorts[size.bound[0].sort] = None
-        elif not self.counts_a_sort(size) and not is_finite(size, self.vocabulary):
-            self.obstacle = _NOT_FINITE
+        else:
+            self.unknowns.append(size)
+            if not self.counts_a_sort(size) and not is_finite(size, self.vocabulary):
+                self.obstacle = _NOT_FINITE
         return unknown_size(size)
 
     def counts_a_sort(self, x: Term) -> bool:

@@ -9,11 +9,13 @@ from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 
 from quorate.language import types as ty
-from quorate.prove.counting.first_order import SizeRemover
+from quorate.prove.counting.first_order import SizeRemover, unknown_totals
+from quorate.prove.counting.regions import finite_sort
 from quorate.prove.liveness.orders import needing_an_end, without_ends
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
-from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.logic.values import NotInLogic
+from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import AssumedEnd, ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.requests import SolverAnswer
@@ -26,9 +28,16 @@ _BRIEFLY = 0.02  # for a contradiction with the invariants, which are too many t
 
 
 def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: SolverProcess) -> AssumedEnd | None:
-    """Whether the spec's assumptions, its initial states or the `assumed` formulas need a last element."""
+    """Whether the spec's assumptions, its initial states or the `assumed` formulas need a last element.
+
+    Raises NotInLogic if a structure would not show the answer.
+    """
     groups = ((*plan.axioms, *plan.initial), (*plan.axioms, *plan.ranges, *assumed))
-    doubtful = (facts for facts in groups if any(_sees_all(plan, fact) for fact in facts))
+    doubtful = [facts for facts in groups if any(_sees_all(plan, fact) for fact in facts)]
+    for fact in (fact for facts in doubtful for fact in facts if fact.basis is not Basis.COUNTING):
+        for x in unknown_totals(fact.formula, plan.vocabulary):
+            if x.op == "sum" or not finite_sort(x.bound, plan.vocabulary) or _sees_all(plan, fact):
+                raise NotInLogic(f"a `size` or `sum` in `{fact.name}` may give an endless order an end")
     answers = {_answer(plan, facts, child, _SECONDS)["answer"] for facts in doubtful}
     if not answers or "unsat" in answers:
         return "certainly" if answers else None

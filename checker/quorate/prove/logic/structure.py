@@ -19,7 +19,7 @@ from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
 from quorate.prove.logic.terms import Choice, Name, Term
-from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose
+from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose, has_range
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
 from quorate.prove.solver.slots import SlotGrounder
@@ -180,6 +180,9 @@ class Decoder:
                 for k in domains.values(key, self.spec.span):
                     term, inner = self.encode(domains, key, k, dict(env))
                     entries.append(self.decode(domains, item, at(term), inner))
+                if has_range(key, self.evaluator.signature) and (outside := domains.outside(item)):
+                    valid = [x for x in entries if not outside(x)]  # no fact covers the keys that the scope lacks
+                    return tuple(valid[0] if valid and outside(x) else x for x in entries)
                 return tuple(entries)
             case ty.Set(item), SetV(contains):
                 return frozenset(self.members(domains, item, contains, env))

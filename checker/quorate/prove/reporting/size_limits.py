@@ -10,6 +10,7 @@ from contextlib import closing
 from itertools import combinations
 
 from quorate.language import types as ty
+from quorate.prove.counting.first_order import unknown_totals
 from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable
@@ -40,9 +41,15 @@ def are_refuted(plan: ProofPlan, facts: Sequence[Assumption]) -> bool:
         return _follows(child, plan, facts, t.FALSE)
 
 
-def has_sum(fact: Assumption) -> bool:
-    """Whether the fact has a sum, or counts integers. A finite scope may lack some terms, or have too many results."""
-    return any(x.op == "sum" or any(v.sort == t.INT for v in x.bound) for x in totals([fact.formula]))
+def has_sum(plan: ProofPlan, fact: Assumption) -> bool:
+    """Whether the fact has a sum, or counts integers like one. In a finite scope, it can have very many results."""
+    return any(x.op == "sum" for x in totals([fact.formula])) or exceeds_scopes(plan, fact)
+
+
+def exceeds_scopes(plan: ProofPlan, fact: Assumption) -> bool:
+    """Whether the fact needs a total over integers, of which a finite scope may lack some terms."""
+    over_integers = any(v.sort == t.INT for x in totals([fact.formula]) for v in x.bound)
+    return over_integers and bool(unknown_totals(fact.formula, plan.vocabulary))
 
 
 def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
@@ -53,7 +60,7 @@ def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
 
 
 def _follows(child: SolverProcess, plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
-    encoding = ENCODINGS["pairs of sums" if any(map(has_sum, facts)) else "plain"]
+    encoding = ENCODINGS["pairs of sums" if any(has_sum(plan, fact) for fact in facts) else "plain"]
     script = Writer(plan.vocabulary, encoding.style).script(facts, goal)
     limit = steps(_SECONDS)
     return child.ask(encoding.request(script, limit), patience(limit))["answer"] == "unsat"

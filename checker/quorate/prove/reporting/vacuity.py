@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
-from itertools import chain, filterfalse
+from itertools import chain
 
 from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.reporting.size_limits import are_refuted, has_sum, size_limits
+from quorate.prove.reporting.size_limits import are_refuted, exceeds_scopes, has_sum, size_limits
 from quorate.prove.solver.finite_scope import (
     FiniteCheck,
     contradiction,
@@ -62,23 +62,26 @@ def vacuity(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Vacuity:
             "so a proof would be vacuous"
         )
     premises = (*plan.axioms, *plan.ranges, *plan.invariants)
-    if not _possible_anywhere(plan, checks, premises):
+    if not _seems_possible(plan, checks, premises):  # contradictory ones are false in the initial state anyway
         return Vacuity("no state with a few elements of each sort satisfies all properties: they are contradictory")
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
     situations = {**guards, **{name: [(*premises, *facts)] for name, facts in plan.assumed}}
+    unmet = {name for name, facts in plan.assumed if not _can_be_assumed(plan, checks, facts)}
     changes = {name: [(*premises, *facts) for facts in ways] for name, ways in image_changes(plan)}
     return Vacuity(
-        idle=tuple(name for name, ways in situations.items() if not _possible_anywhere(plan, checks, *ways)),
+        idle=tuple(
+            name for name, ways in situations.items() if name in unmet or not _seems_possible(plan, checks, *ways)
+        ),
         size_limit=_size_limit(plan, checks),
-        unchanged=tuple(name for name, ways in changes.items() if not _possible_anywhere(plan, checks, *ways)),
+        unchanged=tuple(name for name, ways in changes.items() if not _seems_possible(plan, checks, *ways)),
     )
 
 
 def _can_start(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> bool:
     facts = (*plan.axioms, *plan.initial)
-    if not any(map(has_sum, facts)):
+    if not any(has_sum(plan, fact) for fact in facts):
         return _possible_anywhere(plan, checks, facts)
     from quorate.prove.reporting.initial_state import has_initial_state  # most proofs do not need it
 
@@ -100,28 +103,36 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
     if not plan.spec.initially and not any(p.kind == "assume" for p in plan.spec.properties):
         return ""
     facts = (*plan.axioms, *plan.initial)
-    if not any(map(has_sum, facts)) and _possible(checks[-1:], facts):
+    exact = tuple(fact for fact in facts if not exceeds_scopes(plan, fact))
+    if len(exact) == len(facts) and _possible(checks[-1:], facts):
         return ""
     words = {1: "one element", 2: "two elements"}
     if limits := [f"at most {words[most]} of {sort}" for sort, most in size_limits(plan, facts)]:
         return f"the assumptions allow {' and '.join(limits)}"
-    facts = tuple(filterfalse(has_sum, facts))
     sorts = [sort for sort in checks[0].scope.sizes if isinstance(sort, ty.Sort | ty.Order)]
     sorts = [sort for sort in sorts if sort not in plan.vocabulary.enums]
-    several = (each for each in _other_scopes(plan, facts) if all(each.sizes[sort] > 1 for sort in sorts))
-    if _possible(checks, facts) or _possible_in(chain(without_slots(checks), several), facts):
+    several = (each for each in _other_scopes(plan, exact) if all(each.sizes[sort] > 1 for sort in sorts))
+    if _possible(checks, exact) or _possible_in(chain(without_slots(checks), several), exact):
         return ""
     return "of the small sizes, the assumptions allow only those with a single element of some sort"
 
 
-def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
-    """Whether the facts are satisfiable in one of the usual scopes, or with fewer or more elements.
+def _seems_possible(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
+    """Like `_possible_anywhere`, but for the facts with sums it is enough that the solver does not refute them."""
+    if not any(has_sum(plan, fact) for fact in chain(*alternatives)):
+        return _possible_anywhere(plan, checks, *alternatives)
+    open_ = (facts for facts in alternatives if not are_refuted(plan, facts))
+    return any(_possible_anywhere(plan, checks, [f for f in facts if not has_sum(plan, f)]) for facts in open_)
 
-    Those with sums are left out there, and it is enough that the solver does not refute them.
-    """
-    if any(map(has_sum, chain(*alternatives))):
-        open_ = (facts for facts in alternatives if not are_refuted(plan, facts))
-        return any(_possible_anywhere(plan, checks, [*filterfalse(has_sum, facts)]) for facts in open_)
+
+def _can_be_assumed(plan: ProofPlan, checks: Sequence[FiniteCheck], facts: Sequence[Assumption]) -> bool:
+    """Whether the assumptions of a liveness property are true in a scope that has all terms of their sums."""
+    exact = [f for f in (*plan.axioms, *plan.ranges, *plan.invariants) if not exceeds_scopes(plan, f)]
+    return not any(exceeds_scopes(plan, f) for f in facts) and _possible_anywhere(plan, checks, (*exact, *facts))
+
+
+def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
+    """Whether the facts are satisfiable in one of the usual scopes, or with fewer or more elements."""
     return _possible(checks, *alternatives) or _possible_in(
         chain(without_slots(checks), _other_scopes(plan, *alternatives)), *alternatives
     )
