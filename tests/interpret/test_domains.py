@@ -101,6 +101,14 @@ def test_from_value_rejects_unknown_elements(shown: str | int | bool | None) -> 
         from_value(DOMAINS, ty.Sort("Node"), shown)
 
 
+def test_from_value_does_not_list_a_range() -> None:
+    wide = ty.Range(integer(5), integer(10**18))
+    assert [from_value(DOMAINS, wide, each) for each in (5, 10**18)] == [5, 10**18]
+    for outside in (4, 10**18 + 1):
+        with pytest.raises(ValueError, match="not a value"):
+            from_value(DOMAINS, wide, outside)
+
+
 def test_huge_sizes_are_capped() -> None:
     sets = ty.Set(ty.Set(ty.Set(ty.Set(ty.Sort("Node")))))
     assert DOMAINS.size(ty.Map(sets, sets)) == HUGE

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import assert_never
 
@@ -88,8 +89,8 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ty.Int(), int() if not isinstance(shown, bool):
             return shown
         case ((ty.Order() | ty.Range()), int()) if not isinstance(shown, bool):
-            values = domains.values(type_, domains.spec.span)
-            return values[_position(shown, values, type_)]
+            low, high = domains.bounds(type_) if isinstance(type_, ty.Range) else (0, domains.size(type_) - 1)
+            return low + _position(shown, range(low, high + 1), type_)
         case ty.Sort(name), str():
             names = [element(domains.spec, type_, i) for i in range(domains.sizes[name])]
             return _position(shown, names, type_)
@@ -157,7 +158,7 @@ def _from_collection(domains: Domains, type_: ty.Type, shown: ShownValue) -> Val
             raise ValueError(f"not a value of {ty.show(type_)}: {shown!r}")
 
 
-def _position(value: Value, values: tuple[Value, ...] | list[Value], type_: ty.Type) -> int:
+def _position(value: Value, values: Sequence[Value], type_: ty.Type) -> int:
     if value not in values:
         raise ValueError(f"not a value of {ty.show(type_)}: {value!r}")
     return values.index(value)
