@@ -335,7 +335,7 @@ class Campaign:
         case = None
         try:
             case = Case(text)
-            if case.sizes:
+            if case.is_small and case.written:
                 return case
             reason = "too many initial states"
         except SpecError as error:
@@ -347,7 +347,7 @@ class Campaign:
         return self.accounts.enter("all checks", [Skipped(reason)])
 
     def _count(self, case: Case) -> None:
-        false = {name for each in case.sizes for name in each.false}
+        false = {name for each in case.explored for name in each.false}
         used = sorted(set(constructs(case.spec)))
         for p in case.spec.claims:
             if p.kind in (*CLAIMS, "liveness"):

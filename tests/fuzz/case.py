@@ -211,13 +211,19 @@ class Case:
             return prove(self.spec, replace(PROVING, **options), progress)
 
     @cached_property
-    def sizes(self) -> tuple[Explored, ...]:
-        """The instance as written, and with one to four nodes if these sizes are possible.
+    def is_small(self) -> bool:
+        """Whether it has so few initial states that a limit on the depth keeps its searches small."""
+        return not any(islice(Interpreter(instantiate(self.spec, self.decl)).initial(), INITIAL, None))
 
-        Empty if it has very many initial states, because a limit on the depth would not keep its searches small.
-        """
-        initial = Interpreter(instantiate(self.spec, self.decl)).initial()
-        return () if any(islice(initial, INITIAL, None)) else (self.written, *self._other_sizes())
+    @cached_property
+    def sizes(self) -> tuple[Explored, ...]:
+        """The instance as written, and with one to four nodes if these sizes are possible. Empty unless it is small."""
+        return (self.written, *self._other_sizes()) if self.is_small else ()
+
+    @property
+    def explored(self) -> tuple[Explored, ...]:
+        """The instance as written, and the other sizes if a check has needed them."""
+        return vars(self).get("sizes", (self.written,))
 
     def _other_sizes(self) -> Iterator[Explored]:
         written = {name: str(size) for name, size in self.decl.sizes}

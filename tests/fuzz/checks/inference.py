@@ -20,7 +20,7 @@ def repairs_hold(case: Case) -> Finding | None:
     The search starts without the properties that the instance as written violates, since it would only show their runs.
     """
     claims = {p.name for p in case.spec.properties if p.kind in CLAIMS}
-    if not case.sizes or case.written.faults or claims <= case.written.false:
+    if not case.is_small or case.written.faults or claims <= case.written.false:
         return case.skip("the instance violates each property, or an operation is undefined")
     case = case.variant(without(case.text, case.written.false))
     with without_cross_check():

@@ -56,7 +56,7 @@ def _with_refinement(case: Case, *checks) -> Finding | None:
     with TemporaryDirectory() as directory, chdir(directory):
         Path("abstract.spec").write_text(abstract, encoding="utf-8")
         refining = case.variant(concrete.replace("\ninstance ", "\nrefinement Same of abstract\ninstance "))
-        if not refining.sizes:
+        if not refining.is_small:
             return case.skip("too many initial states")
         for check in checks:
             try:

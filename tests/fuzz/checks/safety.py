@@ -273,13 +273,13 @@ def _contradiction(engine: str, claimed: Verdict, explored: Iterable[Explored], 
     No claim covers a `reachable` or a `terminal`, or a definition that only these use.
     """
     covered = replace(spec, properties=tuple(p for p in spec.properties if p.kind in (*CLAIMS, "assume")))
+    is_defined = claimed.assurance in (Assurance.PROVED, Assurance.INDUCTIVE)
     for each in explored:
         for p in claimed.properties:
             if p.status is Status.HOLDS and p.name in each.false:
                 said = f"{engine}: `{p.name}` holds\ninterpreter: it is violated {each.changed}"
                 return Finding(engine, f"{p.kind} holds", said)
-        faults = each.faults and replace(each, verdict=check_few(covered, each.decl)).faults
-        if claimed.assurance in (Assurance.PROVED, Assurance.INDUCTIVE) and faults:
+        if is_defined and each.faults and (faults := replace(each, verdict=check_few(covered, each.decl)).faults):
             fault = faults[0]
             said = f"{engine}: everything is defined\ninterpreter: {fault.message} {each.changed}"
             return Finding(engine, fault.kind, said)
