@@ -14,24 +14,25 @@ from pathlib import Path
 import pytest
 
 HERE = Path(__file__).parent
-FLAGS = "-fsanitize=address,undefined -fno-sanitize-recover=all"
+FLAGS = "-fsanitize=address,undefined -fno-sanitize-recover=all -Dalways_inline=unused"
 compiler = shutil.which("gcc")
 
 EXPLORE = """
 import ctypes, os, sys
 from pathlib import Path
 from tests.native.agreeing import question_of
-from quorate.native.engine import explore
+from quorate.native import engine
 from quorate.explore.problem import Options
 from quorate.language.load import load
 
 assert ctypes.CDLL(None).__asan_init, "the sanitizer is not loaded"
 del os.environ["LD_PRELOAD"]  # it would slow down the compiler
+engine.QUICK = engine.THOROUGH = "-O0"  # it keeps each access, and compiles several times as fast
 for path in sys.argv[1:]:
     spec = load(Path(path)).spec
     for decl in spec.instances:
         options = Options(threads=2, depth=4 if spec.name == "Sets" else None)  # it has millions of states
-        explore(question_of(spec, decl, options), options)
+        engine.explore(question_of(spec, decl, options), options)
 print("clean")
 """
 
