@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Collection, Iterator, Mapping, Sequence, Set
 from random import Random
 
 from tests.fuzz.accounts import Accounts, Engine, Pair
@@ -37,10 +37,11 @@ def required_gaps(accounts: Accounts, engine: Engine) -> list[Pair]:
     return [pair for pair in gaps(accounts, engine) if not pair & ONLY_IN_CAMPAIGNS]
 
 
-def aimed(accounts: Accounts, seed: int) -> Iterator[tuple[str, list[str]]]:
+def aimed(accounts: Accounts, seed: int, engines: Collection[Engine]) -> Iterator[tuple[str, list[str]]]:
     """Specs and their checks, until each gap is closed or has had all its attempts. The caller keeps the accounts."""
     random = Random(f"aimed {seed}")
-    for engine, viewed in (*((each, False) for each in CHECKS), (Engine.NATIVE, True)):
+    chosen = [each for each in CHECKS if each in engines]
+    for engine, viewed in [(each, False) for each in chosen] + [(Engine.NATIVE, True)] * (Engine.NATIVE in chosen):
         wanted = (pair for pair in required_gaps(accounts, engine) if (F.VIEW in pair) is viewed)
         for gap in sorted(wanted, key=lambda pair: bool(pair & LIVE)):
             for room in (room for room in ROOM if room <= _most(engine, gap)):
@@ -48,7 +49,7 @@ def aimed(accounts: Accounts, seed: int) -> Iterator[tuple[str, list[str]]]:
                     break
                 features = _around(gap, engine, required_gaps(accounts, engine), room, random)
                 helped = (
-                    each for each in CHECKS if each is engine or _helps(features, required_gaps(accounts, each), each)
+                    each for each in chosen if each is engine or _helps(features, required_gaps(accounts, each), each)
                 )
                 yield text_with(features, random), [check_of(each, features) for each in helped]
 

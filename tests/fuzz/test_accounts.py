@@ -10,7 +10,7 @@ from random import Random
 import pytest
 from quorate.source import SpecError
 
-from tests.catalogue import seeds
+from tests.catalogue import THOROUGH, seeds
 from tests.edits import replaced
 from tests.fuzz.accounts import Engine, Excused, Pair, Skipped, named
 from tests.fuzz.aiming import CHECKS, aimed, check_of, required_gaps
@@ -34,15 +34,22 @@ def text(*features: F) -> str:
     return text_with(set(features), Random(0))
 
 
+APART = (Engine.REDUCED, Engine.HUNT, Engine.PROVER, Engine.DISK, Engine.BOUNDED)
+TURNS = [[each for each in Engine if each not in APART], *([each] for each in APART)]
+"""The engines of each rotation. A thorough run takes all at once, so that they share specs."""
+
+
 @pytest.mark.slow
 @pytest.mark.compiler
+@pytest.mark.rotating
+@pytest.mark.parametrize("engines", [[*Engine]] if THOROUGH else TURNS, ids=", ".join)
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
-def test_each_engine_decides_each_pair(seed: int) -> None:
+def test_each_engine_decides_each_pair(seed: int, engines: list[Engine]) -> None:
     campaign = Campaign(seed)
-    for spec, checks in aimed(campaign.accounts, seed):
+    for spec, checks in aimed(campaign.accounts, seed, engines):
         found = campaign.compare_text(spec, checks)
         assert found is None, f"{found[0].said}\nin:\n{spec}"
-    missing = [f"{engine}: {named(pair)}" for engine in Engine for pair in required_gaps(campaign.accounts, engine)]
+    missing = [f"{engine}: {named(pair)}" for engine in engines for pair in required_gaps(campaign.accounts, engine)]
     assert not missing, "\n".join(["never decided:", *missing, *campaign.accounts.omissions()])
     decided = campaign.accounts.decided
     assert [(each, named(pair)) for each in Engine for pair in decided[each] if not is_allowed(pair, each)] == []

@@ -187,6 +187,7 @@ GUARDS_WITHOUT_MUTANT = {
 
 
 @pytest.mark.parametrize("path", by_spec(LIVE, quick={"spin_lock", "ticket_lock_liveness"}))
+@pytest.mark.rotating
 def test_every_fair_step_is_needed(path: Path) -> None:
     """Each one prevents a violation in some instance, and each strongly fair one would not if it were weakly fair."""
     spec = loaded(path).spec
