@@ -11,6 +11,9 @@ from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 from quorate.language.analyses.expressions import conjuncts
+from quorate.native import kernels
+from quorate.native.build import Work
+from quorate.native.kernels import runtime
 from quorate.reduction import lifetimes, polarity, split
 from quorate.reduction.native import library
 
@@ -62,6 +65,11 @@ REDUCTION_FAULTS = {
 }
 
 
+def _unoptimised(file: Path) -> Work:
+    """A runtime with a fault is compiled for only a few short searches."""
+    return replace(runtime(file), level="-O0")
+
+
 @contextmanager
 def planted_reduction(name: str) -> Iterator[None]:
     """Plant a fault for the duration of a `with` statement."""
@@ -78,5 +86,5 @@ def planted_reduction(name: str) -> Iterator[None]:
                 raise ValueError(f"`{right}` must occur once in {fault.file}")
             text = text.replace(right, wrong)
         (copy / fault.file).write_text(text, encoding="utf-8")
-        with patch.object(library, "SOURCES", copy):
+        with patch.object(library, "SOURCES", copy), patch.object(kernels, "runtime", _unoptimised):
             yield
