@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from junitparser import JUnitXml
 
+from tests.caches import without_results
 from tests.edits import replaced
 
 ROOT = Path(__file__).parent.parent
@@ -93,7 +94,7 @@ def run(project: Path, *arguments: str, **variables: str) -> subprocess.Complete
     return subprocess.run(
         [sys.executable, "-m", "pytest", *(f"-pno:{name}" for name in UNUSED_PLUGINS), *arguments],
         cwd=project,
-        env={**mine, "QUORATE_CACHE": str(project / ".cache"), "COLUMNS": "120", **variables},
+        env={**mine, "QUORATE_CACHE": without_results(project / ".cache"), "COLUMNS": "120", **variables},
         capture_output=True,
         text=True,
         timeout=600,

@@ -23,6 +23,7 @@ from quorate.support.budget import Stopped
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import checklist, unchecked
 
+from tests.caches import without_results
 from tests.edits import replaced
 from tests.mutants import SPECS
 
@@ -64,7 +65,7 @@ def few_states(monkeypatch):
 @pytest.fixture
 def command(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setenv("QUORATE_CACHE", str(tmp_path / ".cache"))
+    monkeypatch.setenv("QUORATE_CACHE", without_results(tmp_path / ".cache"))
 
     def run(*words, cwd="."):
         done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True, cwd=cwd)

@@ -14,6 +14,7 @@ from quorate.formatting.formatter import formatted
 from quorate.language.load import load_source
 from quorate.source import SpecError
 
+from tests.caches import without_results
 from tests.catalogue import by_spec
 from tests.pages import BLOCKS, PAGES, ROOT, Block, commands, read
 
@@ -94,7 +95,7 @@ def _output_of(directory: Path, block: Block) -> str:
     """Run the commands of a block and return their output."""
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     outside = {key: value for key, value in os.environ.items() if not key.startswith("GITHUB_")}
-    env = {**outside, "PATH": path, "COLUMNS": "110", "QUORATE_CACHE": f"{directory}-cache"}
+    env = {**outside, "PATH": path, "COLUMNS": "110", "QUORATE_CACHE": without_results(Path(f"{directory}-cache"))}
     command = ["sh", "-c", block.text]
     ran = subprocess.run(command, cwd=directory, env=env, capture_output=True, text=True, timeout=600)
     assert ran.returncode == int(block.mark.removeprefix("exit code ") or 0), ran.stdout + ran.stderr
