@@ -30,7 +30,7 @@ os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 sys.dont_write_bytecode = False
 
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
-gc.set_threshold(200_000, 20, 20)
+gc.set_threshold(1_000_000, 4, 20)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
