@@ -78,6 +78,12 @@ class StateBlock:
         core().violations(self.circuit.struct, self.address, gate, bits)
         return bits.raw
 
+    def values(self, gate: int, domains: list[int], picks: bytes) -> bytes:
+        """A signed byte for each state; see `gate_values` in circuit.h."""
+        cells = ctypes.create_string_buffer(LANES)
+        core().gate_values(self.circuit.struct, self.address, gate, len(domains), integers(domains), picks, cells)
+        return cells.raw[: self.count]
+
     def mutate(self, seed: int) -> None:
         """Change some values of each state at random."""
         core().mutate(self.circuit.struct, self.address, seed)

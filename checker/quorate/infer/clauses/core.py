@@ -140,6 +140,7 @@ class CProgress(Structure):
 
 _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "violations": (None, POINTER(CCircuit), c_void_p, c_int32, c_char_p),
+    "gate_values": (None, POINTER(CCircuit), c_void_p, c_int32, c_int32, POINTER(c_int32), c_char_p, c_char_p),
     "mutate": (None, POINTER(CCircuit), c_void_p, c_uint64),
     "vary": (None, POINTER(CCircuit), c_void_p, c_int32, c_int32, POINTER(CConditions), c_uint64, c_uint64, c_uint64),
     "scramble": (None, POINTER(CCircuit), c_void_p, c_int32, c_uint64),

@@ -63,6 +63,8 @@ class SetWires:
 
     has: Test
     some: Callable[[Test], int]
+    total: Callable[[Test], int] | None = None
+    """The sum of a number over the items, if the set is stored."""
 
 
 class GateList:
@@ -199,14 +201,17 @@ class GateList:
                 return self._load(stored, (*keys, value))
             return some(lambda each: self.equal(item, each, value))
 
+        def at(key: int, test: Test) -> tuple[int, int]:
+            value = key if is_scalar(item) else self.read(stored.parts[0], (*keys, key))
+            return self._load(stored, (*keys, key)), test(value)
+
         def some(test: Test) -> int:
-            def passes(key: int) -> int:
-                value = key if is_scalar(item) else self.read(stored.parts[0], (*keys, key))
-                return self.both(self._load(stored, (*keys, key)), test(value))
+            return self.over(Gate.SOME, stored.domain, lambda key: self.both(*at(key, test)))
 
-            return self.over(Gate.SOME, stored.domain, passes)
+        def total(number: Test) -> int:
+            return self.over(Gate.SUM, stored.domain, lambda key: self.select(*at(key, number), FALSE))
 
-        return SetWires(has, some)
+        return SetWires(has, some, total)
 
     def bit_set(self, item: ty.Type, bits: int) -> SetWires:
         """The set of scalars whose bits are set in a number."""

@@ -31,6 +31,10 @@ MOST_WORLDS = 128
 """The choices of constants in one instance. More refute more false clauses, but leave fewer sampled states for each."""
 MOST_CHOICES = 8
 """The choices of numeric constants, and of quorums, that are tried for one size. Each try makes an instance."""
+MOST_NUMBERS = 64
+"""The choices of numbers that the spec does not give, which are tried until one satisfies the assumptions."""
+LARGE_NUMBER = 20
+"""Larger constants are scaled down, so that random walks reach the bounds that depend on them."""
 
 
 @frozen
@@ -71,6 +75,8 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
 
     def by_rule(proportions: Proportions) -> Instance | None:
         found = _closest(spec, proportions, made)
+        if found is not None and stores_integers(spec):
+            found = next(filter(None, map(made, _renumbered(found.decl, chance))), found)
         if found is None or not proportions.sparse or len(spec.quorums) < 2:
             return found
         return made(replace(found.decl, quorums=sparse_families(found, chance))) or found
@@ -81,6 +87,21 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
         if instance is not None and instance not in seen:
             seen.add(instance)
             yield instance
+
+
+def stores_integers(spec: ir.Spec) -> bool:
+    return any(isinstance(t, ty.Int | ty.Range) for v in spec.variables for t in ty.types_in(v.type, spec))
+
+
+def _renumbered(decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
+    """The instance with other small numbers. With fixed numbers, many sums of constants would be equal."""
+    given = {name: x for name, x in decl.constants if isinstance(x, ir.Const) and x.type == ty.Int() and x.value > 0}
+    values = [x.value for x in given.values()]
+    unit = max(1, min(values) // 2) if max(values, default=0) > LARGE_NUMBER else 1
+    tops = {name: 2 + min(x.value // unit, LARGE_NUMBER) for name, x in given.items()}
+    for _ in range(MOST_NUMBERS):
+        new = {name: replace(given[name], value=chance.randint(top // 3, top)) for name, top in tops.items()}
+        yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
 
 
 def _closest(
@@ -142,7 +163,10 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
     def distance(constants: Iterable[tuple[str, object]]) -> int:
         return abs(max((v.value for _, v in constants if isinstance(v, ir.Const)), default=0) - proportions.nodes)
 
-    for constants in sorted(given, key=distance)[:MOST_CHOICES] or [()]:
+    names = [c.name for c in spec.constants if c.type == ty.Int()]
+    numbers = product([ir.Const(n, type=ty.Int(), span=spec.span) for n in (3, 1, 9)], repeat=len(names))
+    guesses = (tuple(zip(names, each, strict=True)) for each in islice(numbers, MOST_NUMBERS))
+    for constants in sorted(given, key=distance)[:MOST_CHOICES] or guesses:
         for quorums in _quorums(spec, sizes, proportions.lopsided):
             yield replace(default_instance(spec), sizes=tuple(sizes.items()), quorums=quorums, constants=constants)
 

@@ -9,13 +9,18 @@ from contextlib import suppress
 from functools import cached_property
 
 from quorate.explore.engine import Unavailable
+from quorate.infer.clauses.arithmetic.columns import Columns
+from quorate.infer.clauses.arithmetic.quantities import Quantities
+from quorate.infer.clauses.arithmetic.relations import Relations
 from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
+from quorate.infer.clauses.derivation.facts import Fact
+from quorate.infer.clauses.derivation.terms import Terms
 from quorate.infer.clauses.emptiness import plainly
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
-from quorate.infer.clauses.instances import small_instances
+from quorate.infer.clauses.instances import small_instances, stores_integers
 from quorate.infer.clauses.sampling import InstanceSample, interpreted_sample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
 from quorate.infer.clauses.strength import is_among, strongest
@@ -241,8 +246,14 @@ class ClauseSource:
 
     @cached_property
     def derived(self) -> list[Conjecture]:
-        """The clauses from the steps, the cheapest first. Most of them survive."""
-        return derived_clauses(self.spec, self._admits)
+        """The clauses from the steps and those about integers, the cheapest first. Most of them survive."""
+        terms = Terms(self.spec)
+        return derived_clauses(terms, self._admits, self._fitted(terms))
+
+    def _fitted(self, terms: Terms) -> Iterator[Fact]:
+        if stores_integers(self.spec) and self._search.blocks:
+            columns = Columns(terms, self._vocabulary, self._search.blocks)
+            yield from Relations(terms, Quantities(terms, self._vocabulary.operators), columns, self._tick).facts()
 
     def derived_excluding(self, observed: ObservedState, without: Collection[Conjecture]) -> Iterator[Conjecture]:
         """The derived clauses that are false in a state and true in the sample."""

@@ -151,6 +151,8 @@ def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
             return _prefixed("" if equal == value.value else "Not", left)
         if is_blank(value) and (not isinstance(value, ir.Const) or value.value == 0):
             return _prefixed("No" if equal else "", left)
+        if equal and left and any(isinstance(part, ir.Size | ir.Fold) for part in subterms(literal)):
+            return f"{left}{verb}Counted"
     if right and literal.operator in _MIRRORED and (number := _number(literal.left)):
         return f"{right}{verb}{_MIRRORED[literal.operator]}{number}"
     if left and not right:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from itertools import islice, product
 
@@ -24,18 +24,30 @@ _ROUNDS = 2
 """The rounds of chaining. In each, a fact can pass through at least one more message or variable."""
 _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
+_EQUATION_FACTOR = 0.2
+"""An equation for a counter is cheap, because it implies many shorter bounds that are not inductive.
+
+One between sizes and sums alone is not: it mostly follows from a fact about each element, which is easier to prove.
+"""
 _MOST_PATHS, _MOST_TESTS = 500, 40_000
 """The limits on control paths and on tests of facts, for very large specs. Zab needs less than half of each."""
 
 
-def derived_clauses(spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> list[Conjecture]:
-    """The derived clauses that pass a test, the cheapest first."""
-    return sorted(_Derivation(spec, admits).clauses(), key=lambda clause: clause.cost)
+def derived_clauses(terms: Terms, admits: Callable[[ir.Expr], bool], fitted: Iterable[Fact]) -> list[Conjecture]:
+    """The derived clauses and the `fitted` facts that pass a test, the cheapest first."""
+    derivation = _Derivation(terms, admits)
+    return sorted((*derivation.clauses(), *derivation.tested(fitted)), key=lambda clause: clause.cost)
+
+
+def _has_only_totals(term: Term) -> bool:
+    if term.operation in ("==", "+"):
+        return all(map(_has_only_totals, term.parts))
+    return term.operation in (ir.Size, ir.Fold)
 
 
 class _Derivation:
-    def __init__(self, spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> None:
-        self._spec, self._admits, self._terms = spec, admits, Terms(spec)
+    def __init__(self, terms: Terms, admits: Callable[[ir.Expr], bool]) -> None:
+        self._spec, self._admits, self._terms = terms.spec, admits, terms
         self._truths: dict[Fact, bool] = {}
 
     def clauses(self) -> Iterator[Conjecture]:
@@ -50,6 +62,13 @@ class _Derivation:
                     yield Conjecture(f"derived {len(found):05}", formula, cost, is_derived=True)
             if len(self._truths) > _MOST_TESTS:
                 return
+
+    def tested(self, facts: Iterable[Fact]) -> Iterator[Conjecture]:
+        for number, fact in enumerate(filter(self._holds, facts)):
+            cost = _SIZE_COST * sum(term.size for term in fact.terms)
+            if fact.claim.operation == "==" and not _has_only_totals(fact.claim):
+                cost *= _EQUATION_FACTOR
+            yield Conjecture(f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=True)
 
     def _sites(self, anchors: Anchors) -> dict[Anchor, list[Site]]:
         sites = defaultdict(list)

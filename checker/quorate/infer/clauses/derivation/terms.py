@@ -124,6 +124,9 @@ class Terms:
     def length(self, sequence: Term) -> Term:
         return self.of(ir.Length(sequence.expr, type=ty.component_types(sequence.type)[0], span=self.make.span))
 
+    def computed(self, left: Term, operator: ir.BinaryOperator, right: Term) -> Term:
+        return self.of(ir.Binary(operator, left.expr, right.expr, type=ty.Int(), span=self.make.span))
+
     def fields(self, record: Term) -> list[Term]:
         assert isinstance(record.type, ty.Record | ty.Message)
         layout = ty.fields(self.spec, record.type)

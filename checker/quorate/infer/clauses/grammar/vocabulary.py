@@ -74,21 +74,21 @@ class ClauseGrammar:
     def __init__(self, gates: GateList) -> None:
         spec = gates.spec
         self._gates, self._make, analysis, usage = gates, ExpressionMaker(spec), Analysis(spec), Usage(spec)
-        self._operators = Operators(gates.tables, self._make, usage)
+        self.operators = Operators(gates.tables, self._make, usage)
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads = cache(lambda operator: analysis.reads(operator.expr))
-        quoted = Quotations(self._operators, self._make)
-        operators = [*self._operators.all(), *quoted.numbers()]
+        quoted = Quotations(self.operators, self._make)
+        operators = [*self.operators.all(), *quoted.numbers()]
         usable = [each for each in operators if self._is_usable(each)]
-        atoms = Atoms(self._operators, usable, self._make, usage)
-        quorums = Quorums(self._make, self._operators.variables)
-        possible = (each for each in quorums.atoms() if self._operators.can_quote(each.expr))
+        atoms = Atoms(self.operators, usable, self._make, usage)
+        quorums = Quorums(self._make, self.operators.variables)
+        possible = (each for each in quorums.atoms() if self.operators.can_quote(each.expr))
         found = self._families(atoms.in_order(filter(self._is_usable, (*quoted.atoms(), *possible)), quorums))
         offered, used = (_definitions(each) for each in (operators, usable))
         self.left_out = [name for name in offered if name not in used]
         self.families = list(itertools.islice(found, MOST_FAMILIES))
         self.is_complete = next(found, None) is None
-        self.templates = sorted(self._templates((), 0, self._operators.variables), key=lambda each: each.cost)
+        self.templates = sorted(self._templates((), 0, self.operators.variables), key=lambda each: each.cost)
         self._wired.clear()
 
     def can_write(self, formula: ir.Expr) -> bool:
@@ -97,11 +97,11 @@ class ClauseGrammar:
             FormulaPrinter(self._gates.spec, defaultdict(str)).text(formula)
         except TypeError:
             return False
-        return self._operators.can_quote(formula)
+        return self.operators.can_quote(formula)
 
     def domain(self, type_: ty.Type) -> int:
         """The domain of a variable."""
-        messages = self._operators.messages.get(type_)
+        messages = self.operators.messages.get(type_)
         return self._gates.tables.domain(type_) if messages is None else self._gates.tables.roots[messages.name].domain
 
     # --- clauses
@@ -121,7 +121,7 @@ class ClauseGrammar:
 
     def formula(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> ir.Expr:
         """The clause that the facts are never true together."""
-        make, messages = self._make, self._operators.messages
+        make, messages = self._make, self.operators.messages
         binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
         literals: list[ir.Expr] = []
         for fact in sorted(cube, key=lambda fact: not fact.is_true):
@@ -158,8 +158,8 @@ class ClauseGrammar:
 
     def _any(self, type_: ty.Type, registers: Iterator[int]) -> Wires:
         """An unknown value. It is only for analysis, as it may have more registers than a circuit."""
-        if is_scalar(type_) or type_ in self._operators.messages:
-            return self._hole(type_, next(registers))[0]
+        if is_scalar(type_) or type_ in self.operators.messages:
+            return self.hole(type_, next(registers))[0]
         if isinstance(type_, ty.Option):
             return OptionWires(self._any(ty.Bool(), registers), self._any(type_.item, registers))
         if isinstance(type_, ty.Record):
@@ -168,8 +168,9 @@ class ClauseGrammar:
             return self._gates.bit_set(type_.item, self._any(ty.Bool(), registers))
         raise Untabulated
 
-    def _hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
-        gate, messages = self._gates.gate(Gate.REGISTER, register), self._operators.messages.get(type_)
+    def hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
+        """The value of a variable in a register, its guard, and what it reads."""
+        gate, messages = self._gates.gate(Gate.REGISTER, register), self.operators.messages.get(type_)
         if messages is None:
             return gate, TRUE, frozenset()
         slot = self._gates.slot(self._gates.tables.roots[messages.name], (gate,))
@@ -180,7 +181,7 @@ class ClauseGrammar:
         if (known := self._wired.get((phrase, first))) is not None:
             return known
         if (operator := phrase.operator) is None:
-            return self._wired.setdefault((phrase, first), self._hole(phrase.type, first))
+            return self._wired.setdefault((phrase, first), self.hole(phrase.type, first))
         names, guard, reads, register = {}, TRUE, self._reads(operator), first
         for binder, argument in zip(operator.parameters, phrase.arguments, strict=True):
             names[binder.uid], inner, more = self._wire(argument, register)
@@ -205,8 +206,8 @@ class ClauseGrammar:
         yield VariableList(types, cost)
         for i, type_ in enumerate(rest):
             earlier = types.count(type_)
-            if type_ in self._operators.messages:
-                earlier = sum(each in self._operators.messages for each in types)
+            if type_ in self.operators.messages:
+                earlier = sum(each in self.operators.messages for each in types)
                 more, most = MESSAGE + earlier * (0 if type_ in types else SECOND_MESSAGE), MOST_MESSAGES
             else:
                 more, most = (

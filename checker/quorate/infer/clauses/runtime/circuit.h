@@ -234,4 +234,15 @@ void violations(const Circuit *circuit, const Block *block, int32_t gate, Lanes 
     for (int w = 0; w < LANE_WORDS; w++) found->word[w] = all.word[w] & ~truth.word[w];
 }
 
+/* The value of a gate in each state of a block. `picks` select an element of its domain for each of the first holes. */
+void gate_values(const Circuit *circuit, const Block *block, int32_t gate, int32_t holes, const int32_t *domains,
+                 const uint8_t *picks, Cell *out)
+{
+    Evaluation e = {.circuit = circuit, .block = block};
+    for (int32_t i = 0; i < holes; i++)
+        if (block->size[domains[i]]) e.registers[i] = block->low[domains[i]] + picks[i] % block->size[domains[i]];
+    if (block->stride == 1) *out = (Cell)value_in_lane(&e, gate);
+    else memmove(out, values(&e, gate, out), LANES);
+}
+
 #endif

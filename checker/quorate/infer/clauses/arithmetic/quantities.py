@@ -1,0 +1,118 @@
+"""The integer terms that a lemma can relate, and the tests on which it can depend."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import product
+from typing import NamedTuple
+
+from quorate.infer.clauses.derivation.terms import Term, Terms
+from quorate.infer.clauses.grammar.operators import Operators
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.ir import build
+from quorate.language.traverse import reached
+
+
+class Guarded(NamedTuple):
+    """A term that is defined if the guards are true."""
+
+    term: Term
+    guards: tuple[Term, ...] = ()
+
+
+class Quantities:
+    """The `numbers`, `tests` and `constants` of a spec. All of them use the same variable for a key of one type."""
+
+    def __init__(self, terms: Terms, operators: Operators) -> None:
+        self._terms, self._operators, spec = terms, operators, terms.spec
+        self._start = {terms.of(terms.make.read(v)): terms.of(v.initial) for v in spec.variables if v.initial}
+        self._parts = list(self._read())
+        integers = [each for each in self._parts if each.term.type == ty.Int()]
+        self.numbers = [each for each in integers if each.term.variables or terms.analysis.reads(each.term.expr)]
+        self.constants = [each.term for each in integers if each not in self.numbers and not each.guards]
+        self.sizes = [
+            terms.of(ir.SizeOf(ty.Sort(s.name), type=ty.Int(), span=spec.span)) for s in spec.sorts if not s.single
+        ]
+        self.tests = [Guarded(test, each.guards) for each in self._parts for test in self._tests(each.term)]
+
+    def _key(self, type_: ty.Type, beside: list[Term]) -> Term:
+        is_single = ty.show(type_) in self._terms.spec.fixed_sizes
+        return self._terms.constant(type_, 0) if is_single else self._terms.universal(type_, beside)
+
+    def _read(self) -> Iterator[Guarded]:
+        """The parts of the variables, constants, definitions and messages."""
+        terms, sets = self._terms, self._operators.messages
+        for each in self._operators.all():
+            keys: dict[Term, Term] = {}
+            for binder in each.parameters:
+                keys[terms.of(build.use(binder))] = self._key(binder.type, [*keys.values()])
+            term, *guards = (terms.replaced(terms.of(x), keys) for x in (each.expr, *each.guards))
+            members = [x for x in term.variables if x.type in sets]
+            guards[:0] = (terms.compare(x, "in", terms.of(terms.make.read(sets[x.type]))) for x in members)
+            if each.head and term.operation is not ir.SentMatch:
+                yield Guarded(term, tuple(guards))
+            if term.type == ty.Option(ty.Int()):
+                yield Guarded(terms.content(term), (*guards, terms.present(term)))
+            match term:
+                case Term("in", (Term(ir.Local, type=ty.Record()) as item, _)) if not ty.union(terms.spec, item.type):
+                    yield from (Guarded(field, (*guards, term)) for field in terms.fields(item) if not members)
+
+    def _tests(self, term: Term) -> Iterator[Term]:
+        terms, type_, values = self._terms, term.type, []
+        if type_ == ty.Bool():
+            yield term
+        if isinstance(type_, ty.Option):
+            yield terms.present(term)
+            type_ = type_.item
+        if isinstance(type_, ty.Enum):
+            names = next(each.values for each in terms.spec.enums if each.name == type_.name)
+            values = [terms.constant(type_, i) for i in range(len(names))]
+        elif isinstance(type_, ty.Sort) and type_.name not in terms.spec.fixed_sizes:
+            values = [self._key(type_, [term])]
+        yield from (terms.compare(term, "==", x if x.type == term.type else terms.lifted(x)) for x in values)
+
+    def totals(self) -> Iterator[Guarded]:
+        """The sizes and sums that change in a step that adds, subtracts or appends."""
+        terms, written = self._terms, set[str]()
+        for path in (path for action in terms.spec.actions for path in cp.paths(terms.spec, action)):
+            values = tuple(x.value for x in (*path.items, *path.updates) if isinstance(x, cp.Define | cp.Update))
+            if any(map(_counts, reached(terms.spec, values))):
+                written |= path.writes
+        return (Guarded(x) for x in dict.fromkeys(self._totals()) if written & terms.analysis.reads(x.expr))
+
+    def _totals(self) -> Iterator[Term]:
+        terms = self._terms
+        sets = [terms.of(terms.make.read(v)) for v in self._operators.messages.values()]
+        sets += [each.term for each in self._parts if isinstance(each.term.type, ty.Set) and not each.guards]
+        yield from (terms.of(ir.Size(each.expr, type=ty.Int(), span=terms.spec.span)) for each in sets)
+        filters = [
+            (*guards, terms.negated(test) if terms.replaced(test, self._start) is terms.true else test)
+            for test, guards in self.tests
+        ]
+        for number, guards in self.numbers:
+            yield from (self._total(x, guards, number) for x in number.variables)
+        for tests in filters:
+            yield from (self._total(x, tests) for x in tests[-1].variables if not isinstance(x.type, ty.Enum))
+        for tests, (number, guards) in product(filters, self.numbers):
+            yield from (self._total(x, (*tests, *guards), number) for x in number.variables if x in tests[-1].variables)
+
+    def _total(self, x: Term, tests: tuple[Term, ...], number: Term | None = None) -> Term:
+        """The sum of the number over the values of `x` that pass the tests, or else the size of their set."""
+        terms, make = self._terms, self._terms.make
+        members = (each for each in tests if each.operation == "in" and each.parts[0] is x)
+        member = next((each for each in members if x not in each.parts[1].variables), None)
+        binder = make.binder(terms.binders[x].type, member.parts[1].expr if member else None)
+        bound, rest = {x: terms.of(make.local(binder))}, [each for each in tests if each is not member]
+        where = terms.replaced(terms.all_of(rest), bound).expr if rest else None
+        if number is None:
+            group = ir.SetOf((binder,), where, bound[x].expr, type=ty.Set(binder.type), span=make.span)
+            return terms.of(ir.Size(group if rest else binder.domain or group, type=ty.Int(), span=make.span))
+        so_far, zero = make.binder(ty.Int()), make.constant(ty.Int(), 0)
+        body = terms.computed(terms.of(make.local(so_far)), "+", terms.replaced(number, bound)).expr
+        return terms.of(ir.Fold("sum", (binder, so_far), zero, where, body, type=ty.Int(), span=make.span))
+
+
+def _counts(part: object) -> bool:
+    return isinstance(part, ir.Append | ir.Concat) or (isinstance(part, ir.Binary) and part.operator in ("+", "-"))

@@ -1,0 +1,151 @@
+"""Equations and bounds that fit the sample. Each compares a signed sum of quantities with a signed sum of constants."""
+
+from __future__ import annotations
+
+import random
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache, reduce
+from itertools import combinations, combinations_with_replacement, islice, product
+from operator import and_, mul
+from typing import TypeAlias
+
+from quorate.infer.clauses.arithmetic.columns import Columns
+from quorate.infer.clauses.arithmetic.quantities import Guarded, Quantities
+from quorate.infer.clauses.derivation.facts import Fact
+from quorate.infer.clauses.derivation.terms import Term, Terms
+from quorate.language import ir
+from quorate.language import types as ty
+
+_MOST_QUANTITIES, _MOST_TESTS, _MOST_WORLDS = 48, 24, 16
+_MOST_HALVES, _MOST_EQUATIONS = 30_000, 100
+_MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
+"""The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
+
+_Sum: TypeAlias = tuple[tuple[int, Term], ...]
+"""Terms, each with the sign 1 or -1."""
+_Peaks: TypeAlias = tuple[int | None, ...]
+"""The greatest value of a sum in each world; None if the premises are never true there."""
+
+
+def _sums(terms: Iterable[Term], *lengths: int) -> Iterator[_Sum]:
+    signed = [(sign, term) for term in terms for sign in (1, -1)]
+    found = (each for length in lengths for each in combinations_with_replacement(signed, length))
+    return (each for each in found if not any((-sign, term) in each for sign, term in each))
+
+
+def _opposite(form: _Sum) -> _Sum:
+    return tuple((-sign, term) for sign, term in form)
+
+
+def _is_lower(peaks: _Peaks, *parts: _Peaks) -> bool:
+    """Whether at least half of the peaks are below the sum of the parts."""
+    lower = [peak < sum(filter(None, rest)) for peak, *rest in zip(peaks, *parts, strict=True) if peak is not None]
+    return 2 * sum(lower) >= len(lower) > 0
+
+
+class Relations:
+    """The relations of one spec. A *world* is the rows with equal constants and sizes. `tick` is called often."""
+
+    def __init__(self, terms: Terms, found: Quantities, columns: Columns, tick: Callable[[], None]) -> None:
+        self._terms, self._columns, self._tick = terms, columns, tick
+        self._levels, self._offset = cache(lambda form: columns.levels(self._added(form))), cache(self._fit)
+        constants = [x for x in (*found.constants, *found.sizes) if columns.of(x)]
+        self._worlds = [columns.where(terms.true)]
+        for rows in (columns.levels(x).values() for x in constants):
+            self._worlds = [a & b for a, b in product(self._worlds, rows) if a & b][:_MOST_WORLDS]
+        self._numbers = dict(islice(self._varying(found.numbers), _MOST_QUANTITIES))
+        self._guards = self._numbers | dict(islice(self._varying(found.totals()), _MOST_QUANTITIES))
+        self._tests = list(islice(self._varying(found.tests), _MOST_TESTS))
+        products = [terms.computed(a, "*", b) for a, b in product(found.constants, found.sizes) if a in constants]
+        values = {x: [n or 0 for n in self._peaks(((1, x),))] for x in (*constants, *products)}
+        offsets = [*_sums(values, 0, 1, 2), *_sums((x for x in constants if x in found.constants), 3, 4)]
+        self._offsets = {
+            each: [sum(sign * values[x][i] for sign, x in each) for i in range(len(self._worlds))]
+            for each in offsets[:_MOST_OFFSETS]
+        }
+        self._constants = [columns.of(x) for x in (terms.true, *constants)]
+
+    def _varying(self, found: Iterable[Guarded]) -> Iterator[Guarded]:
+        return (each for each in found if len(set(self._columns.of(each.term))) > 1)
+
+    def facts(self) -> Iterator[Fact]:
+        forms = (form for form in self._conserved() if any(x.operation is not ir.Size for _, x in form))
+        for form in islice(forms, _MOST_EQUATIONS):
+            yield from self._fact((), form, "==", self._peaks(form))
+        yield from self._bounds()
+
+    def _conserved(self) -> Iterator[_Sum]:
+        """The minimal sums of up to five quantities that are constant in each world. Their halves meet in a table."""
+        chance, firsts = random.Random(0), dict[tuple[int, ...], int]()
+        weights = [chance.getrandbits(48) for _ in self._constants[0]]
+        for row, world in enumerate(zip(*self._constants, strict=True)):
+            weights[firsts.setdefault(world, row)] -= weights[row]  # so a constant column has the hash 0
+        plain = (x for x, guards in self._guards.items() if not guards)
+        hashes = {x: sum(map(mul, weights, memoryview(self._columns.of(x)).cast("b"))) for x in plain}
+        halves, found = defaultdict[int, list[_Sum]](list), list[set[Term]]()
+        for half in islice(_sums(hashes, 0, 1, 2, 3), _MOST_HALVES):
+            self._tick()
+            alike = halves[sum(sign * hashes[x] for sign, x in half)]
+            if not any(each <= {x for _, x in half} for each in found):
+                for other in alike:
+                    used = {x for _, x in (*half, *other)}
+                    if not any(each <= used for each in found):
+                        found.append(used)
+                        yield tuple(sorted((*other, *_opposite(half)), key=lambda part: part[1].rank))
+                alike += [half] if len(half) < 3 else []
+
+    def _bounds(self) -> Iterator[Fact]:
+        """The bounds that are lower in most worlds than those with fewer premises or quantities."""
+        peaks_of = cache(self._peaks)
+        for chosen, form in islice(self._cases(), _MOST_BOUNDS):
+            guards = tuple(guard for _, x in form for guard in self._guards[x])
+            peaks = peaks_of(form, premises := sum(chosen, guards))
+            fewer = (peaks_of(form, sum(chosen[:i] + chosen[i + 1 :], guards)) for i in range(len(chosen)))
+            splits = ((form[i : i + 1], form[:i] + form[i + 1 :]) for i in range(len(form)) if len(form) > 1)
+            if all(_is_lower(peaks, each) for each in fewer) and all(
+                _is_lower(peaks, peaks_of(a, premises), peaks_of(b, premises)) for a, b in splits
+            ):
+                self._tick()
+                yield from self._fact(premises, form, "<=", peaks)
+
+    def _cases(self) -> Iterator[tuple[tuple[tuple[Term, ...], ...], _Sum]]:
+        """Premises, each with its guards, and a sum with at most one total. More premises get simpler sums."""
+        literals = [(*guards, x) for test, guards in self._tests for x in (test, self._terms.negated(test))]
+        wanted = (f for f in _sums(self._guards, 1, 2, 3) if all(x in self._numbers for _, x in f[:-1] or f))
+        forms = list(islice((f for f in wanted if len({*f}) == len(f)), _MOST_FORMS))
+        pairs = [f for f in forms if len(f) <= 2]
+        differences = [f for f in pairs if sum(sign for sign, _ in f) == 0 and f[-1][1] in self._numbers]
+        for count, allowed in enumerate((forms, pairs, differences)):
+            yield from product(combinations(literals, count), allowed)
+
+    def _peaks(self, form: _Sum, premises: Sequence[Term] = ()) -> _Peaks:
+        rows, levels = reduce(and_, map(self._columns.where, premises), -1), self._levels(form).items()
+        parts = (rows & world for world in self._worlds)
+        return tuple(next((value for value, at in levels if at & part), None) if part else None for part in parts)
+
+    def _fit(self, peaks: _Peaks) -> _Sum | None:
+        """The sum of constants that bounds the peaks best. It must equal most of them."""
+        found = {}
+        for offset, values in self._offsets.items():
+            if gaps := [peak - value for peak, value in zip(peaks, values, strict=True) if peak is not None]:
+                gap = max(gaps)
+                misses = len(gaps) - gaps.count(gap)
+                if misses == 0 or (2 * misses < len(gaps) and abs(gap) <= 1):
+                    found[offset, gap] = 2 * misses + len(offset) + min(2, abs(gap))
+        if not found:
+            return None
+        offset, gap = min(found, key=found.__getitem__)
+        return (*offset, (gap // abs(gap), self._terms.constant(ty.Int(), abs(gap)))) if gap else offset
+
+    def _fact(self, premises: Sequence[Term], form: _Sum, how: ir.BinaryOperator, peaks: _Peaks) -> Iterator[Fact]:
+        if (offset := self._offset(peaks)) is not None:
+            whole = (*form, *_opposite(offset))
+            left, right = (self._added([(1, x) for sign, x in whole if sign == side]) for side in (1, -1))
+            yield Fact((), self._terms.compare(left, how, right)).given(premises)
+
+    def _added(self, form: Sequence[tuple[int, Term]]) -> Term:
+        total = zero = self._terms.constant(ty.Int(), 0)
+        for sign, x in form:
+            total = x if total is zero and sign > 0 else self._terms.computed(total, "+" if sign > 0 else "-", x)
+        return total
