@@ -1,4 +1,4 @@
-"""A counter that follows the size of a set is proved for every capacity, and the reports say how."""
+"""A counter that follows the size of a set is proved for every capacity."""
 
 from __future__ import annotations
 
@@ -59,15 +59,15 @@ def solvers() -> Iterator[None]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("text", "named", "lemma"),
+    ("text", "lemma"),
     [
-        (POOL, "the counter `Server.free`", CONSERVED),
-        (QUEUE, "the length of `queue`", "lemma Room\n    length(queue) <= size(accepted)\n"),
+        (POOL, CONSERVED),
+        (QUEUE, "lemma Room\n    length(queue) <= size(accepted)\n"),
     ],
     ids=["pool", "queue"],
 )
-def test_the_advised_lemma_completes_the_proof(text: str, named: str, lemma: str) -> None:
-    assert any(named in note for note in verdict(text).notes)
+def test_a_lemma_about_a_size_completes_the_proof(text: str, lemma: str) -> None:
+    assert failed(verdict(text))
     assert verdict(text + lemma).assurance is Assurance.PROVED
 
 

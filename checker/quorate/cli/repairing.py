@@ -202,13 +202,9 @@ class _SearchLine(ProgressLine):
     def __init__(self, console: Console, label: str, memory: int | None) -> None:
         super().__init__(console, label)
         self.text, self.limits = "starting", ProofLimits(Budget(memory=memory))
-        self.advice: tuple[str, ...] = ()
 
     def __call__(self, now: RepairProgress) -> None:
         self.limits.check()
-        for text in now.advice if now.advice != self.advice else ():
-            self.say(text)
-        self.advice = now.advice
         counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
         self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
         self.text += f", to prove {without_branch(now.subject)}" if now.subject else ""

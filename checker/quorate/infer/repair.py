@@ -23,7 +23,6 @@ from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import NoLemmaHelps, ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
-from quorate.prove.counting.counters import counter_advice
 from quorate.prove.planning.known_start import with_known_steps
 from quorate.prove.prove import for_every_size, for_proof
 from quorate.source import Diagnostic, SpecError
@@ -97,7 +96,7 @@ class _Session:
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
         if stage == "searching":
             self.obligation = search.purpose(goal) or self.obligation
-        self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation, self.now.advice)
+        self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation)
         self.verifier.tick()
         if stage == "searching":
             self.verifier.hunt()
@@ -140,8 +139,6 @@ class _Session:
         self.explore(failing, _STATES_BEFORE)
         self.verifier.start_hunt(failing)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
-        refuted = {o.property for o in failing if o.status is Status.VIOLATED}
-        self.now = replace(self.now, advice=tuple(counter_advice(goals.plan, refuted)))
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search)

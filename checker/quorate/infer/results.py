@@ -39,7 +39,7 @@ class RepairProgress:
     subject: str = ""
     """The obligation of the spec for which it seeks lemmas."""
     advice: tuple[str, ...] = ()
-    """Lemmas that the proof may need, and that the search does not look for."""
+    """Always empty. It is kept for programs that read it."""
 
 
 @frozen

@@ -9,7 +9,6 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
-from quorate.prove.counting.counters import counter_advice
 from quorate.prove.counting.facts import CountingFact, FactSearch, premises
 from quorate.prove.counting.first_order import SizeRemover, has_count
 from quorate.prove.counting.regions import arithmetic, element, member, size_of
@@ -69,8 +68,7 @@ def with_counting(plan: ProofPlan) -> ProofPlan:
 
 
 def counting_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterator[str]:
-    """The facts about sizes that the proofs used, what they assume, and the lemmas about sizes that may be missing."""
-    yield from counter_advice(plan, {r.obligation.about for r in results if r.status == "refuted"})
+    """The facts about sizes that the proofs used, and what they assume."""
     names = {name for r in results for name in r.used}
     facts = [o.name for o in plan.obligations if o.kind == "counting" and _name(o.clause) in names]
     yield from (f"by counting: {text}" for text in facts)
