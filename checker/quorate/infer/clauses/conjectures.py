@@ -19,7 +19,7 @@ class Conjecture:
     cost: float = field(compare=False)
     """The cost, which is lower for a simpler clause. A simple atom costs about 1."""
     is_derived: bool = field(default=False, compare=False)
-    """Whether it comes from the steps (`derivation/`). Then its formula can be an implication."""
+    """Whether it is offered before any search. A formula from `derivation/` can be an implication."""
 
 
 @frozen

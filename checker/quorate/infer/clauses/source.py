@@ -255,9 +255,12 @@ class ClauseSource:
             columns = Columns(terms, self._vocabulary, self._search.blocks)
             yield from Relations(terms, Quantities(terms, self._vocabulary.operators), columns, self._tick).facts()
 
-    def derived_excluding(self, observed: ObservedState, without: Collection[Conjecture]) -> Iterator[Conjecture]:
-        """The derived clauses that are false in a state and true in the sample."""
-        return (c for c in self.derived if c not in without and self.excludes(c, observed) and self.survives(c))
+    def derived_excluding(
+        self, observed: ObservedState, without: Collection[Conjecture], late: bool = False
+    ) -> Iterator[Conjecture]:
+        """The derived clauses that are false in a state and true in the sample. The `late` ones wait for a search."""
+        offered = (c for c in self.derived if c.is_derived is not late)
+        return (c for c in offered if c not in without and self.excludes(c, observed) and self.survives(c))
 
     # --- searches
 

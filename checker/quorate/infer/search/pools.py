@@ -92,7 +92,8 @@ class Pools:
             cost = each.conjecture.cost + _RANK_COST * rank - _EXCLUSION_BONUS * len(each.also) / (1 + len(earlier))
             self.costs[each.conjecture] = min(cost, self.costs.get(each.conjecture, cost))
         self.add(solver, (each.conjecture for each in answer.found))
-        return bool(answer.found)
+        self.add(solver, late := list(islice(source.derived_excluding(observed, barred, late=True), _BATCH)))
+        return bool(answer.found or late)
 
     def _barred(self, solver: ScopeSolver, needed: Collection[Conjecture]) -> set[Conjecture]:
         return self.aside | self.rejected | {*self._offered[solver], *needed}

@@ -19,13 +19,13 @@ _BLOCKS = 128
 
 
 class Columns:
-    """`of` gives a signed byte for each row, or none if the term has no circuit."""
+    """`of` gives a signed byte for each row, or no bytes if the term has no circuit."""
 
     def __init__(self, terms: Terms, grammar: ClauseGrammar, blocks: Sequence[StateBlock]) -> None:
         self._terms, self._grammar, self._gates, chance = terms, grammar, blocks[0].circuit.gates, random.Random(0)
         self._blocks = [(block, chance.randbytes(MOST_HOLES)) for block in islice(cycle(blocks), _BLOCKS)]
         self._domains: dict[Term, int] = {}
-        self.of, self.where = cache(self._of), cache(self._where)
+        self.of, self.levels = cache(self._of), cache(self._levels)
 
     def _of(self, term: Term) -> bytes:
         try:
@@ -39,12 +39,12 @@ class Columns:
         self._domains = domains
         return b"".join(block.values(gate, [*domains.values()], picks) for block, picks in self._blocks)
 
-    def _where(self, test: Term) -> int:
+    def where(self, test: Term) -> int:
         """A bit for each row in which the test is true."""
         return self.levels(test).get(1, 0)
 
-    def levels(self, term: Term) -> dict[int, int]:
-        """The values of a term in descending order, each with a bit for each row that has it."""
+    def _levels(self, term: Term) -> dict[int, int]:
+        """The values of a term, each with a bit for each row that has it."""
         column = self.of(term)
-        values = sorted(set(memoryview(column).cast("b")), reverse=True)
+        values = set(memoryview(column).cast("b"))
         return {x: int(column.translate((b"0" * (x % 256) + b"1").ljust(256, b"0")), 2) for x in values}

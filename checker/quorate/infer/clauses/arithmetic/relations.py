@@ -21,6 +21,8 @@ _MOST_QUANTITIES, _MOST_TESTS, _MOST_WORLDS = 48, 24, 16
 _MOST_HALVES, _MOST_EQUATIONS = 30_000, 100
 _MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
 """The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
+_FLAG = 2
+"""A total with so few values only says whether something exists, which the grammar can say too."""
 
 _Sum: TypeAlias = tuple[tuple[int, Term], ...]
 """Terms, each with the sign 1 or -1."""
@@ -49,13 +51,13 @@ class Relations:
 
     def __init__(self, terms: Terms, found: Quantities, columns: Columns, tick: Callable[[], None]) -> None:
         self._terms, self._columns, self._tick = terms, columns, tick
-        self._levels, self._offset = cache(lambda form: columns.levels(self._added(form))), cache(self._fit)
+        self._levels, self._offset = cache(self._sum_levels), cache(self._fit)
         constants = [x for x in (*found.constants, *found.sizes) if columns.of(x)]
         self._worlds = [columns.where(terms.true)]
         for rows in (columns.levels(x).values() for x in constants):
             self._worlds = [a & b for a, b in product(self._worlds, rows) if a & b][:_MOST_WORLDS]
         self._numbers = dict(islice(self._varying(found.numbers), _MOST_QUANTITIES))
-        self._guards = self._numbers | dict(islice(self._varying(found.totals()), _MOST_QUANTITIES))
+        self._guards = self._numbers | dict(islice(self._varying(found.totals(), _FLAG), _MOST_QUANTITIES))
         self._tests = list(islice(self._varying(found.tests), _MOST_TESTS))
         products = [terms.computed(a, "*", b) for a, b in product(found.constants, found.sizes) if a in constants]
         values = {x: [n or 0 for n in self._peaks(((1, x),))] for x in (*constants, *products)}
@@ -66,8 +68,11 @@ class Relations:
         }
         self._constants = [columns.of(x) for x in (terms.true, *constants)]
 
-    def _varying(self, found: Iterable[Guarded]) -> Iterator[Guarded]:
-        return (each for each in found if len(set(self._columns.of(each.term))) > 1)
+    def _varying(self, found: Iterable[Guarded], too_few: int = 1) -> Iterator[Guarded]:
+        for each in found:
+            self._tick()
+            if len(set(self._columns.of(each.term))) > too_few:
+                yield each
 
     def facts(self) -> Iterator[Fact]:
         forms = (form for form in self._conserved() if any(x.operation is not ir.Size for _, x in form))
@@ -119,8 +124,17 @@ class Relations:
         for count, allowed in enumerate((forms, pairs, differences)):
             yield from product(combinations(literals, count), allowed)
 
+    def _sum_levels(self, form: _Sum) -> list[tuple[int, int]]:
+        """The values of a sum in descending order, each with its rows."""
+        (sign, term), rest, found = form[0], form[1:], defaultdict[int, int](int)
+        for (a, here), (b, there) in product(
+            self._columns.levels(term).items(), self._levels(rest) if rest else [(0, -1)]
+        ):
+            found[sign * a + b] |= here & there
+        return sorted(found.items(), reverse=True)
+
     def _peaks(self, form: _Sum, premises: Sequence[Term] = ()) -> _Peaks:
-        rows, levels = reduce(and_, map(self._columns.where, premises), -1), self._levels(form).items()
+        rows, levels = reduce(and_, map(self._columns.where, premises), -1), self._levels(form)
         parts = (rows & world for world in self._worlds)
         return tuple(next((value for value, at in levels if at & part), None) if part else None for part in parts)
 
@@ -141,11 +155,8 @@ class Relations:
     def _fact(self, premises: Sequence[Term], form: _Sum, how: ir.BinaryOperator, peaks: _Peaks) -> Iterator[Fact]:
         if (offset := self._offset(peaks)) is not None:
             whole = (*form, *_opposite(offset))
-            left, right = (self._added([(1, x) for sign, x in whole if sign == side]) for side in (1, -1))
+            left, right = (self._added([x for sign, x in whole if sign == side]) for side in (1, -1))
             yield Fact((), self._terms.compare(left, how, right)).given(premises)
 
-    def _added(self, form: Sequence[tuple[int, Term]]) -> Term:
-        total = zero = self._terms.constant(ty.Int(), 0)
-        for sign, x in form:
-            total = x if total is zero and sign > 0 else self._terms.computed(total, "+" if sign > 0 else "-", x)
-        return total
+    def _added(self, parts: Sequence[Term]) -> Term:
+        return reduce(lambda a, b: self._terms.computed(a, "+", b), parts or [self._terms.constant(ty.Int(), 0)])

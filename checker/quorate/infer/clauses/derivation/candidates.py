@@ -25,10 +25,9 @@ _ROUNDS = 2
 _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
 _EQUATION_FACTOR = 0.2
-"""An equation for a counter is cheap, because it implies many shorter bounds that are not inductive.
-
-One between sizes and sums alone is not: it mostly follows from a fact about each element, which is easier to prove.
-"""
+"""An equation for a counter is cheap, because it implies many shorter bounds that are not inductive."""
+_LATE_FACTOR = 2
+"""One between sizes and sums alone waits for a search, which may find a simpler fact about each element."""
 _MOST_PATHS, _MOST_TESTS = 500, 40_000
 """The limits on control paths and on tests of facts, for very large specs. Zab needs less than half of each."""
 
@@ -66,9 +65,9 @@ class _Derivation:
     def tested(self, facts: Iterable[Fact]) -> Iterator[Conjecture]:
         for number, fact in enumerate(filter(self._holds, facts)):
             cost = _SIZE_COST * sum(term.size for term in fact.terms)
-            if fact.claim.operation == "==" and not _has_only_totals(fact.claim):
-                cost *= _EQUATION_FACTOR
-            yield Conjecture(f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=True)
+            is_late = _has_only_totals(fact.claim)
+            cost *= _LATE_FACTOR if is_late else _EQUATION_FACTOR if fact.claim.operation == "==" else 1
+            yield Conjecture(f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=not is_late)
 
     def _sites(self, anchors: Anchors) -> dict[Anchor, list[Site]]:
         sites = defaultdict(list)
