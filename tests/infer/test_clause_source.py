@@ -196,7 +196,7 @@ def test_sets_that_are_equal_only_if_empty_are_called_empty():
 
 
 def test_definitions_that_clauses_cannot_call_are_named():
-    text = LOCK + "define held = sum n in Node: if holds[n] then 1 else 0\n"
+    text = LOCK + "define held = (sum n in Node: if holds[n] then 1 else 0) % 2\n"
     assert ClauseGrammar(circuit_of(text).gates).left_out == ["held"]
 
 
