@@ -63,8 +63,9 @@ def loaded(text: str):
         (LOANS, "cash + (sum l in loans: l.amount) == 4"),
         (LEAKY, "length(queue) <= size(accepted)"),
         (DEADLINES, "now <= began + pause + retry"),
+        (replaced(DEADLINES, ("= 2\n    retry = 2", "= 200\n    retry = 200")), "now <= began + pause + retry"),
     ],
-    ids=["sum", "size", "constants"],
+    ids=["sum", "size", "constants", "large constants"],
 )
 def test_a_relation_of_the_sample_is_a_candidate(text: str, clause: str) -> None:
     spec = for_proof(loaded(text))

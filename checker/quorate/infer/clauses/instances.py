@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import cache
 from itertools import chain, combinations, islice, product
 
-from quorate.infer.clauses.blocks import LoadedCircuit
+from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit
 from quorate.infer.clauses.families import sparse_families
 from quorate.infer.clauses.tables import Untabulated
 from quorate.infer.clauses.worlds import random_worlds
@@ -82,6 +82,8 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
         return made(replace(found.decl, quorums=sparse_families(found, chance))) or found
 
     own = (each for each in _declared(spec) if each.constants or (each.quorums and len(spec.quorums) > 1))
+    if stores_integers(spec):
+        own = (x for each in own for x in (_renumbered(each, chance) if _overflows(each) else [each]))
     seen = set()
     for instance in chain(map(by_rule, PROPORTIONS), islice(filter(None, map(made, own)), 1)):
         if instance is not None and instance not in seen:
@@ -91,6 +93,11 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
 
 def stores_integers(spec: ir.Spec) -> bool:
     return any(isinstance(t, ty.Int | ty.Range) for v in spec.variables for t in ty.types_in(v.type, spec))
+
+
+def _overflows(decl: ir.InstanceDecl) -> bool:
+    """Whether a constant is too large for a block, in which true clauses would then seem false."""
+    return any(isinstance(x, ir.Const) and x.value >= MOST_ELEMENTS for _, x in decl.constants)
 
 
 def _renumbered(decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
