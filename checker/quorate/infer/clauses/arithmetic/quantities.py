@@ -74,13 +74,14 @@ class Quantities:
         yield from (terms.compare(term, "==", x if x.type == term.type else terms.lifted(x)) for x in values)
 
     def totals(self) -> Iterator[Guarded]:
-        """The sizes and sums that change in a step that adds, subtracts or appends."""
+        """The sizes and sums that change in a step that adds, subtracts or appends. No message is free in them."""
         terms, written = self._terms, set[str]()
         for path in (path for action in terms.spec.actions for path in cp.paths(terms.spec, action)):
             values = tuple(x.value for x in (*path.items, *path.updates) if isinstance(x, cp.Define | cp.Update))
             if any(map(_counts, reached(terms.spec, values))):
                 written |= path.writes
-        return (Guarded(x) for x in dict.fromkeys(self._totals()) if written & terms.analysis.reads(x.expr))
+        found = (x for x in self._totals() if not any(isinstance(key.type, ty.Message) for key in x.variables))
+        return (Guarded(x) for x in dict.fromkeys(found) if written & terms.analysis.reads(x.expr))
 
     def _totals(self) -> Iterator[Term]:
         terms = self._terms
