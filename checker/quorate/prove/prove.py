@@ -199,7 +199,7 @@ def planned(
             found = with_counting(without_ends(found, {order.name for order in spec.orders if endless}))
             break
         except UntranslatablePart as error:
-            if error.refusal in refusals:
+            if any(error.refusal.form == each.form for each in refusals):
                 raise
             refusals.append(error.refusal)
     if refusals and all(p.name in found.refused for p in spec.provable):

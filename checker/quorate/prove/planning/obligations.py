@@ -15,6 +15,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import has_assertions
 from quorate.language.analyses.ghost_start import ghost_start
+from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
@@ -177,7 +178,7 @@ class _Planner:
         refusals: Sequence[Refusal],
         wanted: Callable[[ir.Property], bool],
     ) -> None:
-        self.spec, self.wanted, self.left_out = spec, wanted, [refusal.part for refusal in refusals]
+        self.spec, self.wanted, self.left_out = spec, wanted, {refusal.form for refusal in refusals}
         self.e = SymbolicEvaluator(spec)
         self.refused = unprovable(self.e.analysis, refusals)
         self.starts = {start_of(r.name) for r in spec.refinements}  # they only have to be true initially
@@ -244,7 +245,7 @@ class _Planner:
         )
 
     def has(self, part: Part) -> bool:
-        return part not in self.left_out
+        return not self.left_out or canonical_form(part) not in self.left_out
 
     def step(self, path: Path) -> Transition:
         """The transition of a path. One that is left out changes nothing that the remaining properties read."""

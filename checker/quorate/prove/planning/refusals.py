@@ -9,6 +9,7 @@ from typing import TypeAlias, assert_never
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path
 from quorate.language.traverse import everything
 from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable, placed, range_of
@@ -25,6 +26,11 @@ class Refusal:
 
     part: Part
     why: Diagnostic
+
+    @property
+    def form(self) -> object:
+        """What identifies the part. Each plan makes its own paths, with new uids."""
+        return canonical_form(self.part)
 
 
 class UntranslatablePart(Untranslatable):
