@@ -1,7 +1,7 @@
 # The sum is even, which no law of sums shows.
 #
 # command: prove
-# status L: unknown
+# error: Q0902
 
 spec Totals
 sort Node

@@ -7,15 +7,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
+from dataclasses import replace
 
 from quorate.language import types as ty
 from quorate.prove.counting.first_order import SizeRemover, unknown_totals
 from quorate.prove.counting.regions import finite_sort
+from quorate.prove.counting.sums import totals
 from quorate.prove.liveness.orders import needing_an_end, without_ends
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.values import NotInLogic
-from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import AssumedEnd, ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.requests import SolverAnswer
@@ -27,17 +29,26 @@ _SECONDS = 0.2  # of work for a structure
 _BRIEFLY = 0.02  # for a contradiction with the invariants, which are too many to look for a structure
 
 
-def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: SolverProcess) -> AssumedEnd | None:
-    """Whether the spec's assumptions, its initial states or the `assumed` formulas need a last element.
+def for_assumptions(plan: ProofPlan, assumed: Sequence[Assumption]) -> ProofPlan:
+    """The plan without the laws of sums, if they would give an assumption a meaning that a structure lacks.
 
-    Raises NotInLogic if a structure would not show the answer.
+    Raises NotInLogic if an assumption or the initial state has a sum, or an `assumed` formula a size that is like one.
     """
+    vocabulary = plan.vocabulary
+    for fact in (*plan.axioms, *plan.initial, *plan.ranges, *assumed):
+        unknown = unknown_totals(fact.formula, vocabulary)
+        is_like_a_sum = fact in assumed and not all(finite_sort(x.bound, vocabulary) for x in unknown)
+        if is_like_a_sum or any(x.op == "sum" for x in totals([fact.formula])):
+            raise NotInLogic(f"proofs of liveness do not support the `sum` or `size` in `{fact.name}`")
+        if unknown:
+            plan = replace(plan, vocabulary=replace(vocabulary, laws_of_sums=False))
+    return plan
+
+
+def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: SolverProcess) -> AssumedEnd | None:
+    """Whether the spec's assumptions, its initial states or the `assumed` formulas need a last element."""
     groups = ((*plan.axioms, *plan.initial), (*plan.axioms, *plan.ranges, *assumed))
-    doubtful = [facts for facts in groups if any(_sees_all(plan, fact) for fact in facts)]
-    for fact in (fact for facts in doubtful for fact in facts if fact.basis is not Basis.COUNTING):
-        for x in unknown_totals(fact.formula, plan.vocabulary):
-            if x.op == "sum" or not finite_sort(x.bound, plan.vocabulary) or _sees_all(plan, fact):
-                raise NotInLogic(f"a `size` or `sum` in `{fact.name}` may give an endless order an end")
+    doubtful = (facts for facts in groups if any(_sees_all(plan, fact) for fact in facts))
     answers = {_answer(plan, facts, child, _SECONDS)["answer"] for facts in doubtful}
     if not answers or "unsat" in answers:
         return "certainly" if answers else None

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.language.analyses.endless import endless_orders
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.conditions import obstacle
-from quorate.prove.liveness.models import assumed_end, needs_an_end
+from quorate.prove.liveness.models import assumed_end, for_assumptions, needs_an_end
 from quorate.prove.liveness.obligations import RankingObligations
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -35,6 +35,7 @@ def with_liveness(plan: ProofPlan) -> ProofPlan:
             with translating(claim.liveness):
                 proof = RankingObligations(plan, claim, known)
                 facts = proof.assumed(proof.here)
+                plan = for_assumptions(plan, facts)
                 if end := assumed_end(plan, facts, child):
                     ends[claim.liveness.name] = end
                 if end != "certainly":

@@ -161,7 +161,7 @@ def _of_runs(spec: ir.Spec) -> Iterable[ir.Expr]:
 
 
 class _Dependence:
-    """What depends on some constants."""
+    """The dependence of types and values on some constants."""
 
     def __init__(self, analysis: Analysis, names: AbstractSet[str]) -> None:
         self.analysis, self.names = analysis, names

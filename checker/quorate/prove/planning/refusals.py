@@ -29,7 +29,7 @@ class Refusal:
 
     @property
     def form(self) -> object:
-        """What identifies the part. Each plan makes its own paths, with new uids."""
+        """The identity of the part. Each plan makes its own paths, with new uids."""
         return canonical_form(self.part)
 
 

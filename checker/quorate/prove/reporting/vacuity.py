@@ -67,13 +67,14 @@ def vacuity(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Vacuity:
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
-    situations = {**guards, **{name: [(*premises, *facts)] for name, facts in plan.assumed}}
-    unmet = {name for name, facts in plan.assumed if not _can_be_assumed(plan, checks, facts)}
+    idle = [name for name, ways in guards.items() if not _seems_possible(plan, checks, *ways)]
+    for name, facts in plan.assumed:
+        known = (*plan.axioms, *plan.ranges, *(f for f in plan.invariants if not exceeds_scopes(plan, f)))
+        if not (_possible_anywhere(plan, checks, (*known, *facts)) and _seems_possible(plan, checks, premises + facts)):
+            idle.append(name)
     changes = {name: [(*premises, *facts) for facts in ways] for name, ways in image_changes(plan)}
     return Vacuity(
-        idle=tuple(
-            name for name, ways in situations.items() if name in unmet or not _seems_possible(plan, checks, *ways)
-        ),
+        idle=tuple(idle),
         size_limit=_size_limit(plan, checks),
         unchanged=tuple(name for name, ways in changes.items() if not _seems_possible(plan, checks, *ways)),
     )
@@ -123,12 +124,6 @@ def _seems_possible(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternative
         return _possible_anywhere(plan, checks, *alternatives)
     open_ = (facts for facts in alternatives if not are_refuted(plan, facts))
     return any(_possible_anywhere(plan, checks, [f for f in facts if not has_sum(plan, f)]) for facts in open_)
-
-
-def _can_be_assumed(plan: ProofPlan, checks: Sequence[FiniteCheck], facts: Sequence[Assumption]) -> bool:
-    """Whether the assumptions of a liveness property are true in a scope that has all terms of their sums."""
-    exact = [f for f in (*plan.axioms, *plan.ranges, *plan.invariants) if not exceeds_scopes(plan, f)]
-    return not any(exceeds_scopes(plan, f) for f in facts) and _possible_anywhere(plan, checks, (*exact, *facts))
 
 
 def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
