@@ -10,6 +10,7 @@ from collections.abc import Set as AbstractSet
 from dataclasses import replace
 
 from quorate.language import types as ty
+from quorate.prove.counting.differences import counted
 from quorate.prove.counting.first_order import SizeRemover, unknown_totals
 from quorate.prove.counting.regions import finite_sort
 from quorate.prove.counting.sums import totals
@@ -69,8 +70,8 @@ def unknown_counts(plan: ProofPlan, endless: AbstractSet[str]) -> Iterator[str]:
     """The reasons why a structure would say nothing: a solver gets an unknown integer for the size of a set."""
     for fact in (*plan.axioms, *plan.initial, *plan.ranges) if endless else ():
         whole = with_axioms(fact.formula)
-        counted = {v.sort for x in t.subterms(whole) if x.op in t.TOTALS for v in x.bound}
-        if orders := [name for name in endless if ty.Order(name) in counted]:
+        sorts = {v.sort for x in t.subterms(whole) if x.op in t.TOTALS for v in x.bound}
+        if orders := [name for name in endless if ty.Order(name) in sorts]:
             sizes = SizeRemover(without_ends(plan, endless).vocabulary, generous=False)
             sizes.without_sizes(whole)
             if sizes.obstacle:
@@ -83,6 +84,16 @@ def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
 
 
 def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess, seconds: float) -> SolverAnswer:
-    style, limit = Style("naturals", marks=False, witnesses=False), steps(seconds)
-    script = Writer(plan.vocabulary, style).script(facts, t.FALSE)
-    return child.ask(ENCODINGS["default solver"].request(script, limit, fresh=True), patience(limit))
+    """The solver's answer. If a size depends on an endless order, a structure may have impossible sizes."""
+
+    def ask(sizes: bool) -> SolverAnswer:
+        style, limit = Style("naturals", marks=False, witnesses=False, sizes=sizes), steps(seconds)
+        script = Writer(plan.vocabulary, style).script(facts, t.FALSE)
+        return child.ask(ENCODINGS["default solver"].request(script, limit, fresh=True), patience(limit))
+
+    answer = ask(sizes=False)
+    parts = (x for count in counted(fact.formula for fact in facts) for x in t.subterms(count))
+    if answer["answer"] != "unsat" and any(x.op == "var" and x.sort in plan.vocabulary.endless for x in parts):
+        answer = ask(sizes=True)
+        return answer if answer["answer"] == "unsat" else {"answer": "unknown"}
+    return answer
