@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from contextlib import closing
+from dataclasses import replace
 
+from quorate.language import ir
 from quorate.prove.failures.counterexample import state_of
 from quorate.prove.logic import terms as t
-from quorate.prove.planning.known_start import is_start_known, with_known_steps
+from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
@@ -26,4 +28,12 @@ def has_initial_state(plan: ProofPlan, scopes: Iterable[FiniteScope]) -> bool:
 
     if not is_start_known(plan.spec):
         return False
-    return starts_somewhere(with_known_steps(plan.spec), _SECONDS) or any(map(is_in, scopes))
+    return starts_somewhere(_start_of(plan), _SECONDS) or any(map(is_in, scopes))
+
+
+def _start_of(plan: ProofPlan) -> ir.Spec:
+    """The spec without its steps, and without the variables that cannot exclude an initial state. They may be huge."""
+    read = {name for formula in plan.spec.initially for name in plan.evaluator.analysis.reads(formula)}
+    variables = tuple(v for v in plan.spec.variables if v.initial is None or v.name in read)
+    instances = tuple(replace(decl, constraints=(), view=None) for decl in plan.spec.instances)
+    return replace(plan.spec, variables=variables, actions=(), instances=instances)
