@@ -10,15 +10,15 @@ from collections.abc import Set as AbstractSet
 from dataclasses import replace
 
 from quorate.language import types as ty
-from quorate.prove.counting.differences import counted
 from quorate.prove.counting.first_order import SizeRemover, unknown_totals
+from quorate.prove.counting.plan import with_counting
 from quorate.prove.counting.regions import finite_sort
-from quorate.prove.counting.sums import totals
+from quorate.prove.counting.sums import Reach, totals
 from quorate.prove.liveness.orders import needing_an_end, without_ends
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.values import NotInLogic
-from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import AssumedEnd, ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.requests import SolverAnswer
@@ -84,16 +84,19 @@ def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
 
 
 def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess, seconds: float) -> SolverAnswer:
-    """The solver's answer. If a size depends on an endless order, a structure may have impossible sizes."""
+    """The solver's answer, with all that a proof knows about sizes. A structure may still have impossible ones."""
+    style, limit = Style("naturals", marks=False, witnesses=False), steps(seconds)
 
-    def ask(sizes: bool) -> SolverAnswer:
-        style, limit = Style("naturals", marks=False, witnesses=False, sizes=sizes), steps(seconds)
-        script = Writer(plan.vocabulary, style).script(facts, t.FALSE)
+    def ask(style: Style, *more: Assumption) -> SolverAnswer:
+        script = Writer(plan.vocabulary, style).script((*facts, *more), t.FALSE)
         return child.ask(ENCODINGS["default solver"].request(script, limit, fresh=True), patience(limit))
 
-    answer = ask(sizes=False)
-    parts = (x for count in counted(fact.formula for fact in facts) for x in t.subterms(count))
-    if answer["answer"] != "unsat" and any(x.op == "var" and x.sort in plan.vocabulary.endless for x in parts):
-        answer = ask(sizes=True)
-        return answer if answer["answer"] == "unsat" else {"answer": "unknown"}
-    return answer
+    def answers() -> Iterator[SolverAnswer]:
+        alone = replace(plan, initial=tuple(facts), invariants=(), transitions=(), obligations=())
+        yield ask(style, *(fact for fact in with_counting(alone).axioms if fact.basis is Basis.COUNTING))
+        yield ask(replace(style, sizes=True))
+        yield ask(replace(style, sums=Reach.PAIRS))
+
+    if (plain := ask(style))["answer"] == "unsat" or not totals(fact.formula for fact in facts):
+        return plain
+    return next((each for each in answers() if each["answer"] == "unsat"), SolverAnswer(answer="unknown"))
