@@ -33,7 +33,7 @@ _BRIEFLY = 0.02  # for a contradiction with the invariants, which are too many t
 def for_assumptions(plan: ProofPlan, assumed: Sequence[Assumption]) -> ProofPlan:
     """The plan without the laws of sums, if they would give an assumption a meaning that a structure lacks.
 
-    Raises NotInLogic if an assumption or the initial state has a sum, or an `assumed` formula a size that is like one.
+    Raises NotInLogic if an assumption or an initial condition has a sum, or an `assumed` formula a size that is like one.
     """
     vocabulary = plan.vocabulary
     for fact in (*plan.axioms, *plan.initial, *plan.ranges, *assumed):
@@ -53,7 +53,8 @@ def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: SolverPro
     answers = {_answer(plan, facts, child, _SECONDS)["answer"] for facts in doubtful}
     if not answers or "unsat" in answers:
         return "certainly" if answers else None
-    is_open, finite_only = answers != {"sat"}, needing_an_end(plan.spec)
+    is_open = answers != {"sat"} or bool(assumed and totals(fact.formula for fact in plan.invariants))
+    finite_only = needing_an_end(plan.spec)
     invariants = (fact for fact in plan.invariants if fact.source not in finite_only)
     core = _answer(plan, (*groups[1], *invariants), child, _SECONDS if is_open else _BRIEFLY).get("used", ())
     if any(fact.name in core and _sees_all(plan, fact) for fact in (*plan.axioms, *assumed)):
@@ -96,6 +97,7 @@ def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: SolverProcess, 
         yield ask(style, *(fact for fact in with_counting(alone).axioms if fact.basis is Basis.COUNTING))
         yield ask(replace(style, sizes=True))
         yield ask(replace(style, sums=Reach.PAIRS))
+        yield ask(replace(style, sums=Reach.TRIPLES))
 
     if (plain := ask(style))["answer"] == "unsat" or not totals(fact.formula for fact in facts):
         return plain
