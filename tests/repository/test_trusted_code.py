@@ -14,6 +14,7 @@ PARTS = {
     "refinement": "language/refinement/*.py",
     "the interpreter": "interpret/**/*.py",
     "finiteness": "prove/liveness/finiteness.py prove/liveness/orders.py prove/liveness/conditions.py",
+    "constraints": "prove/planning/constraints.py",
     "the solver's text": "prove/solver/smtlib*.py prove/solver/queries.py prove/solver/cache.py "
     "prove/solver/process/worker.py prove/solver/instantiation/ground.py prove/logic/normal_forms.py",
     "the plan and the formulas": "prove/logic/*.py prove/counting/*.py prove/planning/obligations.py "

@@ -33,7 +33,7 @@ _BRIEFLY = 0.02  # for a contradiction with the invariants, which are too many t
 def for_assumptions(plan: ProofPlan, assumed: Sequence[Assumption]) -> ProofPlan:
     """The plan without the laws of sums, if they would give an assumption a meaning that a structure lacks.
 
-    Raises NotInLogic if an assumption or an initial condition has a sum, or an `assumed` formula a size that is like one.
+    Raises NotInLogic if an assumption or initial condition has a sum, or `assumed` has a size that is like one.
     """
     vocabulary = plan.vocabulary
     for fact in (*plan.axioms, *plan.initial, *plan.ranges, *assumed):
