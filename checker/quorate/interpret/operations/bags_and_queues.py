@@ -6,6 +6,7 @@ A bag is a tuple of (message, count), sorted by message. A queue is a tuple of (
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from itertools import combinations
 from typing import Any, TypeAlias
 
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -54,8 +55,7 @@ def heads(channels: Eval, kind: str, receiver: Eval, position: Callable[[Value],
 
 def matching(expr: ir.InTransit, store: Eval, fields: Mapping[int, Eval], key: Callable[[Value], Any]) -> Eval:
     """The bag of the messages in a bag or in queues that have these fields, which are given by position."""
-    assert isinstance(expr.type, ty.Bag) and isinstance(expr.type.item, ty.Message)
-    kind, queues = expr.type.item.name, isinstance(expr.store.type, ty.Map)
+    kind, queues = expr.kind, isinstance(expr.store.type, ty.Map)
 
     def bag(s: StateValues, e: Env) -> MessageCounts:
         whole, wanted = store(s, e), [(i, field(s, e)) for i, field in fields.items()]
@@ -64,6 +64,28 @@ def matching(expr: ir.InTransit, store: Eval, fields: Mapping[int, Eval], key: C
         return tuple((m, n) for m, n in whole if all(m[i] == value for i, value in wanted))
 
     return bag
+
+
+def ahead(expr: ir.Ahead, channels: Eval, first: Eval, second: Eval) -> Eval:
+    """Whether some queue has a message of the first bag before one of the second."""
+
+    def is_ahead(s: StateValues, e: Env) -> bool:
+        early, late = {(expr.first.kind, m) for m, _ in first(s, e)}, {(expr.second.kind, m) for m, _ in second(s, e)}
+        pairs = (pair for row in channels(s, e) for queue in row for pair in combinations(queue, 2))
+        return any(a in early and b in late for a, b in pairs)
+
+    return is_ahead
+
+
+def positions(kind: str, channels: Eval, bag: Eval) -> Eval:
+    """The positions of the messages of a bag among those of their kind in their queues."""
+
+    def found(s: StateValues, e: Env) -> frozenset[int]:
+        wanted = dict(bag(s, e))
+        queues = ([m for of, m in queue if of == kind] for row in channels(s, e) for queue in row)
+        return frozenset(i for queue in queues for i, m in enumerate(queue, start=1) if m in wanted)
+
+    return found
 
 
 def enqueue(queue: Eval, message: Eval, type_: ty.Type) -> Eval:

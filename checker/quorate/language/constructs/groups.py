@@ -139,6 +139,8 @@ IN_TRANSIT = (
     | named(ir.BagWithAll, "bag messages")
     | named(ir.BagItems, "bag")
     | named(ir.InTransit, "store fields")
+    | named(ir.Ahead, "first second")
+    | named(ir.Positions, "messages")
     | named(ir.Heads, "channels kind receiver")
     | named(ir.Enqueue, "queue message")
     | named(ir.Dequeue, "queue")

@@ -382,6 +382,10 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
             return messages.queued(ex, span, scope.node, arguments)
         case None if word.text == "copies":
             return messages.copies(ex, tree, scope)
+        case None if word.text == "ahead":
+            return messages.ahead(ex, tree, scope)
+        case None if word.text == "positions":
+            return messages.positions(ex, tree, scope)
         case None if word.text == "synced":
             if len(arguments) != 1:
                 ex.arity("synced", ["expression"], len(arguments), span)

@@ -25,6 +25,12 @@ from quorate.language.syntax.idioms import unused_names
 from quorate.language.traverse import freshened, reached
 from quorate.source import Span, replacing
 
+_USES = {
+    "copies": ("counts", "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"),
+    "ahead": ("compares two", "write `ahead(flying M to n, flying N)`, or `ahead(a, b)` for messages `a` and `b`"),
+    "positions": ("finds", "write `positions(flying M(x, _) to n)`, or `positions(m)` for a message `m`"),
+}
+
 
 def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
     """The declaration of the messages of this name."""
@@ -73,8 +79,35 @@ def _mark_read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, 
 
 def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
     """`copies(flying M(a, _) to n)` and `copies(m)`: the number of such messages in transit."""
+    return ir.QueueLength(_in_transit(ex, tree, tree.arguments, scope), type=t.Int(), span=tree.span)
+
+
+def ahead(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
+    """`ahead(m, n)`, also with patterns: whether a queue has the first message before the second."""
+    first, second = (_in_queues(ex, tree, each, scope) for each in (tree.arguments[:1], tree.arguments[1:]))
+    if first.store != second.store and not ex.symbols.network_of(first.kind).abstract:
+        message = f"`{first.kind}` and `{second.kind}` are never in the same queue"
+        ex.report.error("Q0422", message, tree.span, "compare messages with the same `from`, `to` and `network`")
+    return ir.Ahead(first, second, type=t.Bool(), span=tree.span)
+
+
+def positions(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
+    """`positions(m)`, also with a pattern: the positions among the messages of this kind in a queue."""
+    return ir.Positions(_in_queues(ex, tree, tree.arguments, scope), type=t.Set(t.Int()), span=tree.span)
+
+
+def _in_queues(ex: Expressions, call: s.Apply, given: Sequence[s.ExprTree], scope: Scope) -> ir.InTransit:
+    found = _in_transit(ex, call, given, scope)
+    if (network := ex.symbols.network_of(found.kind)).kind != "fifo" and not network.abstract:
+        message = f"`{call.name.text}` needs queues, but the network can reorder `{found.kind}`"
+        ex.report.error("Q0422", message, call.span, "declare `network fifo`, or use `flying` and `copies`")
+    return found
+
+
+def _in_transit(ex: Expressions, call: s.Apply, given: Sequence[s.ExprTree], scope: Scope) -> ir.InTransit:
+    """The messages in transit that one argument of a call stands for."""
     fields: tuple[ir.Expr | None, ...]
-    match tree.arguments:
+    match given:
         case (s.Sent(flying=True) as pattern,):
             decl = declared(ex, pattern.message)
             fields = _pattern(ex, decl, pattern, scope)
@@ -85,10 +118,10 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
             decl = ex.symbols.messages[one.type.name]
             fields = tuple(ir.FieldOf(freshened(one), f, type=value_of(of), span=one.span) for f, of in decl.layout)
         case _:
-            hint = "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"
-            ex.report.error("Q0422", "`copies` counts messages in transit", tree.span, hint)
-    _mark_read(ex, decl, tree.span, scope, flying=True)
-    return ir.QueueLength(Networking(ex.symbols).in_transit(decl, fields, tree.span), type=t.Int(), span=tree.span)
+            purpose, hint = _USES[call.name.text]
+            ex.report.error("Q0422", f"`{call.name.text}` {purpose} messages in transit", call.span, hint)
+    _mark_read(ex, decl, call.span, scope, flying=True)
+    return Networking(ex.symbols).in_transit(decl, fields, call.span)
 
 
 def report_misplaced_peeks(symbols: Symbols, spec: ir.Spec) -> None:
