@@ -27,6 +27,7 @@ from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.constraints import Constraints, constraints_of
+from quorate.prove.planning.known_start import needs_transit
 from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, plan
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import as_part, may_select, selected
@@ -80,10 +81,9 @@ def prove(
 ) -> Verdict:
     """Prove all invariants, lemmas, step properties and liveness properties of a spec as its file declares it.
 
-    The instances are explored, for a limited time, as soon as an obligation may be false. The
-    proof itself models the network as a monotonic message set, or the messages of a round as a set. This allows all
-    behaviours of the declared network. Raises SpecError (Q0901, Q0902) if no property can be turned into obligations,
-    and InvalidProof or FalseProof if the kernel or the interpreter rejects the proof.
+    The instances are explored, for a limited time, as soon as an obligation may be false. For the network, see
+    `for_every_size`. Raises SpecError (Q0901, Q0902) if no property can be turned into obligations, and InvalidProof or
+    FalseProof if the kernel or the interpreter rejects the proof.
     `hints` replaces the cache of proofs on disk.
     """
     return replace(_proof(spec, options, progress, hints)[0], agenda=() if options.only else proof_agenda(spec))
@@ -96,7 +96,7 @@ def _proof(
     clock = Stopwatch()
     known = inheritance(spec, options, progress)
     with options.profile.phase("obligations"):
-        obligations = planned(spec, known.proved, options.only, endless=options.endless)
+        obligations = planned(spec, known.proved, options.only, endless=options.endless, in_transit=options.in_transit)
     cache = hints or HintCache(directory() if options.cache else None)
     if options.only:
         return _part(obligations, options, cache, progress, clock), Accepted()
@@ -126,7 +126,8 @@ def _proof(
             found = with_vacuity(spec, found)
     advice = () if obligations.constraints.assumed else _ranking_notes(spec, found, options, obligations.refused.keys())
     return replace(
-        found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *delivery_notes(spec), *advice)
+        found,
+        notes=(*found.notes, *remarks, *known.notes, *_network_notes(obligations.spec), *delivery_notes(spec), *advice),
     ), accepted
 
 
@@ -176,7 +177,7 @@ def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofP
 def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec) -> Accepted:
     """What is proved about an abstract spec."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
-    options = replace(options, smt2=smt2, only=(), portfolio=True)
+    options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False)
     found, accepted = _proof(abstract, options, progress, None)
     if found.cut == "interrupted" or found.cut == "memory":  # the rest of the proof sees if the time is up
         raise stop_for(found.cut)
@@ -184,14 +185,19 @@ def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], N
 
 
 def planned(
-    spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequence[str] = (), *, endless: bool = False
+    spec: ir.Spec,
+    inherited: AbstractSet[str] = frozenset(),
+    only: Sequence[str] = (),
+    *,
+    endless: bool = False,
+    in_transit: bool = False,
 ) -> ProofPlan:
     """All obligations of a spec, without the parts that have an unsupported construct. For `inherited`, see `plan`.
 
     With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
     left to prove. `endless`: no order is known to have a last element.
     """
-    spec, constraints = for_every_size(spec)
+    spec, constraints = for_every_size(spec, in_transit=in_transit)
     refusals: list[Refusal] = []
     while True:
         try:
@@ -221,7 +227,7 @@ def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) ->
     """The verdict, after the interpreter has tested the network and the formulas behind it. Raises FalseProof."""
     if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
-    if declared.has_transit:
+    if plan.spec.has_abstract_network:
         validate_network(plan.constraints.applied(as_written(declared)), plan.spec, seed)
     return with_validation(found, validate(plan, seed))
 
@@ -338,9 +344,9 @@ def _write(target: Path, results: tuple[Discharged, ...]) -> None:
 
 
 def _network_notes(spec: ir.Spec) -> tuple[str, ...]:
-    """Notes on how the proof models the network, if that differs from the declaration."""
-    if not spec.has_transit:
-        return ()
+    """Notes on how the proof models the network, if the declared one has messages in transit."""
+    if not spec.has_abstract_network:
+        return ("the proof uses the declared network, with any number of messages in transit",) * spec.has_transit
     if spec.network is not None and spec.network.synchronous:
         return ("the proof lets each message of a round arrive once or more, which includes exactly once",)
     return ("the proof uses the set of all sent messages, which allows all behaviours of the declared network",)
@@ -355,9 +361,15 @@ def for_proof(spec: ir.Spec) -> ir.Spec:
     return reloaded(spec, "set").written if spec.has_transit else as_written(spec)
 
 
-def for_every_size(spec: ir.Spec) -> tuple[ir.Spec, Constraints]:
-    """`for_proof`, with steps that require the constraints that a proof may assume, and these constraints."""
+def for_every_size(spec: ir.Spec, *, in_transit: bool = False) -> tuple[ir.Spec, Constraints]:
+    """The spec of a proof for every size, whose steps require the constraints that it may assume, and these.
+
+    It keeps the declared network if it reads the messages in transit, or with `in_transit`. If nothing reads them, an
+    induction knows nothing about them, and could not use their order or number.
+    """
     written = for_proof(spec)
+    if in_transit or needs_transit(written):
+        written = as_written(spec)
     constraints = constraints_of(written) if spec.instances else Constraints()  # an abstract spec has lost them
     return constraints.applied(written), constraints
 

@@ -11,6 +11,7 @@ from typing import assert_never
 from quorate.interpret.display import element
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import kinds_in
 from quorate.prove.logic.symbols import FieldName, Objects, Part, Sort, Stored, Uninterpreted
 from quorate.prove.logic.terms import Name
 from quorate.support.frozen import frozen
@@ -34,6 +35,11 @@ class FactWriter:
         if v is None:
             return ""
         args = (self.element(*argument) for argument in zip(sorts, values, strict=True))
+        match v.kind, name.path:
+            case "channels", (FieldName(kind), "queued"):
+                return f"copies(flying {kind} from {next(args)} to {next(args)}) == {value}"
+            case _ if kinds_in(v.type) and (v.kind != "flying" or "copies" in name.path):
+                return ""  # the state shows these messages
         if v.kind == "cut":
             return _literal(f"{next(args)}.reaches({next(args)})", not value)
         return _Entry(self.spec, iter(name.path), args, bool(value), self.element(sort, value)).variable(v)
@@ -106,7 +112,7 @@ class _Entry:
             case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return f"{text} == {self.value}"
             case ty.Bag() | ty.Queue():
-                raise TypeError(f"{ty.show(type_)} has no symbols")
+                raise TypeError(f"{ty.show(type_)} has no text")
             case _:
                 assert_never(type_)
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
+from operator import itemgetter
 
 from quorate.interpret.domains import Domains, Value, shown_size, too_many
 from quorate.interpret.instance import Instance, World
@@ -17,6 +18,7 @@ from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.evaluate import SymbolicEvaluator
+from quorate.prove.logic.queues import ONE, BagV, QueueV, copies
 from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
 from quorate.prove.logic.terms import Choice, Name, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose, has_range
@@ -185,7 +187,7 @@ class Decoder:
                     return tuple(valid[0] if valid and outside(x) else x for x in entries)
                 return tuple(entries)
             case ty.Set(item), SetV(contains):
-                return frozenset(self.members(domains, item, contains, env))
+                return frozenset(member for member, _, _ in self.members(domains, item, contains, env))
             case ty.Seq(index, item), SeqV(length, at):
                 count = min(self.structure.value(length, env), domains.longest(type_))
                 found = []
@@ -193,19 +195,37 @@ class Decoder:
                     position = self.evaluator.signature.fresh(self.evaluator.signature.sort(index))
                     found.append(self.decode(domains, item, at(position), {**env, position.name: p}))
                 return tuple(found)
+            case ty.Bag(item), BagV(contains, times):
+                counts = {
+                    m: self.structure.value(times(x, ONE), at)
+                    for m, x, at in self.members(domains, item, contains, env)
+                }
+                return tuple((message, counts[message]) for message in sorted(counts, key=domains.key(item)))
+            case ty.Queue(), QueueV():
+                return tuple(entry for _, entry in sorted(self.queued(domains, value, env), key=itemgetter(0)))
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
+    def queued(self, domains: Domains, queue: QueueV, env: Mapping[Name, int]) -> Iterator[tuple[Value, Value]]:
+        """The entries of a queue, lane by lane, each after a key for their order."""
+        for kind in queue.lanes:
+            for copy in copies(self.evaluator.signature, queue, kind):
+                for at in self.structure.choices(copy.variables, env):
+                    if self.structure.value(copy.present, at):
+                        key = not copy.variables, -self.structure.value(copy.age, at), kind
+                        yield key, (kind, self.decode(domains, ty.Message(kind), copy.message, at))
+
     def members(
         self, domains: Domains, item: ty.Type, contains: Callable[[SymbolicValue], Term], env: Mapping[Name, int]
-    ) -> Iterator[Value]:
+    ) -> Iterator[tuple[Value, SymbolicValue, Mapping[Name, int]]]:
+        """Each member, with its pattern and the elements of the variables in that."""
         for shape in self.evaluator.signature.shapes(item):
             member = contains(shape.value)
             names = [v.name for v in shape.variables]
             for chosen in itertools.product(*(self.structure.scope.elements(v.sort) for v in shape.variables)):
                 inner = {**env, **dict(zip(names, chosen, strict=True))}
                 if self.structure.value(member, inner):
-                    yield self.decode(domains, item, shape.value, inner)
+                    yield self.decode(domains, item, shape.value, inner), shape.value, inner
 
     def encode(
         self, domains: Domains, type_: ty.Type, value: Value, env: dict[Name, int]

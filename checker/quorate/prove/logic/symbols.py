@@ -128,8 +128,11 @@ class FieldName:
 Presence: TypeAlias = Literal["present", "absent"]
 """Whether an option in a key or an element has a value. Each pattern of options has symbols of its own."""
 
-Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item"]
-"""A step into a composite value. An option has a flag and a value; a sequence has a length and items."""
+Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item", "copies", "queued", "age"]
+"""A step into a composite value. An option has a flag and a value; a sequence has a length and items.
+
+A bag has copies. For each kind of messages, a queue has the number that are queued, and their items and ages.
+"""
 
 
 # --- symbols ----------------------------------------------------------------------------------------

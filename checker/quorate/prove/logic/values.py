@@ -16,6 +16,7 @@ from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import representative
+from quorate.prove.logic.queues import ONE, BagV, QueueV, chosen_queue, copies, equal_queues, stored_bag, stored_queue
 from quorate.prove.logic.symbols import (
     Arbitrary,
     Element,
@@ -70,7 +71,7 @@ class SeqV:
     object: Term | None = None
 
 
-SymbolicValue: TypeAlias = Term | RecordV | OptionV | SetV | MapV | SeqV
+SymbolicValue: TypeAlias = Term | RecordV | OptionV | SetV | MapV | SeqV | BagV | QueueV
 
 
 class NotInLogic(Exception):
@@ -169,10 +170,21 @@ class Signature:
             case ty.Seq(index, item):
                 length, items = t.app(name.part("length"), args, self.sort(index)), name.part("item")
                 return SeqV(length, lambda p: self._unknown(item, items, (*args, p)))
-            case ty.Bag() | ty.Queue():
-                raise NotInLogic("proofs need the network as a monotonic message set")
+            case ty.Bag(item):
+                counts = self._unknown(ty.Map(item, ty.Int()), name.part("copies"), args)
+                assert isinstance(counts, MapV)
+                return stored_bag(partial(self._member, item, name, args), lambda m: as_term(counts.at(m)))
+            case ty.Queue(kinds):
+                return stored_queue(kinds, name, args)
             case _:
                 assert_never(type_)
+
+    def queued(self, queue: QueueV, kind: str, number: Term) -> RecordV:
+        """A stored message of a queue. Its sender and receiver are those of the link."""
+        type_, args = ty.Message(kind), (*queue.link, number)
+        message = queue.read(lambda store: self._unknown(type_, store.part(FieldName(kind), "item"), args), choose)
+        assert isinstance(message, RecordV)
+        return RecordV({**message.fields, **dict(zip(("from", "to"), queue.link, strict=True))})
 
     def _member(self, item: ty.Type, name: Uninterpreted, args: tuple[Term, ...], value: SymbolicValue) -> Term:
         return as_term(self.applied(item, value, lambda options, a: t.app(name.part(*options), args + a, t.BOOL)))
@@ -263,7 +275,7 @@ class Signature:
                 x = self.fresh(self.sort(type_))
                 return [ValuePattern((x,), self.symbol_of(type_, x))]
             case ty.Bag() | ty.Queue():
-                raise NotInLogic("proofs need the network as a monotonic message set")
+                raise NotInLogic("proofs cannot quantify over bags or queues")
             case _:
                 assert_never(type_)
 
@@ -326,6 +338,11 @@ class Signature:
                 p = self.fresh(self.sort(index))
                 inside = t.and_(t.lt(self.zero(index), p), t.le(p, n))
                 return t.and_(t.eq(n, m), t.forall((p,), t.implies(inside, self.equal(item, a_item(p), b_item(p)))))
+            case ty.Bag(item), BagV(in_a, a_times), BagV(in_b, b_times):
+                counts = self.every(item, lambda m: t.implies(in_a(m), t.eq(a_times(m, ONE), b_times(m, ONE))))
+                return t.and_(self.equal(ty.Set(item), SetV(in_a), SetV(in_b)), counts)
+            case ty.Queue(), QueueV(), QueueV():
+                return t.and_(*equal_queues(self, a, b))
             case _:
                 raise TypeError(f"cannot compare as {ty.show(type_)}: {a}, {b}")
 
@@ -338,7 +355,11 @@ class Signature:
                 return t.and_(*(self.well_typed(ft, fields[f]) for f, ft in self.fields(type_)))
             case ty.Option(item), OptionV(some, inside):
                 return t.implies(some, self.well_typed(item, inside))
-            case ty.Set(item), SetV(contains):
+            case ty.Queue(kinds), QueueV():
+                each = (copy for kind in kinds for copy in copies(self, value, kind))
+                fits = ((c, self.well_typed(ty.Message(c.kind), c.message)) for c in each)
+                return t.and_(*(t.forall(c.variables, t.implies(c.present, fit)) for c, fit in fits))
+            case ((ty.Set(item) | ty.Bag(item)), (SetV(contains) | BagV(contains))):
                 if not has_range(item, self):
                     return t.TRUE
                 return self.every(item, lambda v: t.implies(contains(v), self.well_typed(item, v)))
@@ -433,6 +454,11 @@ def choose(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue
             return MapV(lambda k: choose(condition, a_at(k), b_at(k)))
         case SeqV(n, a_item), SeqV(m, b_item):
             return SeqV(t.ite(condition, n, m), lambda i: choose(condition, a_item(i), b_item(i)))
+        case BagV(in_a, x_times), BagV(in_b, y_times):
+            either = partial(t.ite, condition)
+            return BagV(lambda m: either(in_a(m), in_b(m)), lambda m, n: either(x_times(m, n), y_times(m, n)))
+        case QueueV(), QueueV():
+            return chosen_queue(condition, a, b, choose)
         case _:
             raise TypeError(f"different values to choose from: {a}, {b}")
 

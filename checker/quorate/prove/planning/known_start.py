@@ -13,6 +13,12 @@ from quorate.language.passes.peeks import peeked
 from quorate.language.traverse import reached
 
 
+def needs_transit(spec: ir.Spec) -> bool:
+    """Whether a safety property or a step cannot be evaluated without the declared network."""
+    safety = tuple(p for p in spec.provable if p.kind != "liveness")
+    return counts_copies(spec, safety) or not all(is_step_known(spec, action) for action in spec.actions)
+
+
 def is_start_known(spec: ir.Spec) -> bool:
     """Whether the initial states of the spec are those of the declared network."""
     return not counts_copies(spec, (spec.initially, spec.variables))

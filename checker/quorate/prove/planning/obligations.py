@@ -15,6 +15,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import has_assertions
 from quorate.language.analyses.ghost_start import ghost_start
+from quorate.language.analyses.transit import recorded
 from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
@@ -30,6 +31,7 @@ from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.guidance import ClauseGoal, Guide
 from quorate.prove.planning.known_start import is_step_known
+from quorate.prove.planning.network import laws_of_queues, were_sent
 from quorate.prove.planning.quorums import compared_quorums, extensionality, intersections
 from quorate.prove.planning.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.planning.transitions import (
@@ -147,7 +149,7 @@ def plan(
     refusals: Sequence[Refusal] = (),
     wanted: Callable[[ir.Property], bool] = lambda _: True,
 ) -> ProofPlan:
-    """The obligations of a spec whose network has the form that proofs use (`prove.for_proof`).
+    """The obligations of a spec whose network has the form that proofs use (`prove.for_every_size`).
 
     The `inherited` invariants are proved in an abstract spec. The parts in `refusals` are left out. Only the
     `wanted` properties need their obligations. Raises SpecError with Q0901 (no property to prove) or Q0902 (an
@@ -322,7 +324,9 @@ class _Planner:
         for v in self.spec.variables:
             if range_of(v.name) not in self.refused:
                 with translating(v):
-                    formula = self.e.signature.well_typed(v.type, self.state[v.name])
+                    signature, value = self.e.signature, self.state[v.name]
+                    network = laws_of_queues(signature, v.type, value), were_sent(self.e, v, self.here)
+                    formula = t.and_(signature.well_typed(v.type, value), *network)
                 if formula.op != "true":
                     yield Assumption(range_of(v.name), formula, range_of(v.name), Basis.RANGE)
 
@@ -373,6 +377,10 @@ class _Planner:
             )
         self.initial = tuple(f for f in self.initial if f.formula.op != "true")
         self.add_ghost_start(env)
+        for v in (v for v in self.spec.variables if recorded(self.spec, v) and range_of(v.name) not in self.refused):
+            with translating(v):
+                name, goal = f"the initial messages of {v.name} were sent", were_sent(self.e, v, env)
+            self.add(Obligation(name, "range", v.span, goal, self.initial, about=range_of(v.name), initial=True))
 
     def initially(self) -> tuple[ir.Expr, ...]:
         """The formulas about initial states. One about a ghost variable that is left out may have no solution."""

@@ -88,7 +88,7 @@ def _affected(analysis: Analysis, part: Part) -> Iterator[str]:
 
 
 def _has_range(type_: ty.Type, spec: ir.Spec) -> bool:
-    return any(isinstance(part, ty.Range) for part in ty.types_in(type_, spec))
+    return any(isinstance(part, ty.Range | ty.Bag | ty.Queue) for part in ty.types_in(type_, spec))
 
 
 def _is_partial(analysis: Analysis, part: Part) -> bool:

@@ -19,6 +19,7 @@ from quorate.prove.logic.symbols import Parameter
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.network import were_sent
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
 
@@ -117,6 +118,10 @@ def transition(
         with placed(update.span):
             written[update.variable] = taking.assign(update.variable, update.value, update.span, update.is_ghost)
     after = Environment({}, {**state, **written}.__getitem__, state.__getitem__)
+    for update in path.updates if e.spec.has_transit else ():
+        with placed(update.span):
+            v = next(v for v in e.spec.variables if v.name == update.variable)
+            taking.check(update.span, were_sent(e, v, after), "range", range_of(v.name))
     return Transition(path, tuple(taking.facts), after, tuple(taking.checks), taking.env)
 
 

@@ -53,6 +53,7 @@ class ProofOptions:
     `failures`: recalls and keeps the obligations that fail. Without `portfolio`, hard obligations stay undecided, and
     the properties of an incomplete proof are not tested: such a verdict only tells a search which obligations are open.
     `endless`: the spec is the abstract one of a liveness proof, so its orders need not have a last element.
+    `in_transit`: use the declared network, although the spec does not read the messages in transit.
     """
 
     timeout: float = 20.0
@@ -70,6 +71,7 @@ class ProofOptions:
     profile: Profile = field(default_factory=Profile, repr=False, compare=False)
     endless: bool = field(default=False, repr=False)
     engine: Engine = field(default=INTERPRETER, repr=False, compare=False)
+    in_transit: bool = field(default=False, repr=False)
 
 
 class Discharger:

@@ -15,7 +15,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.validation.samples import Sampler
+from quorate.prove.validation.samples import Sampler, messages_in
 
 _Messages: TypeAlias = list[tuple[str, Value]]  # each with its kind
 
@@ -33,7 +33,7 @@ class Images:
         return all(
             _without_copies(v.type, value) == image[self.places[v.name]]
             if v.name in self.places
-            else all(message in self._source(v, kind, image) for kind, message in _messages(v.type, value))
+            else all(message in self._source(v, kind, image) for kind, message in messages_in(v.type, value))
             for v, value in zip(self.variables, state, strict=False)
         )
 
@@ -86,14 +86,3 @@ def _without_copies(type_: ty.Type, value: Value) -> Value:
             return tuple(_without_copies(bag, own) for own in value)
         case _:
             return value
-
-
-def _messages(type_: ty.Type, value: Value) -> _Messages:
-    """The messages in a bag, or in the queues between all nodes."""
-    match type_:
-        case ty.Bag(ty.Message(kind)):
-            return [(kind, message) for message, _ in value]
-        case ty.Map(_, ty.Bool()):
-            return []
-        case _:
-            return [each for row in value for queue in row for each in queue]

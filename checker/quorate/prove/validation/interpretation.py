@@ -194,7 +194,7 @@ class Interpretation:
             case ty.Set() | ty.Map() | ty.Seq():
                 return (), (self._object(self._sort(type_), value),)
             case ty.Bag() | ty.Queue():
-                raise TypeError("proofs need the network as a monotonic message set")
+                raise TypeError("a key cannot contain a bag or a queue")
             case _:
                 assert_never(type_)
 
@@ -212,7 +212,7 @@ class Interpretation:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return scalars.pop()
             case ty.Bag() | ty.Queue():
-                raise TypeError("proofs need the network as a monotonic message set")
+                raise TypeError("a key cannot contain a bag or a queue")
             case _:
                 assert_never(type_)
 
@@ -240,8 +240,11 @@ class Interpretation:
                 return lambda row, value: entries(row, zip(self.domains.values(key, span), value, strict=True))
             case ty.Seq():
                 return self._sequence_writer(symbol, type_)
-            case ty.Bag() | ty.Queue():
-                raise TypeError("proofs need the network as a monotonic message set")
+            case ty.Bag(item):
+                parts = self._writer(symbol, ty.Set(item)), self._entry_writer(symbol.part("copies"), item, ty.Int())
+                return lambda row, value: _each(parts)(row, (dict(value), value))
+            case ty.Queue(kinds):
+                return lambda row, value: self._write_queue(symbol, row, kinds, value)
             case _:
                 assert_never(type_)
 
@@ -296,6 +299,15 @@ class Interpretation:
                 self._write_random(item, (*row, position), type_.item)
 
         return write
+
+    def _write_queue(self, symbol: Uninterpreted, link: Row, kinds: Sequence[str], queue: Value) -> None:
+        self.meter.spend(2 * len(kinds) + 4 * len(queue))
+        for kind in kinds:
+            lane, places = symbol.part(FieldName(kind)), [i for i, (of, _) in enumerate(queue) if of == kind]
+            self.write(lane.part("queued"), link, ty.Int(), len(places))
+            for number, place in enumerate(places, start=1):
+                self.write(lane.part("item"), (*link, number), ty.Message(kind), queue[place][1])
+                self.write(lane.part("age"), (*link, number), ty.Int(), len(queue) - 1 - place)
 
     def _write_random(self, write: _Writer, row: Row, type_: ty.Type) -> None:
         with suppress(NoValue):

@@ -16,6 +16,7 @@ from quorate.interpret.instance import Instance, World, default_instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import recorded
 from quorate.language.traverse import everything
 from quorate.prove.logic.evaluate import counted_type
 from quorate.source import SpecError
@@ -47,6 +48,7 @@ class Sampler:
         self.counts = any(isinstance(part, ir.SizeOf) or counted_type(part) for part in parts)
         self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
         self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
+        self._recorded = [(i, spec.variables.index(x)) for i, v in enumerate(spec.variables) for x in recorded(spec, v)]
         self._density = 2
 
     # --- instances
@@ -128,15 +130,28 @@ class Sampler:
                 return frozenset(chance.sample(range(size), chance.randint(0, size)))
             case ty.Set(item):
                 return frozenset([self.value(domains, item) for _ in range(chance.randint(0, self._density))])
+            case ty.Bag(item):
+                messages = sorted(self.value(domains, ty.Set(item)), key=domains.key(item))
+                return tuple((message, chance.choice((1, 1, 2, 3))) for message in messages)
+            case ty.Map(sender, ty.Map(receiver, ty.Queue(kinds))):
+                senders, receivers = (domains.values(end, self.spec.span) for end in (sender, receiver))
+                used = self._density / (1 + len(senders) * len(receivers))
+                return tuple(tuple(self._queue(domains, kinds, (a, b), used) for b in receivers) for a in senders)
             case ty.Map(key, item):
                 return tuple([self.value(domains, item) for _ in range(domains.size(key))])
             case ty.Seq(_, item):
                 length = self._number(0, min(_LONGEST, domains.longest(type_)))
                 return tuple([self.value(domains, item) for _ in range(length)])
-            case ty.Bag() | ty.Queue():
-                raise TypeError("proofs need the network as a monotonic message set")
+            case ty.Queue():
+                raise TypeError("a queue needs a sender and a receiver")
             case _:
                 assert_never(type_)
+
+    def _queue(self, domains: Domains, kinds: Sequence[str], link: Value, used: float) -> Value:
+        """A queue of messages with this sender and receiver. It is empty, except with the probability `used`."""
+        self.meter.spend(1)
+        chosen = self.chance.choices(kinds, k=self.chance.randint(0, 4) if self.chance.random() < used else 0)
+        return tuple((kind, (*self.value(domains, ty.Message(kind))[:-2], *link)) for kind in chosen)
 
     def _number(self, low: int, high: int) -> int:
         """An integer of a range. Its ends and the literals of the spec are more likely than others."""
@@ -158,6 +173,8 @@ class Sampler:
                 return value - {some} if chance.random() < 0.5 else value | {self.changed(domains, item, some)}
             case ty.Set(item):
                 return value | {self.value(domains, item)}
+            case ty.Map(_, ty.Map(_, ty.Queue())):
+                pass
             case ty.Map(_, item) | ty.Seq(_, item) if isinstance(type_, ty.Map) or chance.random() < 0.5:
                 parts = [item] * len(value)
             case ty.Record(name) | ty.Message(name) if name not in self.unions:
@@ -172,7 +189,7 @@ class Sampler:
     def state(self, domains: Domains) -> State:
         """A state of the only world of an instance. Raises NoValue."""
         self._density = self.chance.choice((1, 2, 4, 8))
-        return (*(self.value(domains, v.type) for v in self.spec.variables), 0)
+        return self._with_sent([*(self.value(domains, v.type) for v in self.spec.variables), 0])
 
     def near(self, domains: Domains, state: State) -> State:
         """A state that differs from this one in one to three places."""
@@ -180,7 +197,26 @@ class Sampler:
         for _ in range(self.chance.randint(1, 3) if variables else 0):
             i = self.chance.randrange(len(variables))
             values[i] = self.changed(domains, variables[i].type, values[i])
+        return self._with_sent(values)
+
+    def _with_sent(self, values: list[Value]) -> State:
+        """The state in which each message in transit was sent."""
+        variables = self.spec.variables
+        for store, sent in self._recorded:
+            messages = messages_in(variables[store].type, values[store])
+            values[sent] |= {message for kind, message in messages if kind == variables[sent].message}
         return tuple(values)
+
+
+def messages_in(type_: ty.Type, value: Value) -> list[tuple[str, Value]]:
+    """The messages in a bag, or in the queues between all nodes, each with its kind."""
+    match type_:
+        case ty.Bag(ty.Message(kind)):
+            return [(kind, message) for message, _ in value]
+        case ty.Map(_, ty.Bool()):
+            return []
+        case _:
+            return [each for row in value for queue in row for each in queue]
 
 
 def _meeting(family: Sequence[frozenset[int]], other: Sequence[frozenset[int]]) -> tuple[frozenset[int], ...]:

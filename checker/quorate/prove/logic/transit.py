@@ -1,0 +1,265 @@
+"""Translation of the operations on messages in transit. `queues` explains the values.
+
+A message in the queue from `a` to `b` has this sender and this receiver. So a pattern that names them reads one queue.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial, reduce
+from itertools import product
+from typing import TYPE_CHECKING, Literal, TypeAlias, assert_never
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.transit import one_message
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.queues import ONE, ZERO, BagV, Copy, Lane, QueueV, copies, if_so, is_older
+from quorate.prove.logic.symbols import Element
+from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import (
+    MapV,
+    NotInLogic,
+    RecordV,
+    SetV,
+    SymbolicValue,
+    ValuePattern,
+    as_term,
+    over_all_shapes,
+)
+from quorate.support.frozen import frozen_by_identity
+
+if TYPE_CHECKING:
+    from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+
+Operation: TypeAlias = (
+    ir.BagWith | ir.BagWithAll | ir.BagWithout | ir.BagItems | ir.InTransit | ir.Heads | ir.Enqueue | ir.Dequeue
+    | ir.QueueLength | ir.Empty | ir.Ahead | ir.Positions
+)  # fmt: skip
+
+_Fields: TypeAlias = Mapping[str, SymbolicValue]
+_Kind: TypeAlias = Literal["forall", "exists"]
+_ENDS = ("from", "to")
+
+
+@frozen_by_identity
+class _Link:
+    """The queue for each value of the variables for which `exists` is true."""
+
+    variables: tuple[Term, ...]
+    exists: Term
+    queue: QueueV
+
+
+def in_queues(domain: ir.Expr | None) -> ir.InTransit | None:
+    """The pattern, if this is a set of messages in queues, or of their positions."""
+    match domain:
+        case ir.BagItems(ir.InTransit(ir.Node(type=ty.Map())) as pattern) | ir.Positions(pattern):
+            return pattern
+        case _:
+            return None
+
+
+class Transit:
+    """Translates operations in one environment. Raises NotInLogic if the spec has an abstract network."""
+
+    def __init__(self, e: SymbolicEvaluator, env: Environment) -> None:
+        if e.spec.has_abstract_network:
+            raise NotInLogic("this proof does not support the messages in transit in a bag or a queue")
+        self.e, self.env, self.signature = e, env, e.signature
+
+    def value(self, expr: Operation) -> SymbolicValue:
+        match expr:
+            case ir.Empty(type=ty.Queue(kinds)):
+                return QueueV(dict.fromkeys(kinds, Lane()))
+            case ir.Empty():
+                return BagV(lambda _: t.FALSE, lambda _, __: ZERO)
+            case ir.BagWith(bag, message):
+                return self._bag(bag).with_one_of_each(self._equals(message))
+            case ir.BagWithAll(bag, messages):
+                return self._bag(bag).with_one_of_each(self.e.contains(messages, self.env))
+            case ir.BagWithout(bag, message):
+                return self._bag(bag).without_one_of_each(self._equals(message))
+            case ir.BagItems(ir.InTransit() as pattern):
+                return SetV(partial(self._contains, pattern))
+            case ir.BagItems(bag):
+                return SetV(self._bag(bag).contains)
+            case ir.Enqueue(queue, message):
+                return self._queue(queue).appended(ty.show(message.type), self.e.value(message, self.env))
+            case ir.Dequeue(queue):
+                whole = self._queue(queue)
+                return replace(whole, lanes={k: replace(x, taken=_leads(whole, k)) for k, x in whole.lanes.items()})
+            case ir.Heads():
+                return SetV(partial(self._is_head, expr))
+            case ir.QueueLength(ir.InTransit() as pattern):
+                return self.total(pattern, lambda _: ONE)
+            case ir.Ahead(first, second):
+                return self._ahead(first, second)
+            case ir.Positions():
+                return SetV(lambda i: self.over("exists", expr, lambda j: t.eq(as_term(i), as_term(j))))
+            case ir.InTransit() | ir.QueueLength():
+                raise NotInLogic("proofs for every size do not support a limit on the messages in transit")
+            case _:
+                assert_never(expr)
+
+    def _bag(self, expr: ir.Expr) -> BagV:
+        value = self.e.value(expr, self.env)
+        assert isinstance(value, BagV)
+        return value
+
+    def _queue(self, expr: ir.Expr, *keys: SymbolicValue) -> QueueV:
+        value = self.e.value(expr, self.env)
+        for key in keys:
+            assert isinstance(value, MapV)
+            value = value.at(key)
+        assert isinstance(value, QueueV)
+        return value
+
+    def _equals(self, message: ir.Expr) -> Callable[[SymbolicValue], Term]:
+        value = self.e.value(message, self.env)
+        return lambda other: self.signature.equal(message.type, other, value)
+
+    # --- patterns
+
+    def _given(self, pattern: ir.InTransit) -> _Fields:
+        pairs = zip(self.signature.messages[pattern.kind], pattern.fields, strict=True)
+        return {name: self.e.value(field, self.env) for (name, _), field in pairs if field is not None}
+
+    def _matches(self, kind: str, given: _Fields, message: SymbolicValue) -> Term:
+        types = dict(self.signature.messages[kind])
+        return t.and_(*(self.signature.equal(types[name], _fields(message)[name], x) for name, x in given.items()))
+
+    def _shapes(self, type_: ty.Type, given: SymbolicValue | None) -> list[ValuePattern]:
+        """The patterns for the values of a field."""
+        if given is None and isinstance(type_, ty.Sort) and type_.name in self.e.spec.fixed_sizes:
+            given = t.app(Element(0, type_), (), type_)
+        return self.signature.shapes(type_) if given is None else [ValuePattern((), given)]
+
+    def _links(self, channels: ir.Expr, given: _Fields) -> Iterator[_Link]:
+        """The queues that can have a message with these fields."""
+        assert isinstance(channels.type, ty.Map) and isinstance(channels.type.value, ty.Map)
+        types = channels.type.key, channels.type.value.key
+        for a, b in product(*map(self._shapes, types, map(given.get, _ENDS))):
+            exists = t.and_(*map(self.signature.well_typed, types, (a.value, b.value)))
+            yield _Link(a.variables + b.variables, exists, self._queue(channels, a.value, b.value))
+
+    def _copies(self, link: _Link, kind: str, given: _Fields) -> Iterator[tuple[Copy, Term]]:
+        """The messages of a kind in a queue, each with the condition that it has these fields."""
+        for copy in copies(self.signature, link.queue, kind):
+            yield copy, t.and_(link.exists, self._matches(kind, given, copy.message))
+
+    # --- formulas
+
+    def over(self, kind: _Kind, domain: ir.Expr, body: Callable[[SymbolicValue], Term]) -> Term:
+        """A quantifier over a domain that is `in_queues`. Its variables are the places of messages, not their fields."""
+        pattern, is_position = in_queues(domain), isinstance(domain, ir.Positions)
+        assert pattern is not None
+        return self._over(kind, pattern, self._given(pattern), lambda c: body(c.position if is_position else c.message))
+
+    def _over(self, kind: _Kind, pattern: ir.InTransit, given: _Fields, body: Callable[[Copy], Term]) -> Term:
+        found = []
+        for link in self._links(pattern.store, given):
+            for copy, matches in self._copies(link, pattern.kind, given):
+                claim = body(copy)
+                present = copy.present_for(matches, claim)
+                found.append(_quantified(kind, link.variables + copy.variables, t.and_(present, matches), claim))
+        return t.or_(*found) if kind == "exists" else t.and_(*found)
+
+    def _contains(self, pattern: ir.InTransit, message: SymbolicValue) -> Term:
+        matches = self._matches(pattern.kind, self._given(pattern), message)
+        if isinstance(pattern.store.type, ty.Bag):
+            return t.and_(self._bag(pattern.store).contains(message), matches)
+        return self._over("exists", pattern, _fields(message), lambda _: matches)
+
+    def _is_head(self, expr: ir.Heads, message: SymbolicValue) -> Term:
+        (link,) = self._links(expr.channels, {**_fields(message), "to": self.e.value(expr.receiver, self.env)})
+        leads, head = _leads(link.queue, expr.kind), self.signature.queued(link.queue, expr.kind, ONE)
+        return t.and_(link.exists, leads, self._matches(expr.kind, _fields(head), message))
+
+    def _ahead(self, first: ir.InTransit, second: ir.InTransit) -> Term:
+        early, late, found = self._given(first), self._given(second), []
+        for link in self._links(first.store, {**late, **early}):
+            pairs = product(self._copies(link, first.kind, early), self._copies(link, second.kind, late))
+            for (a, is_first), (b, is_second) in pairs:
+                before = a.is_ahead_of(b)
+                both = t.and_(a.present_for(is_first, before), is_first, b.present_for(is_second, before), is_second)
+                found.append(_quantified("exists", link.variables + a.variables + b.variables, both, before))
+        return t.or_(*found)
+
+    # --- numbers
+
+    def total(self, pattern: ir.InTransit, number: Callable[[SymbolicValue], Term]) -> Term:
+        """The sum of a number over all copies of the messages of a pattern."""
+        given, layout = self._given(pattern), dict(self.signature.messages[pattern.kind])
+        if isinstance(pattern.store.type, ty.Map):
+            data = {name: value for name, value in given.items() if name not in _ENDS}
+
+            def term(message: SymbolicValue) -> Term:
+                return if_so(self._matches(pattern.kind, data, message), number(message))
+
+            return over_all_shapes([self._in_link(x, pattern.kind, term) for x in self._links(pattern.store, given)])
+        bag, totals = self._bag(pattern.store), []
+        for shapes in product(*map(self._shapes, layout.values(), map(given.get, layout))):
+            message = RecordV({name: shape.value for name, shape in zip(layout, shapes, strict=True)})
+            totals.append(t.total(tuple(v for s in shapes for v in s.variables), bag.times(message, number(message))))
+        return over_all_shapes(totals)
+
+    def _in_link(self, link: _Link, kind: str, term: Callable[[SymbolicValue], Term]) -> Term:
+        """The sum over the stored messages, which a step seldom changes, and then the difference that it makes."""
+        lane, i, found = link.queue.lanes[kind], self.signature.fresh(t.INT), ZERO
+
+        def summed(condition: Term, number: Term, *more: Term) -> Term:
+            where = t.and_(link.exists, condition)
+            return t.total(*_without_fixed((*link.variables, *more), where, if_so(where, number)))
+
+        if link.queue.store is not None:
+            each, head = (term(self.signature.queued(link.queue, kind, number)) for number in (i, ONE))
+            is_stored = t.and_(t.le(ONE, i), t.le(i, lane.stored))
+            stored = summed(t.TRUE, lane.stored) if each == ONE else summed(is_stored, each, i)
+            found = t.arithmetic("sub", stored, summed(lane.taken, head))
+        return reduce(partial(t.arithmetic, "add"), (summed(x.present, term(x.message)) for x in lane.added), found)
+
+
+def per_copy(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | None:
+    """For `sum m in flying M: copies(m) * x`: the pattern and `x`. This is the sum of `x` over all copies."""
+    match total.binders[0], total.body:
+        case ir.Binder(uid=uid, domain=ir.BagItems(ir.InTransit() as pattern)), ir.Binary(right=term):
+            one = ir.Const(1, type=term.type, span=term.span)
+            a, b = (term.left, term.right) if isinstance(term, ir.Binary) and term.operator == "*" else (term, one)
+            for count, factor in ((a, b), (b, a)):
+                if isinstance(count, ir.QueueLength) and isinstance(counted := count.operand, ir.InTransit):
+                    message = one_message(spec, counted)
+                    if isinstance(message, ir.Local) and message.uid == uid and counted.store == pattern.store:
+                        return pattern, factor
+    return None
+
+
+def _fields(message: SymbolicValue) -> _Fields:
+    assert isinstance(message, RecordV)
+    return message.fields
+
+
+def _leads(queue: QueueV, kind: str) -> Term:
+    """Whether the queue begins with a message of this kind."""
+    if queue.store is None or any(lane.added or lane.taken is not t.FALSE for lane in queue.lanes.values()):
+        raise NotInLogic("proofs do not support a step that takes a message from a queue that it has changed")
+    has = {other: t.le(ONE, lane.stored) for other, lane in queue.lanes.items()}
+    age, others = queue.age(kind, ONE), (other for other in has if other != kind)
+    return t.and_(has[kind], *(t.implies(has[x], is_older(kind, age, x, queue.age(x, ONE))) for x in others))
+
+
+def _quantified(kind: _Kind, variables: Sequence[Term], where: Term, claim: Term) -> Term:
+    if kind == "forall":
+        return t.forall(*_without_fixed(variables, where, t.implies(where, claim)))
+    return t.exists(*_without_fixed(variables, both := t.and_(where, claim), both))
+
+
+def _without_fixed(variables: Sequence[Term], where: Term, body: Term) -> tuple[tuple[Term, ...], Term]:
+    """The variables and a body that only matters `where` a conjunction is true, without those that an equation fixes."""
+    equations = (x.args for x in (where.args if where.op == "and" else (where,)) if x.op == "eq")
+    for v, value in (pair for a, b in equations for pair in ((a, b), (b, a))):
+        if v in variables and v.name not in value.free and not value.quantified:
+            rest = [other for other in variables if other != v]
+            return _without_fixed(rest, *(t.substitute(x, {v.name: value}) for x in (where, body)))
+    return tuple(variables), body
