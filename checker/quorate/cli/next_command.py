@@ -176,8 +176,6 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
     if any(p.kind != "lemma" for p in verdict.violations):
         return _as_page(verdict, context)
-    if verdict.needs_declared_network:
-        return Next("check instances on the declared network", ["check", file, *_expressions(context)])
     if any(o.kind == "refused" for o in verdict.obligations):
         return Next("replace the unsupported construct", ["explain", "Q0902"])
     if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):

@@ -1,6 +1,6 @@
-"""The search for spurious runs, which violate a property on the network of proofs but not on the declared one.
+"""The search for spurious runs, which violate a property on the set of all sent messages but not on the declared one.
 
-All that can be proved is true in such a run, so no lemma can complete the proof.
+After such a run, only a lemma about the messages in transit can complete the proof.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from functools import cached_property
 from quorate.hunt.growing import ROUNDS, ShortSearches
 from quorate.hunt.impossible_step import impossible_step
 from quorate.language import ir
-from quorate.prove.planning.known_start import counts_copies, is_start_known, with_known_steps
+from quorate.prove.planning.known_start import counts_copies, is_start_known
 from quorate.prove.prove import for_every_size
 from quorate.support.budget import Budget
 from quorate.verdict import Clause, ObligationResult, PropertyResult, Verdict
@@ -54,8 +54,8 @@ class SpuriousSearch:
         own = self.declared
         if not own.spec.has_transit:
             return None
-        spec = with_known_steps(for_every_size(own.spec)[0])
-        if not is_start_known(spec) or counts_copies(spec, spec.actions):
+        spec = for_every_size(own.spec)[0]
+        if not spec.has_abstract_network or not is_start_known(spec) or counts_copies(spec, spec.actions):
             return None
         properties = tuple(p for p in spec.properties if not counts_copies(spec, p))
         spec = replace(spec, properties=properties, instances=tuple(_without_transit(spec, d) for d in spec.instances))

@@ -12,7 +12,10 @@ from quorate.infer.text.formulas import INDENT, clause_texts
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.load import expressions_about, reloaded
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.transit import stores
+from quorate.language.load import expressions_about, reload
+from quorate.prove.prove import for_every_size
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import SpecError
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict, cut_text
@@ -32,7 +35,8 @@ def find_lemmas(
 
     An interrupt ends the search with what it has found. For `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
     """
-    found = repair(spec, RepairOptions(options, total, _formulas(spec, candidates), hunt), progress)
+    known, in_transit = _formulas(spec, candidates)
+    found = repair(spec, RepairOptions(replace(options, in_transit=in_transit), total, known, hunt), progress)
     result = ProofRepair(
         _with_false(_as_it_is(spec, found), found.false),
         spec.source.text,
@@ -59,10 +63,10 @@ def find_lemmas(
     )
 
 
-def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[ir.Expr, ...]:
-    """The formulas about the spec as proofs see it. Texts that no longer fit the spec are left out."""
+def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Expr, ...], bool]:
+    """The formulas as a proof sees them, and whether it has messages in transit. Unfit texts are left out."""
     if not texts:
-        return ()
+        return (), False
     read, lines = expressions_about(spec, {}), list[str]()
     for text in texts:
         with suppress(SpecError):
@@ -70,9 +74,11 @@ def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[ir.Expr, ...]:
             lines.append(f"{INDENT}{line}\n")
     name = "Candidates" + "_" * max(len(p.name) for p in (spec, *spec.claims))
     with suppress(SpecError, StopIteration):
-        whole = reloaded(spec, "set", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}").written
-        return next(p.clauses for p in whole.properties if p.name == name)
-    return ()
+        whole = for_every_size(reload(spec, "declared", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}"))[0]
+        clauses, in_transit = next(p.clauses for p in whole.properties if p.name == name), bool(stores(whole))
+        missing = {v.name for v in whole.variables if in_transit} - {v.name for v in spec.variables}
+        return tuple(c for c in clauses if missing.isdisjoint(Analysis(whole).reads(c))), in_transit
+    return (), False
 
 
 def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:

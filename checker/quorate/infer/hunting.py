@@ -2,44 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 
 from quorate.hunt.growing import ShortSearches
-from quorate.hunt.spurious import SpuriousSearch
 from quorate.hunt.suspects import PATIENCE, refutation
 from quorate.support.budget import Budget
-from quorate.verdict import ObligationResult, Verdict
-from quorate.verdict.proof import SpuriousRun
+from quorate.verdict import Verdict
 
 _SHARE = 1 / 5
 _FIRST_TURN = 1.0  # seconds; a shorter turn would only compile
 
 
 class HuntInTurns:
-    """A hunt for violations of the properties `names`, and for spurious runs against the obligations `failing`."""
+    """A hunt for violations of the properties `names`."""
 
-    def __init__(
-        self,
-        searches: ShortSearches,
-        names: Collection[str],
-        failing: Sequence[ObligationResult],
-        *,
-        has_false_lemma: bool,
-    ) -> None:
-        self.searches, self.names, self.failing, self.has_false_lemma = searches, names, failing, has_false_lemma
-        self.abstract = SpuriousSearch(searches)
-        self.spurious: dict[str, SpuriousRun] = {}
+    def __init__(self, searches: ShortSearches, names: Collection[str], *, has_false_lemma: bool) -> None:
+        self.searches, self.names, self.has_false_lemma = searches, names, has_false_lemma
         self.is_done = False
-
-    def glance(self, budget: Budget) -> None:
-        """Look for a spurious run in a few states, without compiling."""
-        self.spurious = self.abstract.runs(self.failing, budget, rounds=0)
 
     def violation(self, budget: Budget) -> Verdict | None:
         """Continue with the instance in which the last turn has ended."""
         found = refutation(self.searches, self.names, budget, has_false_lemma=self.has_false_lemma)
-        if found is None and not self.spurious:
-            self.spurious = self.abstract.runs(self.failing, budget)
         self.is_done = not budget.is_late
         return found
 

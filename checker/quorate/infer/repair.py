@@ -13,6 +13,7 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.explore.engine import Unavailable
+from quorate.hunt.growing import ROUNDS
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage
@@ -21,10 +22,9 @@ from quorate.infer.search.goals import Goals, InductionGoal
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
-from quorate.infer.verifier import NoLemmaHelps, ObligationsChanged, ProofEffort, Verifier, WrongProtocol
+from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
-from quorate.prove.planning.known_start import with_known_steps
-from quorate.prove.prove import for_every_size, for_proof
+from quorate.prove.prove import for_every_size
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status
@@ -55,7 +55,7 @@ def repair(
     """
     session = _Session(spec, options, progress)
     try:
-        with suppress(WrongProtocol, NoLemmaHelps):
+        with suppress(WrongProtocol):
             session.run()
     except STOPS as stop:
         return session.result(cause_of(stop))
@@ -79,7 +79,7 @@ class _Session:
         verdict, patch = self.verifier.verdict, self.verifier.patch
         false, seconds = tuple(self.verifier.false.values()), self.clock.seconds
         found = Repair(verdict, patch, false, counterexamples=self.now.counterexamples, seconds=seconds)
-        if found.proved or verdict.needs_declared_network or any(p.kind != "lemma" for p in verdict.violations):
+        if found.proved or any(p.kind != "lemma" for p in verdict.violations):
             return found
         if patch is None and self.clauses is not None:
             verdict = replace(verdict, notes=(*verdict.notes, *self.clauses.notes))
@@ -101,22 +101,26 @@ class _Session:
         if stage == "searching":
             self.verifier.hunt()
 
+    def of_proof(self) -> ir.Spec:
+        return for_every_size(self.spec, in_transit=self.verifier.options.in_transit)[0]
+
     def source(self) -> ClauseSource:
         """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""
         if self.clauses is None:
             self.enter("exploring")
             try:
-                self.clauses = ClauseSource(
-                    with_known_steps(for_every_size(self.spec)[0]), self.options.seed, lambda _: self.verifier.tick()
-                )
+                self.clauses = ClauseSource(self.of_proof(), self.options.seed, lambda _: self.verifier.tick())
             except Unavailable as reason:
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None
         return self.clauses
 
-    def explore(self, failing: _Failing, states: int) -> None:
+    def explore(self, failing: _Failing, states: int, rounds: int) -> None:
         self.enter("exploring")
         self.verifier.explore(failing, states)
+        if self.verifier.change_network(failing, rounds):
+            self.clauses, self.known = None, []
+            raise ObligationsChanged
 
     def run(self) -> None:
         while True:
@@ -136,7 +140,7 @@ class _Session:
             self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
         if not failing:
             return
-        self.explore(failing, _STATES_BEFORE)
+        self.explore(failing, _STATES_BEFORE, 0)
         self.verifier.start_hunt(failing)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
@@ -150,7 +154,7 @@ class _Session:
 
     def rest_of_false(self) -> Iterator[Conjecture]:
         """The clauses of false lemmas, some of which may be true."""
-        for p in for_proof(self.spec).properties if self.verifier.false else ():
+        for p in self.of_proof().properties if self.verifier.false else ():
             if p.name in self.verifier.false and len(p.clauses) > 1:
                 yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN_COST) for i, clause in enumerate(p.clauses))
 
@@ -202,7 +206,7 @@ class _Session:
                 return
             self.stuck = o.name
             if number == 0:
-                self.explore(failing, _STATES_AFTER)
+                self.explore(failing, _STATES_AFTER, ROUNDS)
             elif o.kind == "derived" and o.place.source.name == self.spec.source.name:
                 self.verifier.make_inductive(o.about)
         raise _Stuck

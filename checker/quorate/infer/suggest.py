@@ -41,9 +41,12 @@ def with_suggestions(
     The options must be `suggesting`.
     """
     wanted = {o.name for o in verdict.obligations if _lacks_a_lemma(o)}
-    if not wanted or verdict.cut or verdict.needs_declared_network:
+    if not wanted or verdict.cut:
         return verdict
-    goals, done = Goals(planned(spec)), ProofProgress(len(verdict.obligations), len(verdict.obligations))
+    goals, done = (
+        Goals(planned(spec, in_transit=verdict.needs_declared_network)),
+        ProofProgress(len(verdict.obligations), len(verdict.obligations)),
+    )
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
     found: dict[str, tuple[str, ...]] = {}
     note = "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"

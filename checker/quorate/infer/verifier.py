@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
 from quorate.hunt.growing import ShortSearches
-from quorate.hunt.spurious import with_spurious_runs
+from quorate.hunt.spurious import SpuriousSearch
 from quorate.hunt.suspects import lost, suspects
 from quorate.hunt.unproved_liveness import liveness_refutation
 from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
@@ -19,17 +19,18 @@ from quorate.infer.violations import RunFinder
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
+from quorate.prove.planning.known_start import needs_transit
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.prove import inheritance, planned, prove
+from quorate.prove.prove import for_proof, inheritance, planned, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support import budget as limits
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
-from quorate.verdict.proof import SpuriousRun
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
+_SPURIOUS = 10.0  # the most seconds of a search for a spurious run
 _OTHER_SEEDS = 2
 _UNCONFIRMED = "this proof was not repeated from an empty cache; another seed may need a larger `--solver-limit`"
 
@@ -46,12 +47,8 @@ class WrongProtocol(Exception):
     """A run violates a property that is not a lemma, or a lemma that the spec cannot do without."""
 
 
-class NoLemmaHelps(Exception):
-    """A property is false on the network of proofs."""
-
-
 class ObligationsChanged(Exception):
-    """A lemma or a `proof` of the spec was given up."""
+    """A lemma or a `proof` of the spec, or the abstract network, was given up."""
 
 
 class Verifier:
@@ -59,7 +56,8 @@ class Verifier:
 
     def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
         self.spec, self.waiting = spec, waiting
-        self.options = replace(options.proof, total=limits.Budget(options.total))
+        in_transit = options.proof.in_transit or (spec.has_transit and needs_transit(for_proof(spec)))
+        self.options = replace(options.proof, total=limits.Budget(options.total), in_transit=in_transit)
         self._plain = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
         """The options for a proof whose failures are not shown."""
         self.opened: set[str] = set()
@@ -68,6 +66,7 @@ class Verifier:
         self.runs = RunFinder(spec, self.tick)
         self.may_hunt, self.hunted = options.hunt, set[str]()
         self.searches = ShortSearches(spec, self.options.seed, self.options.jobs, lambda _: self.tick())
+        self.abstract = SpuriousSearch(self.searches)
         self.hunting: HuntInTurns | None = None
         self.hunted_seconds = 0.0
         self.false: dict[str, PropertyResult] = {}
@@ -94,7 +93,9 @@ class Verifier:
     def plan(self, patch: Patch | None) -> ProofPlan:
         """The obligations as the prover has them."""
         spec = patch.spec if patch else self.spec
-        return planned(spec, inheritance(spec, self._plain, lambda _: self.waiting()).proved)
+        return planned(
+            spec, inheritance(spec, self._plain, lambda _: self.waiting()).proved, in_transit=self.options.in_transit
+        )
 
     def failing(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""
@@ -142,14 +143,11 @@ class Verifier:
         if not self.may_hunt:
             return
         names = {*suspects(self.spec, failing), *lost(self.verdict)} - self.false.keys()
-        self.hunting = HuntInTurns(self.searches, sorted(names), failing, has_false_lemma=bool(self.false))
-        turn = self.options.total.turn(seconds_at_end(self.options.total.seconds, self.hunted_seconds))
-        self.hunting.glance(turn)
-        self.hunted_seconds += turn.clock.seconds
-        self.hunt(at_end=bool(self.hunting.spurious))
+        self.hunting = HuntInTurns(self.searches, sorted(names), has_false_lemma=bool(self.false))
+        self.hunt()
 
     def hunt(self, *, at_end: bool = False) -> None:
-        """Give the hunt a turn if one is due. Raises NoLemmaHelps, WrongProtocol and ObligationsChanged."""
+        """Give the hunt a turn if one is due. Raises WrongProtocol and ObligationsChanged."""
         hunting, total, spent = self.hunting, self.options.total, self.hunted_seconds
         seconds = seconds_at_end(total.seconds, spent) if at_end else seconds_due(total.clock.seconds, spent)
         if hunting is None or hunting.is_done or not (seconds or at_end):
@@ -160,15 +158,13 @@ class Verifier:
         self.hunted_seconds += turn.clock.seconds
         if found is not None:
             self._note_violations(found)
-        if hunting.spurious:
-            self._give_up(hunting.spurious)
 
-    def _give_up(self, runs: Mapping[str, SpuriousRun]) -> None:
-        """Take the verdict without the false lemmas, since they can hide the counterexamples to induction."""
-        base = self.patched(Additions())
-        verdict = self._proof(base.spec if base else self.spec, self.options, ProofEffort.BRIEF, self.hints)
-        self.verdict, self.patch = with_spurious_runs(verdict, runs), None
-        raise NoLemmaHelps
+    def change_network(self, failing: Sequence[ObligationResult], rounds: int) -> bool:
+        """Go on with the declared network if a property is false on the abstract one. True if it does."""
+        if not self.options.in_transit and self.abstract.runs(failing, self.options.total.turn(_SPURIOUS), rounds):
+            self.options, self._plain = (replace(each, in_transit=True) for each in (self.options, self._plain))
+            return True
+        return False
 
     def check_liveness(self) -> None:
         """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""

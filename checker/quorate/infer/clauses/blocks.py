@@ -16,8 +16,10 @@ from quorate.infer.clauses.tables import Slots, Subsets, Tables, Tabulated
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
+from quorate.interpret.operations.bags_and_queues import counter
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.transit import kinds_in
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.state_packing import Layout, lay_out
@@ -40,6 +42,7 @@ class _Form(IntEnum):
     BIT_SET = 6
     SLOTS_OF_BITS = 7
     SLOTS_OF_LIST = 8
+    COPIES = 9
 
 
 class LoadedCircuit:
@@ -102,10 +105,11 @@ def packed_state(tables: Tables, instance: Instance, state: State, *others: Stat
     """States of the interpreter in one world, as a block is made of them."""
     world = instance.worlds[state[-1]]
     alone = Instance(instance.spec, instance.decl, (world,), instance.open)
-    names = {i: v.name for i, v in enumerate(instance.spec.variables) if v.name in tables.roots}
-    rows = tuple(tuple(each[i] for i in names) for each in (state, *others))
-    shapes = sh.Shapes(world.domains, max(1, _most_items(rows)))
-    layout = lay_out((name, shapes.of(tables.roots[name].type)) for name in names.values())
+    kept = {i: v for i, v in enumerate(instance.spec.variables) if tables.of_variable(v.name)}
+    rows = tuple(tuple(each[i] for i in kept) for each in (state, *others))
+    copies = (counter(v.type)(each[i]) for i, v in kept.items() if kinds_in(v.type) for each in (state, *others))
+    shapes = sh.Shapes(world.domains, max(1, _most_items(rows), *copies))
+    layout = lay_out((v.name, shapes.of(v.type)) for v in kept.values())
     return packing_of(tables, alone, layout), b"".join(packed(layout, row) for row in rows)
 
 
@@ -129,7 +133,7 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
     encoding = Encoding(instance, domains, sh.Shapes(domains, capacity), layout, Analysis(spec))
     of_world = lay_out((str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed))
     worlds = b"".join(packed(of_world, (values[i] for _, values in fixed)) for i in range(len(instance.worlds)))
-    placed = [(tables.roots[field.name], field, False) for field in layout.fields if field.name in tables.roots]
+    placed = [(stored, field, False) for field in layout.fields for stored in tables.of_variable(field.name)]
     placed += [(stored, field, True) for (stored, _), field in zip(fixed, of_world.fields, strict=True)]
     parts = list(_parts([(stored, field.shape) for stored, field, _ in placed]))
     roots = [number for i, (_, field, constant) in enumerate(placed) for number in (i, field.at, constant)]
@@ -146,12 +150,26 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
     )
 
 
+def _as_copies(part: CPart, kind: ty.Type, store: sh.Shape) -> sh.Shape:
+    """Describe the messages of a kind in a bag or in channels, and return their shape."""
+    listed = next(each for each in sh.parts(store) if isinstance(each, sh.Multiset | sh.Line))
+    part.form, part.count, part.bits = _Form.COPIES, store.bits // listed.bits, listed.bits
+    part.head, part.entry, part.payload = sh.length_bits(listed), listed.item.bits, listed.item.bits
+    if isinstance(listed, sh.Multiset):
+        return listed.item
+    part.payload = listed.item.payload
+    part.low = tag = [each.type == kind for each in listed.kinds].index(True)
+    return listed.kinds[tag]
+
+
 def _parts(queue: list[tuple[Tabulated, sh.Shape]]) -> Iterator[CPart]:
     """The descriptions of shapes and of all their parts, in breadth-first order."""
     for stored, shape in queue:  # grows
         part = CPart(shape.codes or 0, _Form.IGNORED, stored.table, stored.domain, len(queue), bits=shape.bits)
         inner: list[sh.Shape] = []
-        if isinstance(shape, sh.Finite | sh.Integer):
+        if isinstance(stored.type, ty.Bag):
+            inner = [_as_copies(part, stored.type.item, shape), sh.Nothing()]
+        elif isinstance(shape, sh.Finite | sh.Integer):
             part.form, part.low = _Form.SCALAR, shape.low if isinstance(shape, sh.Integer) else 0
         elif isinstance(shape, sh.Optional):
             part.form, inner = _Form.OPTION, [shape.item]

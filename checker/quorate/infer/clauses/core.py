@@ -40,7 +40,7 @@ class CCircuit(Structure):
 
 
 class CPart(Structure):
-    _fields_ = (("codes", c_uint64), *_integers("form table domain child count bits head low"))
+    _fields_ = (("codes", c_uint64), *_integers("form table domain child count bits head low entry payload"))
 
 
 class CPacking(Structure):

@@ -67,6 +67,17 @@ class SetWires:
     """The sum of a number over the items, if the set is stored."""
 
 
+class CopyWires(tuple[Wires, ...]):
+    """A message in transit, with its place in its queue or bag."""
+
+    place: int
+
+    def __new__(cls, fields: Iterable[Wires], place: int) -> CopyWires:
+        copy = super().__new__(cls, fields)
+        copy.place = place
+        return copy
+
+
 class GateList:
     """A growing circuit. A gate is its position in `listed`, and equal gates are made only once."""
 
@@ -183,7 +194,7 @@ class GateList:
             return OptionWires(self._load(stored, keys), self.read(stored.parts[0], keys))
         if isinstance(type_, ty.Record | ty.Message):
             return tuple(self.read(part, keys) for part in stored.parts)
-        if isinstance(type_, ty.Set):
+        if isinstance(type_, ty.Set | ty.Bag):
             return self._read_set(stored, type_.item, keys)
 
         def at(key: int) -> Wires:
@@ -193,7 +204,11 @@ class GateList:
 
     def slot(self, stored: Tabulated, keys: tuple[int, ...]) -> OptionWires:
         """The item of a set in the slot that is the last of the keys."""
-        return OptionWires(self._load(stored, keys), self.read(stored.parts[0], keys))
+        return OptionWires(self._load(stored, keys), self._item(stored, keys))
+
+    def _item(self, stored: Tabulated, keys: tuple[int, ...]) -> Wires:
+        item, *place = (self.read(part, keys) for part in stored.parts)
+        return CopyWires(item, *place) if place else item
 
     def _read_set(self, stored: Tabulated, item: ty.Type, keys: tuple[int, ...]) -> SetWires:
         def has(value: Wires) -> int:
@@ -202,7 +217,7 @@ class GateList:
             return some(lambda each: self.equal(item, each, value))
 
         def at(key: int, test: Test) -> tuple[int, int]:
-            value = key if is_scalar(item) else self.read(stored.parts[0], (*keys, key))
+            value = key if is_scalar(item) else self._item(stored, (*keys, key))
             return self._load(stored, (*keys, key)), test(value)
 
         def some(test: Test) -> int:
@@ -278,7 +293,8 @@ class GateList:
         if isinstance(a, SequenceWires):
             return SequenceWires(self.select(test, a.length, b.length), self.select(test, a.at, b.at))
         if isinstance(a, SetWires):
-            return SetWires(self.select(test, a.has, b.has), self.select(test, a.some, b.some))
+            total = a.total and b.total and self.select(test, a.total, b.total)
+            return SetWires(self.select(test, a.has, b.has), self.select(test, a.some, b.some), total)
         return lambda argument: self.select(test, a(argument), b(argument))
 
 

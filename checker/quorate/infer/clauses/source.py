@@ -12,6 +12,7 @@ from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.quantities import Quantities
 from quorate.infer.clauses.arithmetic.relations import Relations
+from quorate.infer.clauses.arithmetic.streams import streams
 from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
@@ -253,7 +254,9 @@ class ClauseSource:
     def _fitted(self, terms: Terms) -> Iterator[Fact]:
         if stores_integers(self.spec) and self._search.blocks:
             columns = Columns(terms, self._vocabulary, self._search.blocks)
-            yield from Relations(terms, Quantities(terms, self._vocabulary.operators), columns, self._tick).facts()
+            quantities = Quantities(terms, self._vocabulary.operators)
+            yield from Relations(terms, quantities, columns, self._tick).facts()
+            yield from streams(terms, quantities)
 
     def derived_excluding(
         self, observed: ObservedState, without: Collection[Conjecture], late: bool = False

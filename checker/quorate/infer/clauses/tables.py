@@ -2,16 +2,19 @@
 
 A table has a cell for each choice of its keys, and each key is from a *domain*. A value of a scalar type is one cell. A
 map adds a key. An option has a cell that says whether it is there. A set of scalars is a map to truth values, and a set
-of other values is a map from *slots* to options.
+of other values is a map from *slots* to options. A bag has a slot for each copy, and one more table for its place. The
+messages of one kind in all queues are such a bag, in which the places are those in the queues.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import stores
 from quorate.support.frozen import frozen
 
 MOST_KEYS = 6  # as in circuit.h
@@ -68,10 +71,22 @@ class Tables:
             self._add_domain(type_)
         for sort in spec.sorts:
             self.domains[Subsets(ty.Sort(sort.name))] = len(self.domains)
-        self.ends = self._add(spec.variables), self._add(spec.constants)
+        self.stores = stores(spec)
+        self.flying = {
+            kind: replace(v, name=f"flying {kind}", type=ty.Bag(ty.Message(kind)), kind="flying", message=kind)
+            for kind, v in self.stores.items()
+        }
+        """For each kind of messages in transit, a variable for their bag."""
+        self.variables = [*(v for v in spec.variables if v not in self.stores.values()), *self.flying.values()]
+        self.ends = self._add(self.variables), self._add(spec.constants)
         """The number of tables after those of the variables, and after those of the constants."""
         self.members = {q.name: self._tabulate(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
+
+    def of_variable(self, name: str) -> list[Tabulated]:
+        """The values that a variable of the spec is unpacked to."""
+        bags = [self.flying[kind].name for kind, v in self.stores.items() if v.name == name]
+        return [self.roots[each] for each in bags or [name] if each in self.roots]
 
     def domain(self, type_: ty.Type | Subsets) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
@@ -125,6 +140,9 @@ class Tables:
                 return Tabulated(
                     type_, self._add_table((*keys, domain)), domain, (self._tabulate(item, (*keys, domain)),)
                 )
+            case ty.Bag(item) if not keys:
+                slots = self._tabulate(ty.Set(item), ())
+                return replace(slots, type=type_, parts=(*slots.parts, self._tabulate(ty.Int(), (slots.domain,))))
             case ty.Bag() | ty.Queue():
                 raise Untabulated
             case _:

@@ -130,6 +130,8 @@ def _word(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
             return _prefixed("Quorum" if isinstance(first.type, ty.Quorum) else "", _word(spec, body))
         case ir.Binary("in", ir.Construct(type=ty.Message(name))):
             return _camel(name)
+        case ir.Ahead(first, second):
+            return f"{_subject(first)}Before{_subject(second)}"
         case ir.Binary("<", ir.Const(0), value) if subject := _subject(value):
             return f"{subject}{verb}AboveZero"
         case ir.Binary(operator) if operator in _RELATIONS:
@@ -191,7 +193,9 @@ def _subject(expr: ir.Expr) -> str:
         return "Zero"
     for part in subterms(expr):
         match part:
-            case ir.Read(type=ty.Set(ty.Message(name))) | ir.FieldOf(ir.Local(), name):
+            case ir.QueueLength(ir.InTransit(kind=name)):
+                return f"{_camel(name)}Copies"
+            case ir.InTransit(kind=name) | ir.Read(type=ty.Set(ty.Message(name))) | ir.FieldOf(ir.Local(), name):
                 return _ENDS.get(name) or _camel(name)
             case ir.FieldOf(ir.Unwrap(record), name) if name != ty.CASE:
                 return _subject(record) + _camel(name)

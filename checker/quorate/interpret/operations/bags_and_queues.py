@@ -97,18 +97,18 @@ def enqueue(queue: Eval, message: Eval, type_: ty.Type) -> Eval:
 
 def length(operand: Eval, type_: ty.Type) -> Eval:
     """The number of messages in a queue, a bag, or a map of queues."""
-    count = _counter(type_)
+    count = counter(type_)
     return lambda s, e: count(operand(s, e))
 
 
-def _counter(type_: ty.Type) -> Callable[[Value], int]:
+def counter(type_: ty.Type) -> Callable[[Value], int]:
     match type_:
         case ty.Queue():
             return len
         case ty.Bag():
             return lambda bag: sum(n for _, n in bag)
         case ty.Map(_, value):
-            inner = _counter(value)
+            inner = counter(value)
             return lambda entries: sum(map(inner, entries))
         case _:
             raise TypeError(f"{ty.show(type_)} does not contain messages")

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import cast
+
 from quorate.language import ir
 from quorate.language import types as ty
 
@@ -28,6 +32,36 @@ def flying(spec: ir.Spec, store: ir.VariableDecl, kind: str) -> ir.BagItems:
     message, read = ty.Message(kind), ir.Read(store.name, type=store.type, span=store.span)
     pattern = ir.InTransit(read, (None,) * len(ty.fields(spec, message)), type=ty.Bag(message), span=store.span)
     return ir.BagItems(pattern, type=ty.Set(message), span=store.span)
+
+
+def matching(spec: ir.Spec, kind: str, fields: Iterable[ir.Expr | None]) -> ir.InTransit:
+    """The messages in transit with these fields."""
+    return replace(cast(ir.InTransit, flying(spec, stores(spec)[kind], kind).bag), fields=tuple(fields))
+
+
+def copies_of(spec: ir.Spec, message: ir.Expr) -> ir.InTransit:
+    assert isinstance(message.type, ty.Message)
+    layout = ty.fields(spec, message.type)
+    fields = (ir.FieldOf(message, name, type=ty.erased(type_), span=message.span) for name, type_ in layout)
+    return matching(spec, message.type.name, fields)
+
+
+def counted(pattern: ir.InTransit) -> ir.Expr:
+    return ir.QueueLength(pattern, type=ty.Int(), span=pattern.span)
+
+
+def per_copy(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | None:
+    """For `sum m in flying M: copies(m) * x`: the pattern and `x`. This is the sum of `x` over all copies."""
+    match total.binders[0], total.body:
+        case ir.Binder(uid=uid, domain=ir.BagItems(ir.InTransit() as pattern)), ir.Binary(right=term):
+            one = ir.Const(1, type=term.type, span=term.span)
+            a, b = (term.left, term.right) if isinstance(term, ir.Binary) and term.operator == "*" else (term, one)
+            for count, factor in ((a, b), (b, a)):
+                if isinstance(count, ir.QueueLength) and isinstance(own := count.operand, ir.InTransit):
+                    message = one_message(spec, own)
+                    if isinstance(message, ir.Local) and message.uid == uid and own.store == pattern.store:
+                        return pattern, factor
+    return None
 
 
 def one_message(spec: ir.Spec, pattern: ir.InTransit) -> ir.Expr | None:

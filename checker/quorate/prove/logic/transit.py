@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Literal, TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import one_message
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.queues import ONE, ZERO, BagV, Copy, Lane, QueueV, copies, if_so, is_older
 from quorate.prove.logic.symbols import Element
@@ -32,11 +31,6 @@ from quorate.support.frozen import frozen_by_identity
 
 if TYPE_CHECKING:
     from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
-
-Operation: TypeAlias = (
-    ir.BagWith | ir.BagWithAll | ir.BagWithout | ir.BagItems | ir.InTransit | ir.Heads | ir.Enqueue | ir.Dequeue
-    | ir.QueueLength | ir.Empty | ir.Ahead | ir.Positions
-)  # fmt: skip
 
 _Fields: TypeAlias = Mapping[str, SymbolicValue]
 _Kind: TypeAlias = Literal["forall", "exists"]
@@ -69,7 +63,7 @@ class Transit:
             raise NotInLogic("this proof does not support the messages in transit in a bag or a queue")
         self.e, self.env, self.signature = e, env, e.signature
 
-    def value(self, expr: Operation) -> SymbolicValue:
+    def value(self, expr: ir.OfTransit) -> SymbolicValue:
         match expr:
             case ir.Empty(type=ty.Queue(kinds)):
                 return QueueV(dict.fromkeys(kinds, Lane()))
@@ -219,20 +213,6 @@ class Transit:
             stored = summed(t.TRUE, lane.stored) if each == ONE else summed(is_stored, each, i)
             found = t.arithmetic("sub", stored, summed(lane.taken, head))
         return reduce(partial(t.arithmetic, "add"), (summed(x.present, term(x.message)) for x in lane.added), found)
-
-
-def per_copy(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | None:
-    """For `sum m in flying M: copies(m) * x`: the pattern and `x`. This is the sum of `x` over all copies."""
-    match total.binders[0], total.body:
-        case ir.Binder(uid=uid, domain=ir.BagItems(ir.InTransit() as pattern)), ir.Binary(right=term):
-            one = ir.Const(1, type=term.type, span=term.span)
-            a, b = (term.left, term.right) if isinstance(term, ir.Binary) and term.operator == "*" else (term, one)
-            for count, factor in ((a, b), (b, a)):
-                if isinstance(count, ir.QueueLength) and isinstance(counted := count.operand, ir.InTransit):
-                    message = one_message(spec, counted)
-                    if isinstance(message, ir.Local) and message.uid == uid and counted.store == pattern.store:
-                        return pattern, factor
-    return None
 
 
 def _fields(message: SymbolicValue) -> _Fields:

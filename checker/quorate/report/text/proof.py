@@ -235,7 +235,8 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
         return f"a run{larger} violates the property: the protocol or the property is wrong"
     if failure.spurious:
         return (
-            "no lemma can help, because proofs let a message arrive repeatedly and in any order. "
+            "the proof needs a lemma about the messages in transit, with `flying`, `copies` or `ahead`. Without one, "
+            "it lets a message arrive repeatedly and in any order. "
             f"{_impossible(failure.spurious)}, which the declared network does not allow"
         )
     if failure.missing:

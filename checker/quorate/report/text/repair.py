@@ -98,8 +98,6 @@ def _obstacle(found: ProofRepair) -> str:
             return "the search was interrupted"
         case "time" | "memory":
             return f"the search ran out of {found.verdict.cut}"
-        case _ if found.verdict.needs_declared_network:
-            return "no lemma can help, because proofs do not use the guarantees of the declared network"
         case _ if lacks_only_rankings(found):
             return "a liveness property needs a ranking; its proof may then need more lemmas"
         case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in found.verdict.obligations):

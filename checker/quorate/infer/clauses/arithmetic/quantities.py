@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import product
+from itertools import permutations, product
 from typing import NamedTuple
 
 from quorate.infer.clauses.derivation.terms import Term, Terms
@@ -11,6 +11,7 @@ from quorate.infer.clauses.grammar.operators import Operators
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import copies_of, counted, matching
 from quorate.language.ir import build
 from quorate.language.traverse import reached
 
@@ -73,6 +74,22 @@ class Quantities:
             values = [self._key(type_, [term])]
         yield from (terms.compare(term, "==", x if x.type == term.type else terms.lifted(x)) for x in values)
 
+    def in_transit(self) -> Iterator[Guarded]:
+        """The copies of each kind of messages, and the sums of their numbers, for up to two given fields."""
+        terms = self._terms
+        for kind, variable in self._operators.in_transit.items():
+            m = terms.universal(kind)
+            fields, member = terms.fields(m), terms.compare(m, "in", terms.of(terms.make.read(variable)))
+            keys = [x for x in fields if isinstance(x.type, ty.Sort | ty.Order) and self._key(x.type, []).variables]
+            for chosen in (each for count in range(3) for each in permutations(keys, count)):
+                given: dict[Term, Term] = {}
+                for field in chosen:
+                    given[field] = self._key(field.type, [*given.values()])
+                pattern = matching(terms.spec, kind.name, (given[x].expr if x in given else None for x in fields))
+                yield Guarded(terms.of(counted(pattern)))
+                tests = (member, *(terms.compare(x, "==", given[x]) for x in fields if x in given))
+                yield from (Guarded(self._total(m, tests, x)) for x in fields if x.type == ty.Int())
+
     def totals(self) -> Iterator[Guarded]:
         """The sizes and sums that change in a step that adds, subtracts or appends. No message is free in them."""
         terms, written = self._terms, set[str]()
@@ -84,8 +101,8 @@ class Quantities:
         return (Guarded(x) for x in dict.fromkeys(found) if written & terms.analysis.reads(x.expr))
 
     def _totals(self) -> Iterator[Term]:
-        terms = self._terms
-        sets = [terms.of(terms.make.read(v)) for v in self._operators.messages.values()]
+        terms, flying = self._terms, self._operators.in_transit
+        sets = [terms.of(terms.make.read(v)) for v in self._operators.messages.values() if isinstance(v.type, ty.Set)]
         sets += [each.term for each in self._parts if isinstance(each.term.type, ty.Set) and not each.guards]
         yield from (terms.of(ir.Size(each.expr, type=ty.Int(), span=terms.spec.span)) for each in sets)
         filters = [
@@ -93,7 +110,7 @@ class Quantities:
             for test, guards in self.tests
         ]
         for number, guards in self.numbers:
-            yield from (self._total(x, guards, number) for x in number.variables)
+            yield from (self._total(x, guards, number) for x in number.variables if x.type not in flying)
         for tests in filters:
             yield from (self._total(x, tests) for x in tests[-1].variables if not isinstance(x.type, ty.Enum))
         for tests, (number, guards) in product(filters, self.numbers):
@@ -107,6 +124,9 @@ class Quantities:
         binder = make.binder(terms.binders[x].type, member.parts[1].expr if member else None)
         bound, rest = {x: terms.of(make.local(binder))}, [each for each in tests if each is not member]
         where = terms.replaced(terms.all_of(rest), bound).expr if rest else None
+        if x.type in self._operators.in_transit:
+            copies = terms.of(counted(copies_of(terms.spec, x.expr)))
+            number = copies if number is None else terms.computed(copies, "*", number)
         if number is None:
             group = ir.SetOf((binder,), where, bound[x].expr, type=ty.Set(binder.type), span=make.span)
             return terms.of(ir.Size(group if rest else binder.domain or group, type=ty.Int(), span=make.span))

@@ -21,6 +21,7 @@ _MOST_QUANTITIES, _MOST_TESTS, _MOST_WORLDS = 48, 24, 16
 _MOST_HALVES, _MOST_EQUATIONS = 30_000, 100
 _MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
 """The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
+_MOST_BALANCES = 3_000
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
@@ -57,7 +58,10 @@ class Relations:
         for rows in (columns.levels(x).values() for x in constants):
             self._worlds = [a & b for a, b in product(self._worlds, rows) if a & b][:_MOST_WORLDS]
         self._numbers = dict(islice(self._varying(found.numbers), _MOST_QUANTITIES))
-        self._guards = self._numbers | dict(islice(self._varying(found.totals(), _FLAG), _MOST_QUANTITIES))
+        self._flying = dict(islice(self._varying(found.in_transit()), _MOST_QUANTITIES))
+        self._guards = (
+            self._numbers | self._flying | dict(islice(self._varying(found.totals(), _FLAG), _MOST_QUANTITIES))
+        )
         self._tests = list(islice(self._varying(found.tests), _MOST_TESTS))
         products = [terms.computed(a, "*", b) for a, b in product(found.constants, found.sizes) if a in constants]
         values = {x: [n or 0 for n in self._peaks(((1, x),))] for x in (*constants, *products)}
@@ -121,8 +125,19 @@ class Relations:
         forms = list(islice((f for f in wanted if len({*f}) == len(f)), _MOST_FORMS))
         pairs = [f for f in forms if len(f) <= 2]
         differences = [f for f in pairs if sum(sign for sign, _ in f) == 0 and f[-1][1] in self._numbers]
+        yield from (((), form) for form in islice(self._balances(), _MOST_BALANCES))
         for count, allowed in enumerate((forms, pairs, differences)):
             yield from product(combinations(literals, count), allowed)
+
+    def _balances(self) -> Iterator[_Sum]:
+        """Messages in transit plus stored quantities. Such a sum would be constant if no message were lost."""
+        stored = [x for x, guards in self._guards.items() if not guards and x not in self._flying]
+        for others, count in ((0, 1), (0, 2), (1, 1), (1, 2), (2, 1), (2, 2), (3, 1)):
+            for flying in combinations(self._flying, count):
+                keys = {*flying[0].variables}
+                if keys == {*flying[-1].variables}:
+                    rests = _sums((x for x in stored if keys.issuperset(x.variables)), others)
+                    yield from ((*rest, *((1, x) for x in flying)) for rest in rests if len({*rest}) == others)
 
     def _sum_levels(self, form: _Sum) -> list[tuple[int, int]]:
         """The values of a sum in descending order, each with its rows."""

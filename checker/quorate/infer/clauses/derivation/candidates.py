@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice, product
 
@@ -17,8 +17,11 @@ from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import flying, stores
 from quorate.language.ir import build
+from quorate.language.load import reloaded
 from quorate.language.traverse import free, freshened
+from quorate.prove.planning.known_start import with_known_steps
 
 _ROUNDS = 2
 """The rounds of chaining. In each, a fact can pass through at least one more message or variable."""
@@ -34,8 +37,14 @@ _MOST_PATHS, _MOST_TESTS = 500, 40_000
 
 def derived_clauses(terms: Terms, admits: Callable[[ir.Expr], bool], fitted: Iterable[Fact]) -> list[Conjecture]:
     """The derived clauses and the `fitted` facts that pass a test, the cheapest first."""
-    derivation = _Derivation(terms, admits)
-    return sorted((*derivation.clauses(), *derivation.tested(fitted)), key=lambda clause: clause.cost)
+    of_steps = own = _Derivation(terms, admits, {})
+    if kinds := stores(spec := terms.spec):  # what is true when a message is sent may stay true while it is in transit
+        remembered = {v.message for v in spec.variables if v.kind == "sent"}
+        simple = with_known_steps(reloaded(spec, "set").written)
+        sets = {v.name: v.message for v in simple.variables if v.kind == "flying" or v.message not in remembered}
+        sets = {name: kind for name, kind in sets.items() if kind in kinds}
+        of_steps = _Derivation(Terms(simple), admits, {x: flying(spec, kinds[k], k) for x, k in sets.items() if k})
+    return sorted((*of_steps.clauses(), *own.tested(fitted)), key=lambda clause: clause.cost)
 
 
 def _has_only_totals(term: Term) -> bool:
@@ -45,8 +54,12 @@ def _has_only_totals(term: Term) -> bool:
 
 
 class _Derivation:
-    def __init__(self, terms: Terms, admits: Callable[[ir.Expr], bool]) -> None:
+    """Its formulas have the `replaced` values in place of these variables."""
+
+    def __init__(self, terms: Terms, admits: Callable[[ir.Expr], bool], replaced: Mapping[str, ir.Expr]) -> None:
         self._spec, self._admits, self._terms = terms.spec, admits, terms
+        variables = (v for v in terms.spec.variables if v.name in replaced)
+        self._replaced = {terms.of(terms.make.read(v)): terms.of(replaced[v.name]) for v in variables}
         self._truths: dict[Fact, bool] = {}
 
     def clauses(self) -> Iterator[Conjecture]:
@@ -95,11 +108,13 @@ class _Derivation:
 
     def _formula(self, fact: Fact) -> ir.Expr:
         """The closed formula. A variable for a message or a record ranges over the set of which it is a member."""
-        fact = guarded(self._terms, fact)
+        fact = guarded(self._terms, fact.replaced(self._terms, self._replaced) if self._replaced else fact)
         plain, members, premises = {x: self._terms.binders[x] for x in fact.variables}, [], []
         for premise in fact.premises:
             match premise:
                 case Term("in", (Term(type=ty.Message() | ty.Record()) as item, group)) if item in plain:
+                    members.append(replace(plain.pop(item), domain=group.expr))
+                case Term("in", (item, Term(ir.Positions) as group)) if item in plain:
                     members.append(replace(plain.pop(item), domain=group.expr))
                 case _:
                     premises.append(premise)

@@ -11,6 +11,7 @@ from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import copies_of, counted
 from quorate.language.ir import build
 from quorate.language.traverse import everything, subterms
 
@@ -22,11 +23,13 @@ GUARD = 1
 """The extra cost of an option that must have a value."""
 ZERO = 2
 """The cost of a number, or of the least element of an order."""
+IN_TRANSIT = 4
+"""The cost of an atom about the copies or the order of messages."""
 
 MOST_GIVEN = 4
 """A pattern for messages gives at most this number of fields, or all."""
 
-_UNWRITTEN = ("limit", "observer", "channels")
+_UNWRITTEN = ("limit", "observer")
 
 
 class Operators:
@@ -38,18 +41,20 @@ class Operators:
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
         self.spec, self._tables, self._make, self._usage = tables.spec, tables, make, usage
         named = tables.roots.keys() - {p.asserted for p in self.spec.properties}
-        self._stored = [v for v in self.spec.variables if v.name in named and v.kind not in _UNWRITTEN]
-        sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set)]
+        self._stored = [v for v in tables.variables if v.name in named and v.kind not in _UNWRITTEN]
+        sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set | ty.Bag)]
         self._networks = [(v, kind) for v, kind in sets if isinstance(kind, ty.Message)]
         self.messages: dict[ty.Type, ir.VariableDecl] = {
             kind: v for v, kind in self._networks if v.kind == "sent" and self._is_long(kind)
         }
+        self.in_transit = {kind: v for v, kind in self._networks if isinstance(v.type, ty.Bag)}
+        self.messages.update(self.in_transit.items())
         for v in self._stored:
             if isinstance(v.type, ty.Set) and isinstance(item := v.type.item, ty.Record) and self._is_long(item):
                 self.messages.setdefault(item, v)
         roles = {"", *(role.name for role in self.spec.roles)}
         self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
-        self._names |= {each.name for each in (*self._stored, *self.spec.constants)}
+        self._names |= {each.name for each in (*self._stored, *tables.stores.values(), *self.spec.constants)}
         keys = {domain for keys in tables.keys for domain in keys}
         self.variables: list[ty.Type] = [
             each
@@ -82,6 +87,18 @@ class Operators:
                 yield self._with_heads(Operator(fields, built, type_, 1))
         for variable, kind in self._networks:
             yield from self._patterns(variable, kind)
+
+    def of_copies(self) -> Iterator[Operator]:
+        """The atoms `copies(m) <= 1` and `ahead(m, n)`."""
+        make, stores = self._make, self._tables.stores
+        for first, second in itertools.product(self.in_transit, repeat=2):
+            binders = make.binder(first), make.binder(second)
+            m, n = (copies_of(self.spec, make.local(each)) for each in binders)
+            if m.store == n.store and stores[m.kind].kind == "channels":
+                yield Operator(binders, ir.Ahead(m, n, type=ty.Bool(), span=make.span), ty.Bool(), IN_TRANSIT)
+            elif first == second:
+                is_single = build.compare(counted(m), "<=", make.constant(ty.Int(), 1))
+                yield Operator(binders[:1], is_single, ty.Bool(), IN_TRANSIT)
 
     def can_quote(self, expr: ir.Expr) -> bool:
         """Whether the text of a lemma can name all variables, constants and definitions in the expression."""

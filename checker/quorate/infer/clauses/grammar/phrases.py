@@ -13,6 +13,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import flying, stores
 from quorate.language.ir import build
 from quorate.language.traverse import substitute
 from quorate.support.frozen import frozen_by_identity
@@ -87,6 +88,9 @@ class ExpressionMaker:
         return ir.Local(binder.name, binder.uid, type=ty.erased(binder.type), span=self.span)
 
     def read(self, declared: ir.VariableDecl | ir.ConstantDecl) -> ir.Expr:
+        if isinstance(declared.type, ty.Bag):
+            kind = ty.show(declared.type.item)
+            return flying(self.spec, stores(self.spec)[kind], kind)
         return ir.Read(declared.name, type=ty.erased(declared.type), span=self.span)
 
     def constant(self, type_: ty.Type, value: int) -> ir.Expr:

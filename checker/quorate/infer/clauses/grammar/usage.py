@@ -86,7 +86,7 @@ class Usage:
                         yield place, given.get(key.uid, key) if isinstance(key, ir.Local) else key
             case (
                 ir.Construct(type=ty.Message() | ty.Record() as kind, fields=fields)
-                | ir.SentMatch(messages=ir.Read(type=ty.Set(ty.Message() as kind)), fields=fields)
+                | ir.SentMatch(messages=ir.Node(type=ty.Set(ty.Message() as kind)), fields=fields)
             ):
                 named = zip(ty.fields(self._spec, kind), fields, strict=True)
                 yield from ((f"{kind.name}.{name}", field) for (name, _), field in named if field is not None)

@@ -74,6 +74,7 @@ class ClauseGrammar:
     def __init__(self, gates: GateList) -> None:
         spec = gates.spec
         self._gates, self._make, analysis, usage = gates, ExpressionMaker(spec), Analysis(spec), Usage(spec)
+        self._analysis = analysis
         self.operators = Operators(gates.tables, self._make, usage)
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads = cache(lambda operator: analysis.reads(operator.expr))
@@ -83,7 +84,8 @@ class ClauseGrammar:
         atoms = Atoms(self.operators, usable, self._make, usage)
         quorums = Quorums(self._make, self.operators.variables)
         possible = (each for each in quorums.atoms() if self.operators.can_quote(each.expr))
-        found = self._families(atoms.in_order(filter(self._is_usable, (*quoted.atoms(), *possible)), quorums))
+        given = (*quoted.atoms(), *possible, *self.operators.of_copies())
+        found = self._families(atoms.in_order(filter(self._is_usable, given), quorums))
         offered, used = (_definitions(each) for each in (operators, usable))
         self.left_out = [name for name in offered if name not in used]
         self.families = list(itertools.islice(found, MOST_FAMILIES))
@@ -174,7 +176,7 @@ class ClauseGrammar:
         if messages is None:
             return gate, TRUE, frozenset()
         slot = self._gates.slot(self._gates.tables.roots[messages.name], (gate,))
-        return slot.item, slot.present, frozenset((messages.name,))
+        return slot.item, slot.present, self._analysis.reads(self._make.read(messages))
 
     def _wire(self, phrase: Phrase, first: int) -> tuple[Wires, int, frozenset[str]]:
         """The value of a phrase with its holes in the registers from `first` on, its guard, and what it reads."""

@@ -8,13 +8,14 @@
 #define MOST_SLOTS 127
 
 /* See `Form` in blocks.py. */
-enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, SLOTS_OF_LIST };
+enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, SLOTS_OF_LIST, COPIES };
 
 /* A shape. Its parts are `parts[child]` and those after it. `codes` is 0 if it is wide. `count` is the number of its
- * fields, keys or possible items, and `head` the width of the length of a list. */
+ * fields, keys or possible items, and `head` the width of the length of a list.
+ * COPIES are in `count` lists of `bits` each. An `entry` has a message of `payload` bits, then the tag `low` of its kind. */
 typedef struct {
     uint64_t codes;
-    int32_t form, table, domain, child, count, bits, head, low;
+    int32_t form, table, domain, child, count, bits, head, low, entry, payload;
 } Part;
 
 /* A variable or constant: its part, and its first bit in a state, or in the constants of the state's world. */
@@ -55,6 +56,17 @@ static void fill_slot(Unpacker *u, const Part *set, int32_t slot, const uint64_t
     unpack(u, &u->parts[set->child], row, at, cell);
 }
 
+static void unpack_copies(Unpacker *u, const Part *bag, const uint64_t *row, size_t at)
+{
+    for (int32_t list = 0, slot = 0; list < bag->count; list++, at += (size_t)bag->bits)
+        for (size_t k = 0, length = load(row, at, bag->head); k < length && slot < MOST_SLOTS; k++) {
+            size_t start = at + (size_t)bag->head + k * (size_t)bag->entry;
+            if (load(row, start + (size_t)bag->payload, bag->entry - bag->payload) != (uint64_t)bag->low) continue;
+            put_cell(u, &u->parts[bag->child + 1], (size_t)slot, (int64_t)k);
+            fill_slot(u, bag, slot++, row, start, 0);
+        }
+}
+
 static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at, size_t cell)
 {
     const Part *item = &u->parts[part->child];
@@ -62,6 +74,7 @@ static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at
     size_t width = (size_t)item->bits, count = (size_t)part->count, size = (size_t)u->block->size[part->domain];
     switch (part->form) {
     case SCALAR: put_cell(u, part, cell, (int64_t)code + part->low); break;
+    case COPIES: unpack_copies(u, part, row, at); break;
     case OPTION:
         if (!(part->codes ? code : load(row, at, 1))) break;
         put_cell(u, part, cell, 1);

@@ -1,0 +1,166 @@
+"""The circuits for messages in transit. A bag is a set of copies, and a queue has such a set for each kind.
+
+A variable for a message stands for one copy. That makes no difference to a premise of a clause, and makes a conclusion
+stronger. Like all circuits, these only select candidates.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import TYPE_CHECKING, assert_never
+
+from quorate.infer.clauses.gates import FALSE, TRUE, CopyWires, Gate, SetWires, Test, Wires
+from quorate.infer.clauses.tables import Untabulated
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.transit import kinds_in, one_message
+from quorate.language.traverse import subterms
+
+if TYPE_CHECKING:
+    from quorate.infer.clauses.wiring import Wiring
+
+_NEW = 100  # a place behind all stored messages
+_Loop = Callable[[Test], int]
+
+
+class TransitWiring:
+    """Its methods raise Untabulated."""
+
+    def __init__(self, wiring: Wiring) -> None:
+        self._wiring, self._gates = wiring, wiring.gates
+
+    def channels(self, type_: ty.Type) -> Wires:
+        """The stored queues, as a map of maps."""
+        stored = {kind: self._stored(kind) for kind in kinds_in(type_)}
+        return lambda a: lambda b: tuple(self._where(*x, partial(self._on_link, (a, b))) for x in stored.items())
+
+    def of(self, expr: ir.OfTransit) -> Wires:
+        gates, of = self._gates, self._wiring.of
+        if gates.spec.has_abstract_network:
+            raise Untabulated
+        match expr:
+            case ir.InTransit():
+                given = [(i, each.type, of(each)) for i, each in enumerate(expr.fields) if each is not None]
+                whole = self._all(expr.store, expr.kind)
+                return self._where(
+                    expr.kind, whole, lambda m: gates.every(gates.equal(t, m[i], v) for i, t, v in given)
+                )
+            case ir.BagItems(bag):
+                return of(bag)
+            case ir.QueueLength(bag):
+                return _total(of(bag), lambda _: TRUE)
+            case ir.Ahead(first, second):
+                return self._some(first)(lambda a: self._some(second)(partial(self._is_ahead, a)))
+            case ir.Positions(pattern):
+                return self._positions(pattern)
+            case ir.Heads(channels, kind, receiver):
+                is_own = partial(gates.equal, receiver.type, of(receiver))
+                return self._where(kind, self._all(channels, kind), lambda m: gates.both(self._leads(m), is_own(m[-1])))
+            case ir.BagWith(bag, message):
+                return self._with(of(bag), message, _NEW)
+            case ir.BagWithAll(bag, messages):
+                old, new = of(bag), of(messages)
+                return self._bag(
+                    ty.show(*ty.component_types(bag.type)), lambda t: gates.either(old.some(t), new.some(t))
+                )
+            case ir.BagWithout(bag, message):
+                is_it = partial(gates.equal, ty.Int(), _place(of(message)))
+                return self._where(ty.show(message.type), of(bag), lambda m: gates.negated(is_it(_place(m))))
+            case ir.Enqueue(queue, message):
+                place = _NEW + len({x.span for x in subterms(queue) if isinstance(x, ir.Enqueue)})
+                lanes = zip(ty.component_types(queue.type), of(queue), strict=True)
+                return tuple(self._with(lane, message, place) if kind == message.type else lane for kind, lane in lanes)
+            case ir.Dequeue(queue):
+                named = zip(kinds_in(queue.type), of(queue), strict=True)
+                return tuple(self._where(*lane, lambda m: gates.negated(self._leads(m))) for lane in named)
+            case ir.Empty():
+                empty = tuple(self._bag(kind, lambda _: FALSE, lambda _: FALSE) for kind in kinds_in(expr.type))
+                return empty if isinstance(expr.type, ty.Queue) else empty[0]
+            case _:
+                assert_never(expr)
+
+    # --- sets of copies
+
+    def _stored(self, kind: str) -> Wires:
+        tables = self._gates.tables
+        if (stored := tables.roots.get(tables.flying[kind].name)) is None:
+            raise Untabulated
+        return self._gates.read(stored)
+
+    def _all(self, store: ir.Expr, kind: str) -> Wires:
+        """The messages of a kind in a bag or in channels."""
+        gates, whole = self._gates, self._wiring.of(store)
+        if not isinstance(store.type, ty.Map) or not isinstance(store.type.value, ty.Map):
+            return whole
+        if isinstance(store, ir.Read) and store.name not in self._wiring.written:
+            return self._stored(kind)
+        senders, receivers = map(gates.tables.domain, (store.type.key, store.type.value.key))
+        lane = kinds_in(store.type).index(kind)
+
+        def each(how: Gate, loop: Callable[[SetWires, Test], int], test: Test) -> int:
+            return gates.over(
+                how, senders, lambda a: gates.over(how, receivers, lambda b: loop(whole(a)(b)[lane], test))
+            )
+
+        return self._bag(kind, partial(each, Gate.SOME, lambda x, test: x.some(test)), partial(each, Gate.SUM, _total))
+
+    def _bag(self, kind: str, some: _Loop, total: _Loop | None = None) -> SetWires:
+        return SetWires(lambda m: some(partial(self._gates.equal, ty.Message(kind), m)), some, total)
+
+    def _where(self, kind: str, bag: SetWires, is_kept: Test) -> SetWires:
+        gates = self._gates
+        return self._bag(
+            kind,
+            lambda test: bag.some(lambda m: gates.both(is_kept(m), test(m))),
+            lambda number: _total(bag, lambda m: gates.select(is_kept(m), number(m), FALSE)),
+        )
+
+    def _with(self, bag: SetWires, message: ir.Expr, place: int) -> SetWires:
+        gates = self._gates
+        new = CopyWires(self._wiring.of(message), gates.constant(place))
+        return self._bag(
+            ty.show(message.type),
+            lambda test: gates.either(bag.some(test), test(new)),
+            lambda number: gates.gate(Gate.ADD, _total(bag, number), number(new)),
+        )
+
+    # --- order
+
+    def _some(self, pattern: ir.InTransit) -> _Loop:
+        one = one_message(self._gates.spec, pattern)
+        if one is not None and isinstance(copy := self._wiring.of(one), CopyWires):
+            return lambda test: test(copy)
+        found: SetWires = self.of(pattern)
+        return found.some
+
+    def _on_link(self, link: Wires, message: Wires) -> int:
+        return self._gates.every(self._gates.equal(ty.Int(), link[end], message[end]) for end in (-2, -1))
+
+    def _is_ahead(self, a: Wires, b: Wires) -> int:
+        return self._gates.both(self._on_link(a, b), self._gates.less(_place(a), _place(b)))
+
+    def _leads(self, message: Wires) -> int:
+        return self._gates.equal(ty.Int(), _place(message), FALSE)
+
+    def _positions(self, pattern: ir.InTransit) -> SetWires:
+        gates, lane = self._gates, self._all(pattern.store, pattern.kind)
+
+        def some(test: Test) -> int:
+            return self._some(pattern)(
+                lambda m: test(gates.gate(Gate.ADD, _total(lane, partial(self._is_ahead, b=m)), TRUE))
+            )
+
+        return SetWires(lambda i: some(partial(gates.equal, ty.Int(), i)), some)
+
+
+def _total(bag: SetWires, number: Test) -> int:
+    if bag.total is None:
+        raise Untabulated
+    return bag.total(number)
+
+
+def _place(message: Wires) -> int:
+    if not isinstance(message, CopyWires):
+        raise Untabulated
+    return message.place
