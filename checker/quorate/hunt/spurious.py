@@ -20,7 +20,7 @@ from quorate.verdict.proof import SpuriousRun
 
 
 class SpuriousSearch:
-    """Searches like those in the `declared` spec, with the network of proofs."""
+    """Searches like those in the `declared` spec, with the abstract network."""
 
     def __init__(self, declared: ShortSearches) -> None:
         self.declared = declared

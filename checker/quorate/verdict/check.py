@@ -137,7 +137,7 @@ class Verdict:
 
     @property
     def needs_declared_network(self) -> bool:
-        """Whether a spurious run shows that no lemma can complete the proof."""
+        """Whether a spurious run shows that the proof needs a lemma about the messages in transit."""
         return any(o.failure and o.failure.spurious for o in self.obligations)
 
     @property

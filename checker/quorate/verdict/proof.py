@@ -25,7 +25,7 @@ class ImpossibleStep:
 
 @frozen
 class SpuriousRun:
-    """A run on the network of proofs in which the `clause` fails. It is not a run of the spec, because of `step`."""
+    """A run on the abstract network in which the `clause` fails. It is not a run of the spec, because of `step`."""
 
     trace: Trace
     sizes: tuple[tuple[str, str], ...]
@@ -44,7 +44,7 @@ class InductionFailure:
 
     `suggestions` are clauses that exclude the state and hold in every state of the finite instances. `excluded_by` is a
     property that the state violates, but that is missing in the `from` of the proof. `missing` has the properties with
-    which the obligation was proved in a second attempt. With a `spurious` run, no lemma can complete the proof.
+    which the obligation was proved in a second attempt. With a `spurious` run, a lemma must read messages in transit.
     """
 
     trace: Trace

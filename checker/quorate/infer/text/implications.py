@@ -65,7 +65,8 @@ def _arranged(style: NamingStyle, formula: ir.Expr) -> Implication:
             return 2, ""  # the sort is stable
         if _is_flexible(literal):
             return 3 if style.analysis.reads(literal) else 4, shapes.text(literal)
-        return 0 if any(isinstance(part, ir.SentMatch | ir.Ahead) for part in subterms(literal)) else 1, shapes.text(literal)
+        has_message = any(isinstance(part, ir.SentMatch | ir.Ahead) for part in subterms(literal))
+        return 0 if has_message else 1, shapes.text(literal)
 
     conclusions = [x for x in others if not _is_flexible(x) and not _is_negative(x)]
     conclusions = conclusions or [min(sorted(others, key=order)[::-1], key=lambda x: _awkwardness(style, x))]

@@ -1,8 +1,8 @@
 """Steps that read the messages in transit without taking one, and their form for the set of all sent messages.
 
 Each message in transit was sent. So a step that only needs some message to be in transit is also possible with `sent`
-in place of `flying`, and has the same effect. Only the uses that are listed here are replaced. The others remain, and
-proofs and the reduced search refuse them.
+in place of `flying`, and has the same effect. Only the uses that are listed here are replaced. With another one, a
+proof keeps the declared network, and the reduced search refuses the spec.
 """
 
 from __future__ import annotations

@@ -34,7 +34,7 @@ from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Choice, Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue
-from quorate.prove.planning.known_start import is_start_known, with_known_steps
+from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
@@ -73,7 +73,7 @@ def state_of(
         return None
     try:
         instance = decoder.instance()
-        interpreter = Interpreter(replace(instance, spec=with_known_steps(instance.spec)))
+        interpreter = Interpreter(instance)
         assumed = [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses]
         state, (world,) = decoder.state(instance, values), instance.worlds
         chosen = [(c.type, world.constants[c.name]) for c in spec.constants]
@@ -321,7 +321,7 @@ def _violation(
     plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
 ) -> tuple[bool | None, Trace | None]:
     """Like `classify`, for the instance of an interpreter."""
-    if not is_start_known(plan.spec) or with_known_steps(plan.spec) is not plan.spec:
+    if not is_start_known(plan.spec):
         return None, None
     clauses = _clauses(plan, o)
 

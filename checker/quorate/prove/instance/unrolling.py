@@ -16,6 +16,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.transit import kinds_in
 from quorate.language.control_paths import paths
 from quorate.prove.counting.linear import added
 from quorate.prove.instance.integers import named
@@ -48,6 +49,9 @@ class InstanceEvaluator(SymbolicEvaluator):
     """An evaluator that also supports sums and the size of a set, which only an instance defines."""
 
     def __init__(self, spec: ir.Spec, scope: FiniteScope) -> None:
+        for v in (v for v in spec.variables if kinds_in(v.type)):
+            with placed(v.span):
+                raise NotInLogic("formulas about an instance need the network as a monotonic message set")
         super().__init__(spec)
         self.scope = scope
 

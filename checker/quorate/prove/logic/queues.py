@@ -2,7 +2,7 @@
 
 A bag is a relation, and a number of copies for each message in it. A queue has a *lane* for each kind of messages, in
 which they are numbered from 1. The order between lanes is given by the *age* of each message: the number of those
-behind it. A step leaves the numbers and ages of stored messages as they are, so its formulas need no arithmetic on them.
+behind it. A step leaves the numbers and ages of stored messages as they are, so that a solver can match them.
 """
 
 from __future__ import annotations

@@ -146,7 +146,7 @@ class Transit:
     # --- formulas
 
     def over(self, kind: _Kind, domain: ir.Expr, body: Callable[[SymbolicValue], Term]) -> Term:
-        """A quantifier over a domain that is `in_queues`. Its variables are the places of messages, not their fields."""
+        """A quantifier over a domain that is `in_queues`. Its variables are places of messages, not fields."""
         pattern, is_position = in_queues(domain), isinstance(domain, ir.Positions)
         assert pattern is not None
         return self._over(kind, pattern, self._given(pattern), lambda c: body(c.position if is_position else c.message))
@@ -236,7 +236,7 @@ def _quantified(kind: _Kind, variables: Sequence[Term], where: Term, claim: Term
 
 
 def _without_fixed(variables: Sequence[Term], where: Term, body: Term) -> tuple[tuple[Term, ...], Term]:
-    """The variables and a body that only matters `where` a conjunction is true, without those that an equation fixes."""
+    """The variables and a body that only matters `where` a conjunction is true, without those that it fixes."""
     equations = (x.args for x in (where.args if where.op == "and" else (where,)) if x.op == "eq")
     for v, value in (pair for a, b in equations for pair in ((a, b), (b, a))):
         if v in variables and v.name not in value.free and not value.quantified:

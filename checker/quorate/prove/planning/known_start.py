@@ -1,6 +1,6 @@
-"""The part of the initial states and of the steps that can be evaluated in the spec of a proof.
+"""The part of the initial states and of the steps that can be evaluated on an abstract network.
 
-Its network is a set, which does not tell how many copies of a message are in transit, or whether any is.
+That is a set, which does not tell how many copies of a message are in transit, or whether any is.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ def is_step_known(spec: ir.Spec, action: ir.ActionDecl) -> bool:
 
 
 def with_known_steps(spec: ir.Spec) -> ir.Spec:
-    """The spec in which the actions that need the declared network are disabled. A proof leaves them out."""
+    """The spec in which the actions that need the declared network are disabled."""
     if all(is_step_known(spec, action) for action in spec.actions):
         return spec
     never = (ir.Require(build.truth(False, spec.span), spec.span),)

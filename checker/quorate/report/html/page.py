@@ -300,7 +300,7 @@ def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verd
     tone = "bad" if failure.reachable else "warn"
     title, section, handled = printable(proof.headline(o)), tuple(map(printable, remarks)), _handled(verdict)
     if spurious := failure.spurious:
-        about = printable(f"{verdict.spec}, on the network of proofs: {sizes_text(spurious.sizes)}")
+        about = printable(f"{verdict.spec}, on the set of all sent messages: {sizes_text(spurious.sizes)}")
         yield _Run(title, about, tone, spurious.trace, (spurious.clause,), handled=handled, remarks=section)
         return
     start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
