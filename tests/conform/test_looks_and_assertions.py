@@ -50,6 +50,33 @@ def test_a_consumed_message_is_not_in_transit(tmp_path: Path, network: str, doma
     assert answer(tmp_path, text, *map(go, "123"), take, look).answer is (Conforms.YES if fits else Conforms.NO)
 
 
+@pytest.mark.parametrize(
+    ("network", "guard", "fits"),
+    [
+        ("fifo", "ahead(flying M, flying M)", True),
+        ("fifo", "positions(flying M) == {1}", False),
+        ("lossy, fifo", "positions(flying M) == {1}", True),
+        ("lossy, fifo", "3 in positions(flying M)", False),
+    ],
+)
+def test_a_step_sees_the_order_after_any_losses(tmp_path: Path, network: str, guard: str, fits: bool) -> None:
+    text = SPEC.format(network, f"action look\n    require {guard}")
+    found = answer(tmp_path, text, go("1"), go("2"), {"node": "a", "action": "look"})
+    assert found.answer is (Conforms.YES if fits else Conforms.NO)
+
+
+@pytest.mark.parametrize("order", ["MK", "KM"])
+@pytest.mark.parametrize("sender", ["a", "b"])
+def test_sends_of_two_nodes_enter_one_queue_in_either_order(tmp_path: Path, order: str, sender: str) -> None:
+    steps = "action post(n in N)\n    send K from n to n\naction look\n    require ahead(flying {}, flying {})"
+    text = SPEC.format("fifo", "    on K\n        skip\nmessage K from N to N\n" + steps.format(*order))
+    post = {"node": sender, "action": "post", "sent": [{"id": "K", "type": "K", "from": "a", "to": "a"}]}
+    receipts = [{"node": "a", "action": f"on {kind}", "received": kind} for kind in order]
+    expected = Conforms.NO if (sender, order) == ("a", "KM") else Conforms.YES
+    for rest in (receipts, [{"node": sender, "action": "look"}]):
+        assert answer(tmp_path, text, go("M"), post, *rest).answer is expected
+
+
 def test_an_assertion_is_checked_or_named(tmp_path: Path) -> None:
     text = SPEC.format("fifo", "after N.go\n    if begun\n        g := true\n        assert not {}")
     assert answer(tmp_path, text.format("begun"), go("1")).answer is Conforms.NO
@@ -66,6 +93,8 @@ def test_an_assertion_about_other_nodes_decides_the_order(tmp_path: Path) -> Non
     ("network", "look"),
     [
         ("fifo", "flying M"),
+        ("fifo", "ahead(flying M, flying M)"),
+        ("fifo", "2 in positions(flying M)"),
         ("reordering", "not flying M"),
         ("reordering", "copies(flying M) > 1"),
         ("synchronous", "copies(flying M) > 1"),

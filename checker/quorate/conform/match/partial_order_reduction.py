@@ -17,7 +17,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.peeks import peeked
-from quorate.language.traverse import expressions
+from quorate.language.traverse import expressions, subterms
 from quorate.support.frozen import frozen
 
 VariableNames: TypeAlias = frozenset[str]
@@ -26,12 +26,17 @@ _NONE: VariableNames = frozenset()
 
 @frozen
 class Footprint:
-    """The variables that a step reads and writes. Of the `own` ones it uses only the part of its own node."""
+    """The variables that a step reads and writes. Of the `own` ones it uses only the part of its own node.
+
+    It `appends` to queues. Only the order of two such steps matters, and only if they can have the same sender.
+    """
 
     reads: VariableNames = _NONE
     writes: VariableNames = _NONE
     own_reads: VariableNames = _NONE
     own_writes: VariableNames = _NONE
+    appends: VariableNames = _NONE
+    own_appends: VariableNames = _NONE
 
     def __or__(self, other: Footprint) -> Footprint:
         return Footprint(
@@ -39,6 +44,8 @@ class Footprint:
             self.writes | other.writes,
             self.own_reads | other.own_reads,
             self.own_writes | other.own_writes,
+            self.appends | other.appends,
+            self.own_appends | other.own_appends,
         )
 
     def commutes(self, other: Footprint) -> bool:
@@ -46,6 +53,8 @@ class Footprint:
         return not (self._disturbs(other) or other._disturbs(self))
 
     def _disturbs(self, other: Footprint) -> bool:
+        if self.appends & (other.appends | other.own_appends):
+            return True
         touched = other.reads | other.writes
         return bool(self.writes & (touched | other.own_reads | other.own_writes) or self.own_writes & touched)
 
@@ -105,9 +114,15 @@ class Commuting:
         elif action.kind in ("action", "timeout", "on", "lie") and named:
             # Sending commutes with every step that does not read the messages, and no other node receives this message.
             own |= self._messages - looked_up(self._spec, self._analysis, action, message is not None)
-        return Footprint(
+        queues = frozenset(s.variable for s in body if isinstance(s, ir.Assign) and _appends(s.value))
+        sends = Footprint(appends=queues) if action.role is None else Footprint(own_appends=queues)
+        return sends | Footprint(
             frozenset(reads - own), frozenset(writes - own), frozenset(reads & own), frozenset(writes & own)
         )
+
+
+def _appends(value: ir.Expr) -> bool:
+    return any(isinstance(part, ir.Enqueue) for part in subterms(value))
 
 
 def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives: bool) -> VariableNames:
