@@ -44,6 +44,12 @@ NOTICING = {
     ),
     "ghost_counts": (ALL, "true", COUNTER + "invariant P\n    told == 2 => Shop.paid > 0 or Shop.closed"),
     "copies": (ALL, "true", "invariant P\n    copies(flying Pay) < 2"),
+    "ahead": (
+        ["fifo"],
+        "true",
+        "invariant P\n    ahead(flying Pay, flying Close) => not ahead(flying Close, flying Pay)",
+    ),
+    "positions": (["fifo"], "true", "invariant P\n    forall m in flying Pay: positions(m) == {1}"),
     "step_property": (ALL, "true", "step P\n    Shop.paid > old(Shop.paid) => not flying Pay"),
     "constraint": (ALL, "true", "invariant P\n    Shop.paid < 2"),
     "liveness": (["reordering", "fifo"], "true", FAIR + "liveness P\n    always eventually not flying Pay"),
@@ -83,7 +89,7 @@ def test_each_of_these_violations_is_missed_if_the_lies_wait(name, network, monk
     assert result(verdict_of(noticing(name, network, "messages <= 3")), "P").status is Status.HOLDS
 
 
-@pytest.mark.parametrize("name", ["step_reads_sent", "copies", "step_property"])
+@pytest.mark.parametrize("name", ["step_reads_sent", "copies", "ahead", "positions", "step_property"])
 def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
     verdict = verdict_of(noticing(name, "fifo", ""))
     assert result(verdict, "P").status is Status.HOLDS

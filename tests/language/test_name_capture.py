@@ -115,7 +115,7 @@ def test_each_function_that_a_spec_can_declare_gets_the_warning(tmp_path, word):
     assert "Q0218" not in [each.code for each in quorate.loads(base + own).warnings]
 
 
-@pytest.mark.parametrize("word", ["keys", "merge", "queued", "updated"])
+@pytest.mark.parametrize("word", ["ahead", "keys", "merge", "positions", "queued", "updated"])
 def test_a_private_definition_of_an_earlier_release_still_loads(word):
     spec = quorate.loads(replaced(f"{POPS}private proof\n{TAIL}", ("tail", word)))
     assert "Q0218" in [each.code for each in spec.warnings]

@@ -100,6 +100,25 @@ HELPERS = {
         "    IN [m \\in {x[1].message : x \\in these} |-> Cardinality({x \\in these : x[1].message = m})]",
         "The bag of the messages of one kind in all queues.",
     ),
+    "IndexesInQueue": (
+        "IndexesInQueue(queue, kind, bag) ==\n"
+        "    {i \\in DOMAIN queue : queue[i].kind = kind /\\ queue[i].message \\in DOMAIN bag}",
+        "The indexes at which a queue has the messages of a bag, which are of one kind.",
+    ),
+    "AheadInQueues": (
+        "AheadInQueues(channels, kind1, bag1, kind2, bag2) ==\n"
+        "    \\E x \\in DOMAIN channels : \\E y \\in DOMAIN channels[x] :\n"
+        "        \\E i \\in IndexesInQueue(channels[x][y], kind1, bag1) :\n"
+        "            \\E j \\in IndexesInQueue(channels[x][y], kind2, bag2) : i < j",
+        "Whether some queue has a message of the first bag before one of the second.",
+    ),
+    "PositionsInQueues": (
+        "PositionsInQueues(channels, kind, bag) ==\n"
+        "    UNION {UNION {{Cardinality({j \\in 1..i : channels[x][y][j].kind = kind})\n"
+        "        : i \\in IndexesInQueue(channels[x][y], kind, bag)}\n"
+        "        : y \\in DOMAIN channels[x]} : x \\in DOMAIN channels}",
+        "The positions of the messages of a bag among those of their kind in their queues.",
+    ),
     "Only": ("Only(bag, S) == [m \\in S |-> bag[m]]", "The part of a bag with these messages."),
     "ItemsOfBags": (
         "ItemsOfBags(bags) == UNION {DOMAIN bags[x] : x \\in DOMAIN bags}",

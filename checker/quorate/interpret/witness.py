@@ -287,6 +287,8 @@ class _Reasons:
                 found.facts.append(Clause(self.text(expr, env), self._message(expr, env), place(expr.span)))
             case ir.SentMatch() if not verdict:
                 found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+            case ir.Ahead():
+                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
             case ir.Read() | ir.At() | ir.FieldOf() if self.flags:
                 found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
             case _:

@@ -20,7 +20,7 @@ _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
 _MODIFIERS = re.compile(r"^(replace +)?(single +(?=role)|explicit +(?=lemma))?")
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
-_FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies")
+_FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies", "ahead", "positions")
 _OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose taken")
 _OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads extends meets any except")
 

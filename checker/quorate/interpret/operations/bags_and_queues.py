@@ -6,7 +6,7 @@ A bag is a tuple of (message, count), sorted by message. A queue is a tuple of (
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from itertools import combinations
+from itertools import dropwhile, islice
 from typing import Any, TypeAlias
 
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -71,8 +71,8 @@ def ahead(expr: ir.Ahead, channels: Eval, first: Eval, second: Eval) -> Eval:
 
     def is_ahead(s: StateValues, e: Env) -> bool:
         early, late = {(expr.first.kind, m) for m, _ in first(s, e)}, {(expr.second.kind, m) for m, _ in second(s, e)}
-        pairs = (pair for row in channels(s, e) for queue in row for pair in combinations(queue, 2))
-        return any(a in early and b in late for a, b in pairs)
+        rests = (dropwhile(lambda item: item not in early, queue) for row in channels(s, e) for queue in row)
+        return any(item in late for rest in rests for item in islice(rest, 1, None))
 
     return is_ahead
 

@@ -140,7 +140,8 @@ def _last(expr: ir.Expr) -> ir.Expr | None:
             | ir.Previous() | ir.Size() | ir.SizeOf() | ir.Length() | ir.Prefix() | ir.Suffix() | ir.SentMatch()
             | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur()
             | ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.InTransit() | ir.Heads()
-            | ir.Enqueue() | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.First() | ir.LetIn()
+            | ir.Enqueue() | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.First() | ir.LetIn() | ir.Ahead()
+            | ir.Positions()
         ):  # fmt: skip
             return None
         case _:

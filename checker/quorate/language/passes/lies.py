@@ -85,9 +85,9 @@ def has_bound(spec: ir.Spec) -> bool:
 def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -> bool:
     """Whether the lies of one bag, or of the queues between two roles, have only uses that cannot notice a delay.
 
-    * A property of states can ask whether one was sent or is in transit, but not how often. Each state has a twin with
-      the same answers, in which the lies that are still in transit were sent last. No lie can follow a step that a
-      constraint cuts, so its state has no such twin.
+    * A property of states can ask whether one was sent or is in transit, but not how often or in which order. Each
+      state has a twin with the same answers, in which the lies that are still in transit were sent last. No lie can
+      follow a step that a constraint cuts, so its state has no such twin.
     * In a bag, the first of two equal lies is not delayed, so anything can ask whether it was sent. An action outside
       of roles can also send one or ask whether one is in transit, unless its fairness matters. These uses fix the time
       of the first lie, as `initially` does, so no property of steps may be there to see the second.

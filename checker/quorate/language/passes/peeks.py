@@ -17,7 +17,7 @@ from quorate.language.traverse import map_body, reached
 
 
 def peeked(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
-    """The bags and queues that a step reads with `flying` or `copies`."""
+    """The bags and queues that a step reads with `flying`, `copies`, `ahead` or `positions`."""
     return frozenset(peek.store.name for peek in _peeks(spec, action) if isinstance(peek.store, ir.Read))
 
 

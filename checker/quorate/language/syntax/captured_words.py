@@ -12,7 +12,7 @@ from quorate.language.syntax.inherited_proofs import private_from
 from quorate.language.syntax.visible_names import VisibleNames, declared
 from quorate.source import Diagnostic, Severity, Span
 
-_TOLERATED = frozenset({"keys", "merge", "queued", "updated"})
+_TOLERATED = frozenset({"ahead", "keys", "merge", "positions", "queued", "updated"})
 """Specs of earlier releases may use these above the private proof that declares them, so that is only a warning.
 `language.private_proofs` refuses the proof if the spec is also valid with the built-in word, and then differs."""
 
