@@ -57,6 +57,7 @@ from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
+from tests.fuzz.queue_specs import queues_text
 from tests.fuzz.range_specs import ranges_text
 from tests.fuzz.refusals import tables
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
@@ -243,6 +244,7 @@ KINDS = {
     "late-guards": (rearranged(guards_text), {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "late-liveness": (rearranged(liveness_text), LIVENESS),
     "networks": (networks_text, {networks.longer_forms_agree: 1, **MUTATED}),
+    "queues": (queues_text, MUTATED),
     "mutated": (mutated_text, MUTATED),
     "recurrence-pairs": (paired_text, {liveness.fair_runs_agree: 1}),
     "recurrences": (step_formulas_text, {**TEMPORAL, hunted_liveness.hunted_runs_are_fair: 8}),

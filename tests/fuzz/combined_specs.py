@@ -14,9 +14,9 @@ NETWORKS = {F.SET: "duplicating, reordering", F.BAG: "reordering", F.FIFO: "fifo
 FAULTS = (F.CRASH, F.STOP, F.PARTITION, F.LINK)
 
 
-def combined_text(seed: int, number: int) -> str:
+def combined_text(seed: int, number: int, *wanted: F) -> str:
     """The text of a spec with one instance, and with about a third of the features."""
-    random, chosen = Random(f"combined {seed} {number}"), set[F]()
+    random, chosen = Random(f"combined {seed} {number}"), set(wanted)
     usual = [each for each in F if each not in (F.VIEW, *ONLY_IN_CAMPAIGNS)]
     for feature in random.sample(usual, random.randint(6, 14)):
         chosen |= {feature} if is_allowed({*chosen, feature}) else set()
@@ -169,6 +169,9 @@ class _Writer:
         claims += self.given(F.SENT, f"{self.one('a.peer == b', 'b.level == 1 and a != b')} => sent Ping from b to a")
         others = "a != b" + " or a == liar" * self.has_liar
         claims += self.given(F.FLYING, *(f"flying Ping from a to b => {each}" for each in ("a.level != 0", others)))
+        pings = "flying Ping from a to b"
+        twice = f"ahead({pings}, {pings})"
+        claims += self.given(F.QUEUE_ORDER, f"not {twice}", f"{twice} == (2 in positions({pings}))")
         lines = [line for i, c in enumerate(claims) for line in (f"invariant I{i}", f"    forall a, b in Node: {c}")]
         lines += ["step Rises", "    forall a in Node: old(a.level) <= a.level"]
         lines += self.given(F.GHOST, "step Remembers", "    old(began) subset began")

@@ -57,9 +57,10 @@ class Feature(StrEnum):
     VIEW = "view"  # no spec is generated with it; its check adds one
     STEP_CONSTRAINT = "step constraint"
     TAKEN = "taken as a formula"
+    QUEUE_ORDER = "order of a queue"
 
 
-ONLY_IN_CAMPAIGNS = frozenset({Feature.RECURRENCE, Feature.STEP_CONSTRAINT, Feature.TAKEN})
+ONLY_IN_CAMPAIGNS = frozenset({Feature.RECURRENCE, Feature.STEP_CONSTRAINT, Feature.TAKEN, Feature.QUEUE_ORDER})
 """The features whose pairs would take too long in the test suite. Their own kinds of specs have these pairs."""
 
 
@@ -168,6 +169,8 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
             found.add(Feature.CHOOSE)
         elif isinstance(part, ir.InTransit):
             found.add(Feature.FLYING)
+        elif isinstance(part, ir.Ahead | ir.Positions):
+            found.add(Feature.QUEUE_ORDER)
         elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.total(part):
             found.add(Feature.ASSERT if ir.is_assertion(part) else Feature.PARTIAL)
     return found

@@ -28,6 +28,9 @@ LANGUAGE: Mapping[Pair, str] = {
     **_each("a `synchronous` network must carry all messages", F.ROUNDS, F.OWN_NETWORK),
     **_each("a message cannot wait for a sync in a `synchronous` network", F.ROUNDS, F.AFTER_SYNC),
     **_each("a `duplicating` network does not know which messages are in transit", F.SET, F.FLYING, F.PEEK),
+    **_each("a `duplicating` network does not know", F.QUEUE_ORDER, F.SET),
+    **_each("needs queues", F.QUEUE_ORDER, F.BAG, F.ROUNDS),
+    **_each("needs a network that is a set", F.QUEUE_ORDER, F.TAKEN),
     **_each("needs a network that is a set", F.TAKEN, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
 }
 """Each reason is a part of the error message."""
@@ -41,6 +44,7 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
         **_each("it does not support a `synchronous` network", F.ROUNDS),
         **_each("it does not support a constraint with `old` or `taken`", F.STEP_CONSTRAINT),
         **_each("reads the messages in transit", F.FLYING),
+        **_each("reads the messages in transit", F.QUEUE_ORDER),
     },
     Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),
     Engine.PROVER: {
@@ -49,6 +53,7 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
         **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
         **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
         **_each("do not support the messages in transit", F.FLYING, F.OWN_NETWORK),
+        **_each("do not support the messages in transit", F.QUEUE_ORDER),
         **_each("do not support the messages in transit", F.FLYING, F.BAG, F.FIFO, F.LOSSY, F.BREAKING, F.AFTER_SYNC),
     },
     Engine.BOUNDED: {
@@ -56,7 +61,7 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
         **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
         **{
             Pair({feature}): "proofs need the network as a monotonic message set"
-            for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK)
+            for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK, F.QUEUE_ORDER)
         },
     },
     Engine.EXPORT: _unused(F.VIEW, F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),

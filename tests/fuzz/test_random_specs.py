@@ -10,8 +10,10 @@ from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
 from tests.catalogue import seeds
+from tests.fuzz.accounts import Engine, Pair
 from tests.fuzz.campaign import KINDS, LIVENESS, OUTCOMES, SAFETY, Campaign
 from tests.fuzz.case import Case
+from tests.fuzz.features import Feature
 from tests.fuzz.generate import spec_text
 from tests.fuzz.shrink import shrunk
 from tests.fuzz.solvers import solving_here
@@ -67,6 +69,14 @@ def test_engines_agree_on_fair_lossy_links() -> None:
 def test_engines_agree_on_computed_bounds_of_ranges() -> None:
     campaign = compare(seed=1, specs=8, kind="ranges")
     assert campaign.checked["induction_agrees"] and not campaign.refused and not campaign.unsupported.total()
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+def test_engines_agree_on_the_order_of_queues() -> None:
+    campaign = Campaign(0, ["compiled_code_agrees", "export_agrees"])
+    assert [campaign.compare(number, "queues") for number in (0, 2, 4)] == [None] * 3
+    assert all(campaign.accounts.decided[each][Pair({Feature.QUEUE_ORDER})] for each in (Engine.NATIVE, Engine.EXPORT))
 
 
 @pytest.mark.slow
