@@ -31,7 +31,7 @@ from quorate.infer.clauses.wiring import Wiring
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import State, reads
+from quorate.interpret.interpreter import Interpreter, State, reads
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import reached
@@ -249,7 +249,15 @@ class ClauseSource:
     def derived(self) -> list[Conjecture]:
         """The clauses from the steps and those about integers, the cheapest first. Most of them survive."""
         terms = Terms(self.spec)
-        return derived_clauses(terms, self._admits, self._fitted(terms))
+        return derived_clauses(terms, self._admits, self._fitted(terms), self._at_start)
+
+    def _at_start(self, formula: ir.Expr) -> bool:
+        return all(self.holds(Conjecture("", formula, 0), self.observe(*start)) for start in self._starts)
+
+    @cached_property
+    def _starts(self) -> list[tuple[Instance, State]]:
+        instance = self._samples[0].instance
+        return [(instance, state) for state in Interpreter(instance).some_initial(1, random.Random(0))]
 
     def _fitted(self, terms: Terms) -> Iterator[Fact]:
         if stores_integers(self.spec) and self._search.blocks:

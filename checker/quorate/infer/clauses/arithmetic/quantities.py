@@ -52,7 +52,7 @@ class Quantities:
             term, *guards = (terms.replaced(terms.of(x), keys) for x in (each.expr, *each.guards))
             members = [x for x in term.variables if x.type in sets]
             guards[:0] = (terms.compare(x, "in", terms.of(terms.make.read(sets[x.type]))) for x in members)
-            if each.head and term.operation is not ir.SentMatch:
+            if each.head and term.operation is not ir.SentMatch and not _is_flying(term):
                 yield Guarded(term, tuple(guards))
             if term.type == ty.Option(ty.Int()):
                 yield Guarded(terms.content(term), (*guards, terms.present(term)))
@@ -68,14 +68,18 @@ class Quantities:
             yield terms.present(term)
             type_ = type_.item
         if isinstance(type_, ty.Enum):
-            names = next(each.values for each in terms.spec.enums if each.name == type_.name)
-            values = [terms.constant(type_, i) for i in range(len(names))]
+            values = self._tags(type_)
         elif isinstance(type_, ty.Sort) and type_.name not in terms.spec.fixed_sizes:
             values = [self._key(type_, [term])]
         yield from (terms.compare(term, "==", x if x.type == term.type else terms.lifted(x)) for x in values)
 
+    def _tags(self, type_: ty.Type) -> list[Term]:
+        """The values of `Bool` or an enum."""
+        cases = [i for each in self._terms.spec.enums if ty.Enum(each.name) == type_ for i in range(len(each.values))]
+        return [self._terms.constant(type_, i) for i in ([True, False] if type_ == ty.Bool() else cases)]
+
     def in_transit(self) -> Iterator[Guarded]:
-        """The copies of each kind of messages, and the sums of their numbers, for up to two given fields."""
+        """The copies of each kind of messages, and the sums of their numbers, by up to two keys and a tag."""
         terms = self._terms
         for kind, variable in self._operators.in_transit.items():
             m = terms.universal(kind)
@@ -85,20 +89,29 @@ class Quantities:
                 given: dict[Term, Term] = {}
                 for field in chosen:
                     given[field] = self._key(field.type, [*given.values()])
-                pattern = matching(terms.spec, kind.name, (given[x].expr if x in given else None for x in fields))
-                yield Guarded(terms.of(counted(pattern)))
+                for case in (given, *({**given, x: tag} for x in fields for tag in self._tags(x.type))):
+                    pattern = matching(terms.spec, kind.name, (case[x].expr if x in case else None for x in fields))
+                    yield Guarded(terms.of(counted(pattern)))
                 tests = (member, *(terms.compare(x, "==", given[x]) for x in fields if x in given))
                 yield from (Guarded(self._total(m, tests, x)) for x in fields if x.type == ty.Int())
 
     def totals(self) -> Iterator[Guarded]:
-        """The sizes and sums that change in a step that adds, subtracts or appends. No message is free in them."""
+        """The sizes and sums that change in a step that counts, as bags and queues do. No message is free in them."""
         terms, written = self._terms, set[str]()
         for path in (path for action in terms.spec.actions for path in cp.paths(terms.spec, action)):
             values = tuple(x.value for x in (*path.items, *path.updates) if isinstance(x, cp.Define | cp.Update))
             if any(map(_counts, reached(terms.spec, values))):
                 written |= path.writes
         found = (x for x in self._totals() if not any(isinstance(key.type, ty.Message) for key in x.variables))
-        return (Guarded(x) for x in dict.fromkeys(found) if written & terms.analysis.reads(x.expr))
+        changed = (self._with_first_keys(x) for x in found if written & terms.analysis.reads(x.expr))
+        return map(Guarded, dict.fromkeys(changed))
+
+    def _with_first_keys(self, total: Term) -> Term:
+        """The total with the usual variables for the keys that it leaves free."""
+        keys: dict[Term, Term] = {}
+        for x in total.variables:
+            keys[x] = self._key(self._terms.binders[x].type, [*keys.values()])
+        return self._terms.replaced(total, keys)
 
     def _totals(self) -> Iterator[Term]:
         terms, flying = self._terms, self._operators.in_transit
@@ -108,6 +121,7 @@ class Quantities:
         filters = [
             (*guards, terms.negated(test) if terms.replaced(test, self._start) is terms.true else test)
             for test, guards in self.tests
+            if not any(map(_is_flying, guards))
         ]
         for number, guards in self.numbers:
             yield from (self._total(x, guards, number) for x in number.variables if x.type not in flying)
@@ -135,5 +149,11 @@ class Quantities:
         return terms.of(ir.Fold("sum", (binder, so_far), zero, where, body, type=ty.Int(), span=make.span))
 
 
+def _is_flying(test: Term) -> bool:
+    """Whether it tests for a message in transit. Its copies say more."""
+    return test.operation == "in" and test.parts[1].operation is ir.BagItems
+
+
 def _counts(part: object) -> bool:
-    return isinstance(part, ir.Append | ir.Concat) or (isinstance(part, ir.Binary) and part.operator in ("+", "-"))
+    adding = ir.Append | ir.Concat | ir.BagWith | ir.BagWithAll | ir.BagWithout | ir.Enqueue | ir.Dequeue
+    return isinstance(part, adding) or (isinstance(part, ir.Binary) and part.operator in ("+", "-"))

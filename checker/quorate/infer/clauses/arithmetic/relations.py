@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import cache, reduce
+from functools import cache, cached_property, reduce
 from itertools import combinations, combinations_with_replacement, islice, product
 from operator import and_, mul
 from typing import TypeAlias
@@ -22,6 +22,8 @@ _MOST_HALVES, _MOST_EQUATIONS = 30_000, 100
 _MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
 """The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
 _MOST_BALANCES = 3_000
+_BY_LAW = 3
+"""The prover relates so many sizes without a lemma."""
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
@@ -79,10 +81,19 @@ class Relations:
                 yield each
 
     def facts(self) -> Iterator[Fact]:
-        forms = (form for form in self._conserved() if any(x.operation is not ir.Size for _, x in form))
-        for form in islice(forms, _MOST_EQUATIONS):
+        for form in self._equations:
             yield from self._fact((), form, "==", self._peaks(form))
         yield from self._bounds()
+
+    @cached_property
+    def _equations(self) -> list[_Sum]:
+        return list(islice(filter(self._needs_lemma, self._conserved()), _MOST_EQUATIONS))
+
+    def _needs_lemma(self, form: _Sum) -> bool:
+        """Whether an equation is more than a split of one set or bag into its parts."""
+        if all(x in self._flying for _, x in form):
+            return False
+        return len(form) > _BY_LAW or any(x.operation is not ir.Size for _, x in form)
 
     def _conserved(self) -> Iterator[_Sum]:
         """The minimal sums of up to five quantities that are constant in each world. Their halves meet in a table."""
@@ -122,21 +133,23 @@ class Relations:
         """Premises, each with its guards, and a sum with at most one total. More premises get simpler sums."""
         literals = [(*guards, x) for test, guards in self._tests for x in (test, self._terms.negated(test))]
         wanted = (f for f in _sums(self._guards, 1, 2, 3) if all(x in self._numbers for _, x in f[:-1] or f))
-        forms = list(islice((f for f in wanted if len({*f}) == len(f)), _MOST_FORMS))
-        pairs = [f for f in forms if len(f) <= 2]
+        forms = list(islice((f for f in wanted if len({*f}) == len(f) and f[-1][1] not in self._flying), _MOST_FORMS))
+        balances = list(islice(self._balances(), _MOST_BALANCES))
+        pairs = [f for f in (*forms, *balances, *map(_opposite, balances)) if len(f) <= 2 and f[0][1] in self._numbers]
         differences = [f for f in pairs if sum(sign for sign, _ in f) == 0 and f[-1][1] in self._numbers]
-        yield from (((), form) for form in islice(self._balances(), _MOST_BALANCES))
-        for count, allowed in enumerate((forms, pairs, differences)):
+        for count, allowed in enumerate(([*forms, *balances], pairs, differences)):
             yield from product(combinations(literals, count), allowed)
 
     def _balances(self) -> Iterator[_Sum]:
         """Messages in transit plus stored quantities. Such a sum would be constant if no message were lost."""
         stored = [x for x, guards in self._guards.items() if not guards and x not in self._flying]
-        for others, count in ((0, 1), (0, 2), (1, 1), (1, 2), (2, 1), (2, 2), (3, 1)):
+        conserved = {x for form in self._equations for _, x in form}
+        for others, count in ((1, 1), (1, 2), (2, 1), (2, 2), (3, 1)):
             for flying in combinations(self._flying, count):
                 keys = {*flying[0].variables}
-                if keys == {*flying[-1].variables}:
-                    rests = _sums((x for x in stored if keys.issuperset(x.variables)), others)
+                if keys == {*flying[-1].variables} and not conserved.issuperset(flying):
+                    rests = _sums((x for x in stored if keys == {*x.variables}), others)
+                    rests = (rest for rest in rests if sum(x not in self._numbers for _, x in rest) <= 1)
                     yield from ((*rest, *((1, x) for x in flying)) for rest in rests if len({*rest}) == others)
 
     def _sum_levels(self, form: _Sum) -> list[tuple[int, int]]:

@@ -29,14 +29,21 @@ _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
 _EQUATION_FACTOR = 0.2
 """An equation for a counter is cheap, because it implies many shorter bounds that are not inductive."""
+_LOSS_FACTOR = 2
+"""One that lost messages have turned into a bound costs more."""
 _LATE_FACTOR = 2
 """One between sizes and sums alone waits for a search, which may find a simpler fact about each element."""
 _MOST_PATHS, _MOST_TESTS = 500, 40_000
 """The limits on control paths and on tests of facts, for very large specs. Zab needs less than half of each."""
 
+_Test = Callable[[ir.Expr], bool]
 
-def derived_clauses(terms: Terms, admits: Callable[[ir.Expr], bool], fitted: Iterable[Fact]) -> list[Conjecture]:
-    """The derived clauses and the `fitted` facts that pass a test, the cheapest first."""
+
+def derived_clauses(terms: Terms, admits: _Test, fitted: Iterable[Fact], at_start: _Test) -> list[Conjecture]:
+    """The derived clauses and the `fitted` facts that pass a test, the cheapest first.
+
+    `at_start` tests a formula in an initial state.
+    """
     of_steps = own = _Derivation(terms, admits, {})
     if kinds := stores(spec := terms.spec):  # what is true when a message is sent may stay true while it is in transit
         remembered = {v.message for v in spec.variables if v.kind == "sent"}
@@ -44,7 +51,7 @@ def derived_clauses(terms: Terms, admits: Callable[[ir.Expr], bool], fitted: Ite
         sets = {v.name: v.message for v in simple.variables if v.kind == "flying" or v.message not in remembered}
         sets = {name: kind for name, kind in sets.items() if kind in kinds}
         of_steps = _Derivation(Terms(simple), admits, {x: flying(spec, kinds[k], k) for x, k in sets.items() if k})
-    return sorted((*of_steps.clauses(), *own.tested(fitted)), key=lambda clause: clause.cost)
+    return sorted((*of_steps.clauses(), *own.tested(fitted, at_start)), key=lambda clause: clause.cost)
 
 
 def _has_only_totals(term: Term) -> bool:
@@ -56,7 +63,7 @@ def _has_only_totals(term: Term) -> bool:
 class _Derivation:
     """Its formulas have the `replaced` values in place of these variables."""
 
-    def __init__(self, terms: Terms, admits: Callable[[ir.Expr], bool], replaced: Mapping[str, ir.Expr]) -> None:
+    def __init__(self, terms: Terms, admits: _Test, replaced: Mapping[str, ir.Expr]) -> None:
         self._spec, self._admits, self._terms = terms.spec, admits, terms
         variables = (v for v in terms.spec.variables if v.name in replaced)
         self._replaced = {terms.of(terms.make.read(v)): terms.of(replaced[v.name]) for v in variables}
@@ -75,11 +82,17 @@ class _Derivation:
             if len(self._truths) > _MOST_TESTS:
                 return
 
-    def tested(self, facts: Iterable[Fact]) -> Iterator[Conjecture]:
+    def tested(self, facts: Iterable[Fact], at_start: _Test) -> Iterator[Conjecture]:
         for number, fact in enumerate(filter(self._holds, facts)):
             cost = _SIZE_COST * sum(term.size for term in fact.terms)
-            is_late = _has_only_totals(fact.claim)
-            cost *= _LATE_FACTOR if is_late else _EQUATION_FACTOR if fact.claim.operation == "==" else 1
+            is_late, is_exact = _has_only_totals(fact.claim), fact.claim.operation == "=="
+            if not is_exact and any(x.operation is ir.QueueLength for x in fact.claim.subterms()):
+                left, right = fact.claim.parts  # a sum that only losses change is at its bound initially
+                is_exact = not fact.premises and at_start(
+                    self._formula(Fact((), self._terms.compare(left, "==", right)))
+                )
+                is_late, cost = not is_exact, _LOSS_FACTOR * cost if is_exact else cost
+            cost *= _LATE_FACTOR if is_late else _EQUATION_FACTOR if is_exact else 1
             yield Conjecture(f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=not is_late)
 
     def _sites(self, anchors: Anchors) -> dict[Anchor, list[Site]]:

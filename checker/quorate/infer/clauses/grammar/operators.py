@@ -30,6 +30,7 @@ MOST_GIVEN = 4
 """A pattern for messages gives at most this number of fields, or all."""
 
 _UNWRITTEN = ("limit", "observer")
+_WORDS = {"copies": ir.QueueLength, "ahead": ir.Ahead, "positions": ir.Positions}  # a spec can declare these names
 
 
 class Operators:
@@ -55,6 +56,8 @@ class Operators:
         roles = {"", *(role.name for role in self.spec.roles)}
         self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
         self._names |= {each.name for each in (*self._stored, *tables.stores.values(), *self.spec.constants)}
+        own = self._names | {case for enum in self.spec.enums for case in enum.values}
+        self._hidden = tuple(operation for word, operation in _WORDS.items() if word in own)
         keys = {domain for keys in tables.keys for domain in keys}
         self.variables: list[ty.Type] = [
             each
@@ -102,7 +105,10 @@ class Operators:
 
     def can_quote(self, expr: ir.Expr) -> bool:
         """Whether the text of a lemma can name all variables, constants and definitions in the expression."""
-        return all(part.name in self._names for part in subterms(expr) if isinstance(part, ir.Read | ir.Call))
+        parts = [*subterms(expr)]
+        if any(isinstance(part, self._hidden) for part in parts):
+            return False
+        return all(part.name in self._names for part in parts if isinstance(part, ir.Read | ir.Call))
 
     def _is_long(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""

@@ -21,6 +21,7 @@ COMPOUND = 3
 NUMBER = 5
 """The cost of a sum or a size as a term."""
 
+_GENERATED = (ir.Heads, ir.Enqueue, ir.Dequeue, ir.Empty, ir.BagWith, ir.BagWithAll, ir.BagWithout)
 _ORDERINGS = ("<", "<=", ">", ">=")
 
 
@@ -69,7 +70,7 @@ class Quotations:
         parameters = tuple(make.binder(self._declared[uid].type) for uid in uids if uid in self._declared)
         if len(parameters) < len(uids) or any(each.type not in self._operators.variables for each in parameters):
             return
-        if not self._operators.can_quote(expr):
+        if not self._operators.can_quote(expr) or any(isinstance(part, _GENERATED) for part in parts):
             return
         names = {uid: make.local(binder) for uid, binder in zip(uids, parameters, strict=True)}
         guards = [guard for part in reversed(parts) if free(part) <= uids.keys() for guard in make.guards(part)]

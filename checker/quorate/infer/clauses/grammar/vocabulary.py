@@ -83,9 +83,10 @@ class ClauseGrammar:
         usable = [each for each in operators if self._is_usable(each)]
         atoms = Atoms(self.operators, usable, self._make, usage)
         quorums = Quorums(self._make, self.operators.variables)
-        possible = (each for each in quorums.atoms() if self.operators.can_quote(each.expr))
-        given = (*quoted.atoms(), *possible, *self.operators.of_copies())
-        found = self._families(atoms.in_order(filter(self._is_usable, given), quorums))
+        possible = (
+            each for each in (*quorums.atoms(), *self.operators.of_copies()) if self.operators.can_quote(each.expr)
+        )
+        found = self._families(atoms.in_order(filter(self._is_usable, (*quoted.atoms(), *possible)), quorums))
         offered, used = (_definitions(each) for each in (operators, usable))
         self.left_out = [name for name in offered if name not in used]
         self.families = list(itertools.islice(found, MOST_FAMILIES))
