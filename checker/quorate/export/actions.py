@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Literal, TypeAlias, assert_never
 
-from quorate.bounds import EQUAL_LIES, Limit
+from quorate.bounds import Limit
 from quorate.export.expressions import LimitValue, TlaExpressions, TlaScope
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, equation, indented, is_true, tuple_of
 from quorate.export.unsupported import unsupported
@@ -16,6 +16,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
+from quorate.language.elaborate.instances import LIMITS
 from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, statements
 from quorate.support.frozen import frozen
@@ -334,9 +335,9 @@ def _is_disabled(path: Path) -> bool:
 
 def _limit(bound: Bound) -> ir.Expr:
     """The condition of a limit, with the name of the limit instead of its value in one instance."""
-    if bound.bound == EQUAL_LIES:  # no instance has a value for it
-        return bound.condition
     assert isinstance(bound.bound, Limit)
+    if bound.bound.name not in LIMITS:  # the others have no value of an instance in their conditions
+        return bound.condition
     condition, name = bound.condition, bound.bound.name
     assert isinstance(condition, ir.Binary) and isinstance(condition.right, ir.Const)
     return replace(condition, right=LimitValue(name, type=ty.Int(), span=bound.span))

@@ -31,6 +31,8 @@ def blanks(line: Sequence[Lexeme]) -> list[int]:
 def _between(line: Sequence[Lexeme], i: int) -> int:
     """The blanks between a lexeme and the one before it, if neither is an operator in a range."""
     before, here = line[i - 1].text, line[i].text
+    if {before, here} == {"=", ".."}:  # an unbounded type
+        return 1
     if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in words(", : ? . .."):
         return 0
     if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):

@@ -419,6 +419,10 @@ class _Worlds:
         self.values.pop(constant.name, None)
 
     def _choices(self, constant: ir.ConstantDecl) -> Sequence[Value]:
+        if constant.origin is ir.Origin.BOUND:
+            message = f"the instance `{self.decl.name}` has no bound for `{constant.name}`"
+            hint = f"add `{constant.name} <= 3` to the instance, or give `--set {constant.name}=3`"
+            raise SpecError([Diagnostic("Q0505", message, constant.span, hint)])
         if _has_integers(constant.type):
             name = self.decl.name
             message = f"`{constant.name}` has no value in `{name}`, and its type is infinite"

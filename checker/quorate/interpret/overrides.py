@@ -98,7 +98,9 @@ class _Reader:
             self._read_compound(constant.name, text)
             return
         value = self._value(constant, constant.type, text)
-        if value is None:
+        if constant.origin is ir.Origin.BOUND and not (isinstance(value, ir.Const) and value.value >= 0):
+            self._reject(constant.name, text, "an upper limit, 0 or more")
+        elif value is None:
             self._reject(constant.name, text, self._wanted(constant.type))
         else:
             self.constants[constant.name] = value

@@ -19,9 +19,11 @@ from quorate.language.ir import (
     Message,
     Option,
     Order,
+    Origin,
     Queue,
     Quorum,
     Range,
+    Read,
     Record,
     Seq,
     Set,
@@ -139,6 +141,8 @@ def show(type_: Type) -> str:
             return "Bool"
         case Int():
             return "Int"
+        case Range(_, Read(name, origin=Origin.BOUND)):
+            return name
         case Range(low, high):
             return f"{low.span.text}..{high.span.text}"
         case Sort(name) | Order(name) | Quorum(name) | Enum(name) | Record(name) | Message(name):

@@ -20,6 +20,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.instance import Computed, Instance, World, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.traverse import reached
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
@@ -315,6 +316,7 @@ def _add_listed(names: ElementNames, sort: str, node: str | int, ordered: bool) 
     names.see(sort, number)
 
 
+_NO_BOUND = 10**30  # for unbounded types: beyond the integers of 64 bits, and their sums
 _HINTS = {
     "Q0506": "set it with `--set`, or in `constants` of the trace's header",
     "Q0509": "set the quorums with `--set`, and the constants with `--set` or in the trace's header",
@@ -369,7 +371,9 @@ def instance(
     def constant(name: str) -> Computed:
         return lambda domains: _constant(spec, header, name, ValueReader(spec, found.names, domains))
 
-    decl = ir.InstanceDecl("trace", spec.span, tuple(sizes), (), (), (), ())
+    no_bound = ir.Const(_NO_BOUND, type=ty.Int(), span=spec.span)
+    bounds = tuple((name, no_bound) for name in unbounded_types(spec) if name not in header.constants)
+    decl = ir.InstanceDecl("trace", spec.span, tuple(sizes), (), bounds, (), ())
     try:
         made = instantiate(spec, decl, overrides, {name: constant(name) for name in header.constants})
     except SpecError as error:

@@ -13,6 +13,7 @@ from quorate.explore.liveness.questions import FairRuns
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
+from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes.lies import has_bound
@@ -29,7 +30,7 @@ def bound_names(spec: ir.Spec, decl: ir.InstanceDecl) -> list[str]:
     nodes, stepped = node_types(spec), stepped_orders(spec)
     orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
     limits = [name for name, _ in decl.limits] + [EQUAL_LIES.name] * has_bound(spec)
-    return [*orders, *limits, *(["constraints"] if decl.constraints else [])]
+    return [*orders, *unbounded_types(spec), *limits, *(["constraints"] if decl.constraints else [])]
 
 
 def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
@@ -42,7 +43,7 @@ def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     )
     if decl.constraints or ALLOWED.obstacle(spec, decl):
         return False
-    return all(part in nodes for part in whole if isinstance(part, ty.Order))
+    return all(part in nodes for part in whole if isinstance(part, ty.Order) or unbounded_in(part))
 
 
 def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:

@@ -15,6 +15,8 @@ def has_default(type_: t.Type, orders: Iterable[ir.OrderDecl]) -> bool:
     match type_:
         case t.Bool() | t.Int() | t.Option() | t.Set() | t.Seq():
             return True
+        case t.Range(low, ir.Read(origin=ir.Origin.BOUND) as high):
+            return is_default(low) or _is_negative(low) or (isinstance(low, ir.Binary) and low.right == high)
         case t.Range(low, high):
             return not _is_negative(high) if is_default(low) else _is_negative(low) and isinstance(high, ir.Const)
         case t.Order(name):

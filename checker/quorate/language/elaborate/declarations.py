@@ -16,9 +16,10 @@ from quorate.language.elaborate.context import Broken, EnumValue, Failed, Symbol
 from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.instances import LIMITS
 from quorate.language.elaborate.system.network_lines import enter_networks
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
-from quorate.language.elaborate.type_trees import check_storable, expanded, named_type, type_of
+from quorate.language.elaborate.type_trees import check_storable, expanded, named_type, type_of, unbounded_type
 from quorate.language.elaborate.type_unions import enter_union
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -102,8 +103,20 @@ class Declarations:
     def _enter_alias(self, item: s.TypeItem) -> None:
         self._break(item.name)
         with self.symbols.report.recovering():
-            type_ = type_of(self.expressions, item.members[0])
+            tree = item.members[0]
+            if isinstance(tree, s.UnboundedType):
+                type_ = self._enter_unbounded(item.name, tree)
+            else:
+                type_ = type_of(self.expressions, tree)
             self.symbols.names[item.name.text] = TypeName(type_, item.name.span, alias=True)
+
+    def _enter_unbounded(self, name: s.Word, tree: s.UnboundedType) -> t.Type:
+        if name.text in LIMITS:
+            self.symbols.report.error(
+                "Q0204", f"`{name.text}` is the name of a limit", name.span, "choose another name"
+            )
+        self.constants.append(ir.ConstantDecl(name.text, name.span, t.Int(), origin=ir.Origin.BOUND))
+        return unbounded_type(self.expressions, name, tree)
 
     def reject_built_in(self, name: s.Word) -> None:
         if name.text in BUILTIN_FUNCTIONS:
@@ -206,7 +219,7 @@ class Declarations:
                 self._enter_constant(items[name])
             else:
                 self._enter_alias(self.aliases[name])
-        places = {name: place for place, name in enumerate(items)}
+        places = {name: place for place, name in enumerate((*items, *self.aliases))}
         self.constants.sort(key=lambda c: places[c.name])
 
     def _enter_constant(self, item: s.ConstantItem) -> None:

@@ -8,6 +8,7 @@ from typing import NoReturn, TypeAlias, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.unbounded import unbounded_in
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, TypeName
 from quorate.language.elaborate.formulas import members, unions
 from quorate.language.elaborate.formulas.coercions import brief
@@ -108,9 +109,12 @@ class _Instance:
                         lines.quorums[name.text] = self._of_size(line, self._quorum(name).of)
             case s.QuorumListed():
                 self._enter_listed(line)
+            case s.Limit(span, name, value) if name.text not in LIMITS and self._is_unbounded(name):
+                self._check_once(name)
+                lines.constants[name.text] = ir.Const(value, type=t.Int(), span=span)
             case s.Limit(_, name, value):
                 if name.text not in LIMITS:
-                    hint = "use `crashes`, `timeouts`, `partitions` or `messages`"
+                    hint = "use `crashes`, `timeouts`, `partitions`, `messages` or the name of an unbounded type"
                     if isinstance(self.symbols.names.get(name.text), ir.VariableDecl):
                         hint = f"write `constraint {line.span.text}`"
                     self.symbols.not_among(
@@ -152,6 +156,10 @@ class _Instance:
         hint = "use one of " + ", ".join(f"`{name}`" for name in names)
         self.symbols.not_among(word, Alternatives(names), "Q0210", f"`{word.text}` is not an engine", hint)
 
+    def _is_unbounded(self, name: s.Word) -> bool:
+        symbol = self.symbols.resolve(name)
+        return isinstance(symbol, TypeName) and name.text in unbounded_in(symbol.type)
+
     def _constraint(self, tree: s.ExprTree) -> ir.Expr:
         scope = self.of_step()
         found = self.expressions.boolean(tree, scope)
@@ -192,6 +200,9 @@ class _Instance:
             case ir.ConstantDecl():
                 self._check_once(name)
                 self.lines.constants[name.text] = self._given(value, symbol.type)
+            case TypeName(type_) if name.text in unbounded_in(type_):
+                hint = f"write `{name.text} <= {value.span.text}`"
+                self.report.error("Q0210", f"`{name.text}` is an unbounded type, which needs `<=`", name.span, hint)
             case None if name.text in LIMITS:
                 self.report.error(
                     "Q0210", f"`{name.text}` is a limit, which needs `<=`", name.span, f"write `{name.text} <= 1`"

@@ -12,6 +12,7 @@ from typing import Literal, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.unbounded import misuses
 from quorate.language.elaborate import assertions
 from quorate.language.elaborate.context import (
     Broken,
@@ -52,6 +53,7 @@ from quorate.language.elaborate.type_trees import check_storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
 from quorate.language.passes.peeks import with_sent_for_flying
+from quorate.language.passes.unbounded import with_long_sequences_unequal
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Fix, SpecError
@@ -183,7 +185,8 @@ class _Elaborator:
             report_misplaced_peeks(self.symbols, spec)
             spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec
         assertions.report_disabling(self.symbols, spec)
-        return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
+        self.report.diagnostics += misuses(spec)
+        return None if self.report.diagnostics else with_long_sequences_unequal(spec), tuple(self.report.diagnostics)
 
     def _scope_of_step(self) -> Scope:
         return Scope(old=True, taken=self.taken.formula)

@@ -23,6 +23,18 @@ def type_of(ex: Expressions, tree: s.TypeTree, scope: Scope | None = None) -> t.
     return type_
 
 
+def unbounded_type(ex: Expressions, name: s.Word, tree: s.UnboundedType) -> t.Range:
+    """The range that ends at the bound of this name. Without a least value, it starts at the negated bound."""
+    high = ir.Read(name.text, type=t.Int(), span=name.span, origin=ir.Origin.BOUND)
+    if tree.low is not None:
+        return t.Range(_bound(ex, tree.low, Scope()), high)
+    return t.Range(ir.Binary("-", ir.Const(0, type=t.Int(), span=tree.span), high, type=t.Int(), span=tree.span), high)
+
+
+def _declare(name: str, values: str = "0..") -> str:
+    return f"declare `type {name} = {values}`, and add `{name} <= 3` to each instance"
+
+
 def named_type(symbols: Symbols, word: s.Word) -> t.Type:
     """The type of this name, which may be a kind of messages."""
     if word.text in BUILTIN_TYPES:
@@ -38,7 +50,7 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
             form, _ = _ARITY[word.text]
             symbols.report.error("Q0205", f"`{word.text}` needs type arguments", word.span, f"write `{form}`")
         case None if word.text.lower() in ("nat", "natural", "uint", "unsigned") and word.text not in symbols.broken:
-            hint = "write a range, such as `0..3`; for a constant `N`, write `Int` and add the line `assume N >= 0`"
+            hint = f"{_declare(word.text)}; for a constant `N`, write `Int` and add the line `assume N >= 0`"
             symbols.report.error("Q0205", f"unknown type `{word.text}`", word.span, hint)
         case None:
             types = [name for name, known in symbols.names.items() if isinstance(known, TypeName)]
@@ -60,6 +72,9 @@ def _resolve(ex: Expressions, tree: s.TypeTree, scope: Scope) -> t.Type:
             return t.Option(inner)
         case s.RangeType(_, low, high):
             return t.Range(*ex.report.both(lambda: _bound(ex, low, scope), lambda: _bound(ex, high, scope)))
+        case s.UnboundedType(span):
+            hint = f"write `Count` here, {_declare('Count', span.text)}"
+            ex.report.error("Q0323", f"the unbounded type `{span.text}` needs a name of its own", span, hint)
         case s.GenericType(span, name, arguments):
             return _generic(ex, span, name, arguments, scope)
         case _:
@@ -77,14 +92,16 @@ def _generic(ex: Expressions, span: Span, name: str, trees: tuple[s.TypeTree, ..
         symbols.unknown(s.Word(span, name), "type with parameters", list(_ARITY), "Q0205")
     form, count = _ARITY[name]
     if len(trees) != count:
-        report.error("Q0303", f"`{form}` takes {count} type argument{'s' * (count > 1)}, got {len(trees)}", span)
+        queue = f"for any length, write `Seq[Length, {trees[-1].span.text}]`, {_declare('Length')}"
+        message = f"`{form}` takes {count} type argument{'s' * (count > 1)}, got {len(trees)}"
+        report.error("Q0303", message, span, queue if name == "Seq" else None)
     if name == "Set":
         return t.Set(_resolve(ex, trees[0], scope))
     first, second = report.both(lambda: _resolve(ex, trees[0], scope), lambda: _resolve(ex, trees[1], scope))
     if name == "Map":
         return t.Map(first, second)
     if not _numbers(symbols, first):
-        hint = "use an order declared `from zero`, or a range `0..n`"
+        hint = "use an order declared `from zero`, a range `0..n`, or a `type Length = 0..`"
         message = f"`{t.show(first)}` cannot be the index type of a sequence"
         report.error("Q0311", message, trees[0].span, hint)
     return t.Seq(first, second)
@@ -112,8 +129,11 @@ def check_storable(report: Diagnostics, type_: t.Type, span: Span, what: str) ->
     """Report a type whose values cannot be part of a state: unbounded integers and messages."""
     for part in t.types_in(type_):
         if isinstance(part, t.Int):
-            hint = "write a range, such as `0..N`, instead of `Int`"
-            report.error("Q0309", f"{what} cannot hold unbounded integers", span, hint)
+            hint = (
+                f"write a range, such as `0..N`, instead of `Int`. Or write `Count`, {_declare('Count')}; "
+                "`type Count = ..` also has negative numbers"
+            )
+            report.error("Q0309", f"{what} cannot hold an `Int`", span, hint)
         if isinstance(part, t.Message):
             hint = f"store the fields of `{part.name}` that you need in a record"
             report.error("Q0309", f"{what} cannot hold a message", span, hint)

@@ -112,7 +112,7 @@ class Network:
 
 
 @frozen
-class ConstantDecl(Declared):
+class ConstantDecl(Declared, HasOrigin):
     type: Type
 
 

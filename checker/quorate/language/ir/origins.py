@@ -51,6 +51,9 @@ class Origin(enum.Enum):
     CHOSEN = enum.auto()  # the value of a name that a liveness clause binds
     TOGGLE = enum.auto()  # negated by the steps of a goal
 
+    # constants
+    BOUND = enum.auto()  # where an unbounded type ends in an instance; also each read of it
+
     # formulas
     TAKEN = enum.auto()
 

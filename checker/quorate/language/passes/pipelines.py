@@ -25,6 +25,7 @@ from quorate.language.passes.history import HistoryErrors, without_assertions, w
 from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.round_ends import with_round_ends
+from quorate.language.passes.unbounded import with_bounds
 from quorate.language.passes.views import without_unread_history
 
 Pass: TypeAlias = Callable[[ir.Spec], ir.Spec]
@@ -36,7 +37,7 @@ def for_instance(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = H
         spec,
         partial(select_claims, decl=decl),
         partial(without_unread_history, decl=decl, errors=errors),
-        *_with(decl, with_waiting_lies, with_constraints, with_limits),
+        *_with(decl, with_waiting_lies, with_bounds, with_constraints, with_limits),
     )
 
 
@@ -56,13 +57,13 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
         with_round_ends,
         partial(with_losses, decl=decl),
         with_arrivals,
-        partial(with_constraints, decl=decl),
+        *_with(decl, with_bounds, with_constraints),
     )
 
 
 def as_declared(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The reference for `for_safety`: the spec with the properties and bounds of the instance, and no reduction."""
-    return apply_passes(spec, without_liveness, *_with(decl, select_claims, with_constraints, with_limits))
+    return apply_passes(spec, without_liveness, *_with(decl, select_claims, with_bounds, with_constraints, with_limits))
 
 
 def for_fair_graphs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
@@ -72,7 +73,7 @@ def for_fair_graphs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec with the bounds of the instance, and with all of its properties and variables."""
-    return apply_passes(spec, *_with(decl, with_waiting_lies, with_constraints, with_limits))
+    return apply_passes(spec, *_with(decl, with_waiting_lies, with_bounds, with_constraints, with_limits))
 
 
 def for_traces(spec: ir.Spec) -> ir.Spec:

@@ -95,6 +95,10 @@ class RefinementMapping:
                 types[t.Enum(decl.name)] = self._data(decl)
             case ir.RecordDecl():
                 types[t.Record(decl.name)] = self._data(decl)
+            case ir.ConstantDecl(origin=ir.Origin.BOUND):
+                self._fail(
+                    decl, "is unbounded, which an abstract spec does not support", "use an order or a range there"
+                )
             case ir.ConstantDecl():
                 self.translation.constants[decl.name] = self._constant(decl)
             case ir.VariableDecl():

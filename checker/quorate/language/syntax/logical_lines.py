@@ -226,6 +226,7 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 # depend on the context, see `_continues`.
 _GOES_ON_AFTER = BINARY | words("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
 _GOES_ON_BEFORE = BINARY | words("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
+_REPLACE_TYPE = ["replace", "type"]
 _CLAUSE_HEADS = words("invariant lemma step reachable terminal liveness assume")
 _HEADS = _CLAUSE_HEADS | words("role on action timeout procedure after proof instance if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
@@ -276,6 +277,8 @@ def _continues(now: _Open, row: _Row) -> bool:
     deeper = row.column > now.line.column
     if now.brackets:
         return deeper or following is None or following.kind != "word" or first not in _BEGINNINGS
+    if last == ".." and not deeper and (head in ("type", "constant") or [x.text for x in line[:2]] == _REPLACE_TYPE):
+        return False  # an unbounded type
     if last in _GOES_ON_AFTER and not (len(line) > 1 and line[-2].text == "."):
         return True
     if last == "else" and len(line) > 1:

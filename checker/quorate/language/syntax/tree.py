@@ -58,7 +58,14 @@ class RangeType(Tree):
     high: ExprTree
 
 
-TypeTree: TypeAlias = NamedType | GenericType | OptionType | RangeType
+@frozen
+class UnboundedType(Tree):
+    """`low..`, or `..` for all integers"""
+
+    low: ExprTree | None
+
+
+TypeTree: TypeAlias = NamedType | GenericType | OptionType | RangeType | UnboundedType
 
 # --- expressions ------------------------------------------------------------------------------------
 

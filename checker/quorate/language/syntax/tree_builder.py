@@ -454,6 +454,7 @@ class Builder(Transformer[Any, Any]):
     binding = s.Binding
     named_type = first_word(s.NamedType)
     range = s.RangeType
+    unbounded = s.UnboundedType
     option = s.OptionType
 
     def member_of(self, span: Span, name: s.Word, domain: s.DomainTree) -> s.Binding:

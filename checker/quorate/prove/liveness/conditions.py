@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.unbounded import unbounded_types
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.models import unknown_counts
@@ -21,6 +22,8 @@ def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]
 
 def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
     claim = known.get(property_.name)
+    for name in unbounded_types(plan.spec):  # an infinite run can exceed each bound
+        yield f"proofs of liveness do not support the unbounded type `{name}`; use an order, or `quorate check`"
     if property_.recurring:
         yield "proofs do not support `assuming always eventually`; `quorate check` decides it for an instance"
     for step in watched_steps(property_):

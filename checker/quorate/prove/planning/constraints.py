@@ -17,6 +17,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.canonical import canonical_form
+from quorate.language.passes.unbounded import with_any_bounds
 from quorate.language.traverse import (
     binders,
     computed_names,
@@ -47,7 +48,8 @@ class Constraints:
     ignored: tuple[str, ...] = ()
 
     def applied(self, spec: ir.Spec) -> ir.Spec:
-        """The spec in which each step requires the assumed parts."""
+        """The spec in which each step requires the assumed parts, and stays within the bounds of unbounded types."""
+        spec = with_any_bounds(spec)
 
         def guarded(action: ir.ActionDecl) -> ir.ActionDecl:
             return replace(action, body=(*(ir.Require(freshened(x), x.span) for x in self.assumed), *action.body))

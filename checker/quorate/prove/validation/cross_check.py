@@ -21,6 +21,7 @@ from quorate.interpret.instance import Instance, default_instance, instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.passes.unbounded import with_any_bounds
 from quorate.language.traverse import everything
 from quorate.source import SpecError
 from quorate.support.host import IN_BROWSER, thread_time
@@ -40,7 +41,7 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     The instances are those of the spec, the smallest first, and one with a few elements of each sort. `complete`: all
     obligations are proved, so no operation may be undefined either. Raises FalseProof.
     """
-    instances, end, checked = _instances(spec), thread_time() + seconds, False
+    instances, end, checked = _instances(with_any_bounds(spec)), thread_time() + seconds, False
     for done, instance in enumerate(instances):
         begin, waiting = thread_time(), len(instances) - done
         left = end - begin

@@ -10,6 +10,7 @@ from typing import NoReturn, TypeAlias
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
+from quorate.language.analyses.unbounded import unbounded_in
 from quorate.language.elaborate.context import Intended, NeedsType, Scope
 from quorate.language.elaborate.formulas import maps, members, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
@@ -199,7 +200,7 @@ class Use:
 
 def _size(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     if (type_ := operators.named_type_of(ex, use.arguments[0], scope)) is not None:
-        if isinstance(type_, t.Range):
+        if isinstance(type_, t.Range) and not unbounded_in(type_):
             return _size_of_range(type_, use.span)
         if not isinstance(type_, t.Sort | t.Order | t.Enum):
             message = f"`size` does not accept the type `{t.show(type_)}`"

@@ -1,0 +1,152 @@
+"""Unbounded types, such as `type Count = 0..`, and the uses of them that are allowed.
+
+In the typed form, such a type is a range that ends at a hidden constant with the name of the type: its *bound*. A step
+that needs a greater bound is cut (`passes.unbounded`). Nothing else may depend on the bound. Then each run of an
+instance is real, and each real finite run is one of all instances whose bounds are large enough.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.liveness import formulas
+from quorate.language.traverse import (
+    Body,
+    binders,
+    children,
+    computed_names,
+    everything,
+    expressions,
+    free,
+    reached,
+    subterms,
+)
+from quorate.source import Diagnostic, Span
+
+
+def unbounded_types(spec: ir.Spec) -> list[str]:
+    return [constant.name for constant in spec.constants if constant.origin is ir.Origin.BOUND]
+
+
+def bounds_in(expr: ir.Expr) -> list[str]:
+    """The unbounded types whose bounds an expression reads."""
+    return [x.name for x in subterms(expr) if isinstance(x, ir.Read) and x.origin is ir.Origin.BOUND]
+
+
+def unbounded_in(type_: t.Type, spec: ir.Spec | None = None) -> list[str]:
+    """The unbounded types that a type is made of."""
+    return [name for part in t.types_in(type_, spec) if isinstance(part, t.Range) for name in bounds_in(part.high)]
+
+
+def can_disable(spec: ir.Spec, body: Body) -> bool:
+    return any(isinstance(part, ir.Require | ir.Pick) for part in reached(spec, body))
+
+
+def misuses(spec: ir.Spec) -> tuple[Diagnostic, ...]:
+    """The errors for all that would depend on the bound of an unbounded type."""
+    if not unbounded_types(spec):
+        return ()
+    uses = _Uses(spec)
+    return (*uses.of_keys(),) or (*uses.of_spec(),)
+
+
+class _Uses:
+    def __init__(self, spec: ir.Spec) -> None:
+        self.spec = spec
+        self.definitions = {definition.name: definition.body for definition in spec.definitions}
+        self.procedures = {procedure.name: procedure.body for procedure in spec.procedures}
+        self.seen: set[tuple[str, int]] = set()
+
+    def refuse(self, names: list[str], what: str, span: Span, hint: str) -> Iterator[Diagnostic]:
+        yield from (Diagnostic("Q0323", f"`{name}` is unbounded, so {what}", span, hint) for name in names[:1])
+
+    def whole(self, binder: ir.Binder) -> list[str]:
+        return unbounded_in(binder.type, self.spec) if binder.domain is None else []
+
+    def of_keys(self) -> Iterator[Diagnostic]:
+        span = self.spec.span
+        for part in everything(self.spec):
+            span = part.span if isinstance(part, ir.Declared) else span
+            if isinstance(part, t.Map) and (names := unbounded_in(part.key, self.spec)):
+                hint = f"use a sequence `Seq[{names[0]}, {t.show(part.value)}]`, a set of records, or an order as keys"
+                yield from self.refuse(names, "it cannot be in the keys of a map", span, hint)
+                return
+
+    def of_spec(self) -> Iterator[Diagnostic]:
+        spec = self.spec
+        for p in spec.properties:
+            for clause in p.clauses:
+                yield from self.of_value(
+                    clause, {"invariant": 1, "lemma": 1, "step": 1, "reachable": -1}.get(p.kind, 0)
+                )
+        for action in spec.actions:
+            yield from self.of_action(action)
+        assumed = [b for p in spec.liveness for each in p.recurring for b in each.binders]
+        for binder in assumed:
+            yield from self.refuse(self.whole(binder), "an assumption cannot range over it", binder.span, _A_RANGE)
+        named = (*assumed, *(b for p in spec.liveness for clause in p.clauses for b in clause.binders))
+        others = [*spec.initially, *(v.initial for v in spec.variables), *(b.domain for b in named)]
+        others += [*formulas(replace(spec, rankings=())), *(x for decl in spec.instances for x in decl.formulas)]
+        for value in filter(None, others):
+            yield from self.of_value(value, 0)
+
+    def of_action(self, action: ir.ActionDecl) -> Iterator[Diagnostic]:
+        for domain in filter(None, (parameter.domain for parameter in action.parameters)):
+            yield from self.of_value(domain, 0)
+            for other in (each for each in action.parameters if each.uid in free(domain)):
+                what = f"the values of a parameter cannot depend on `{other.name}`"
+                yield from self.refuse(self.whole(other), what, domain.span, "choose this value with `pick`")
+        picked = (part.binder for part in reached(self.spec, action.body) if isinstance(part, ir.Pick))
+        for binder in (*action.parameters, *picked) if action.fairness and self.spec.liveness else ():
+            yield from self.refuse(
+                self.whole(binder), "a fair step cannot choose from all of it", binder.span, _A_RANGE
+            )
+        yield from self.of_body(action, action.body + action.ghost_updates, ())
+
+    def of_body(self, action: ir.ActionDecl, body: Body, later: Body) -> Iterator[Diagnostic]:
+        """The errors in a block. `later` has the statements that run after it."""
+        for i, statement in enumerate(body):
+            for value in expressions(statement):
+                yield from self.of_value(value, 0)
+            match statement:
+                case ir.Pick(binder) if action.prevents_deadlock and can_disable(self.spec, later):
+                    what = "no `require` or `pick` can follow the block of this `pick`"
+                    yield from self.refuse(self.whole(binder), what, binder.span, "move them before the block")
+                case ir.Choice(branches, otherwise):
+                    for block in (*(block for _, block in branches), otherwise):
+                        yield from self.of_body(action, block, body[i + 1 :] + later)
+                case ir.Invoke(name):
+                    yield from self.of_body(action, self.procedures[name], body[i + 1 :] + later)
+
+    def of_value(self, x: ir.Expr, sign: int) -> Iterator[Diagnostic]:
+        """The errors in an expression. With the `sign` 1, a search reports it only if it is false; with -1, if true.
+
+        A quantifier is allowed if one value shows this result, because each greater bound has that value too.
+        """
+        signs = [0] * len(children(x))
+        chosen = [binder for binder in binders(x) if binder not in computed_names(x)]
+        match x:
+            case ir.Read():
+                yield from self.refuse(bounds_in(x), "a formula cannot use its end", x.span, _A_RANGE)
+            case ir.Call(name) if (name, sign) not in self.seen:
+                self.seen.add((name, sign))
+                yield from self.of_value(self.definitions[name], sign)
+            case ir.And() | ir.Or() | ir.Old():
+                signs = [sign] * len(signs)
+            case ir.Not():
+                signs = [-sign]
+            case ir.Binary("=>"):
+                signs = [-sign, sign]
+            case ir.Quantified(kind):
+                signs[-1] = sign
+                chosen = [] if sign == (1 if kind == "forall" else -1) else chosen
+        for binder in chosen:
+            yield from self.refuse(self.whole(binder), "this formula cannot range over all of it", x.span, _A_RANGE)
+        for child, own in zip(children(x), signs, strict=True):
+            yield from self.of_value(child, own)
+
+
+_A_RANGE = "use a set, or a range such as `0..count` or `1..length(queue)`"

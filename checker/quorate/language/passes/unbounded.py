@@ -1,0 +1,296 @@
+"""The bounds of unbounded types (`analyses.unbounded`), as a test before each statement that can exceed one.
+
+A search counts the steps that these tests cut. A proof has them as guards, and covers each value of the bounds. Each
+test compares a bound with finitely many values that do not depend on it, so a large enough bound passes it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+from typing import Literal, TypeAlias
+
+from quorate.bounds import Limit
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.expressions import Analysis, conjuncts
+from quorate.language.analyses.failures import Ranges
+from quorate.language.analyses.order_bounds import false_past_the_end
+from quorate.language.analyses.preconditions import Preconditions, given
+from quorate.language.analyses.ranges import is_some
+from quorate.language.analyses.unbounded import bounds_in, can_disable, unbounded_in, unbounded_types
+from quorate.language.ir import build
+from quorate.language.traverse import (
+    Body,
+    bottom_up,
+    children,
+    everything,
+    expressions,
+    free,
+    freshened,
+    map_branches,
+    reached,
+    rebuild,
+)
+
+_Conditions: TypeAlias = tuple[ir.Expr, ...]
+
+
+def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec whose steps are cut at the bounds of an instance. `instantiate` reports a missing one."""
+    for name, most in decl.constants:
+        if name in unbounded_types(spec):
+            assert isinstance(most, ir.Const)
+            spec = _Cuts(spec, name, Limit(name, most.value)).applied()
+    return spec
+
+
+def with_any_bounds(spec: ir.Spec) -> ir.Spec:
+    """The spec for a proof: its steps stay within the bounds, which are large enough for the initial values."""
+    for name in unbounded_types(spec):
+        cuts = _Cuts(spec, name, None)
+        large = ir.Property(f"bound of {name}", spec.span, "assume", tuple(dict.fromkeys(cuts.room.at_start())))
+        spec = cuts.applied()
+        spec = replace(spec, properties=(*spec.properties, large)) if large.clauses else spec
+    return spec
+
+
+def with_long_sequences_unequal(spec: ir.Spec) -> ir.Spec:
+    """The spec in whose properties and definitions `a == b + c` is false, and not undefined, if `b + c` is too long."""
+    for name in unbounded_types(spec):
+        change = partial(bottom_up, change=_Room(spec, name).equation)
+        properties = tuple(replace(p, clauses=tuple(map(change, p.clauses))) for p in spec.properties)
+        definitions = tuple(replace(each, body=change(each.body)) for each in spec.definitions)
+        spec = replace(spec, properties=properties, definitions=definitions)
+    return spec
+
+
+class _Room(Preconditions):
+    """The conditions under which the bound of one type is large enough."""
+
+    def __init__(self, spec: ir.Spec, name: str) -> None:
+        super().__init__(Analysis(spec))
+        self.spec, self.name, self.ranges = spec, name, Ranges(spec)
+
+    def needs(self, operation: ir.Expr) -> _Conditions:
+        number = partial(ir.Const, type=t.Int(), span=operation.span)
+        plus = partial(ir.Binary, "+", type=t.Int(), span=operation.span)
+        match operation, operation.type:
+            case ir.Append(whole), t.Seq(index):
+                return self.inside(plus(_length(whole), number(1)), index)
+            case ir.Concat(left, right), t.Seq(index):
+                return self.inside(plus(_length(left), _length(right)), index)
+            case ir.SeqLiteral(items), t.Seq(index) if items:
+                return self.inside(number(len(items)), index)
+            case ir.BagWith(_, new) | ir.BagWithAll(_, new) | ir.Enqueue(_, new), _:
+                return self.to_store(new, new.type)
+            case _:
+                return ()
+
+    def unhandled(self, expr: ir.Expr) -> _Conditions:
+        return ()  # a sequence that gets too long in a recursion stays undefined
+
+    def equation(self, x: ir.Expr) -> ir.Expr:
+        """An equation with a test first, if only one side can be too long. Other expressions stay as they are."""
+
+        def only_grows(side: ir.Expr) -> bool:
+            parts = children(side)
+            return bool(self.needs(side)) and all(
+                not self.may_fail(part) or (t.erased(part.type) == t.erased(side.type) and only_grows(part))
+                for part in parts
+            )
+
+        if not (isinstance(x, ir.Binary) and x.operator in ("==", "!=") and isinstance(x.left.type, t.Seq)):
+            return x
+        if [only_grows(side) for side in (x.left, x.right) if self.may_fail(side)] != [True]:
+            return x
+        tests = [*map(freshened, self.conditions(x))]
+        whole = build.all_of([*tests, x]) if x.operator == "==" else build.any_of([*map(build.not_, tests), x])
+        return replace(whole, span=x.span)
+
+    def at_start(self) -> Iterator[ir.Expr]:
+        """The conditions on constants: the type has a value, and initial values and literals fit."""
+        for part in everything(replace(self.spec, instances=())):
+            match part:
+                case t.Range(low, high) if self.name in bounds_in(high):
+                    yield build.compare(low, "<=", high)
+                case ir.SeqLiteral():
+                    yield from self.needs(part)
+                case ir.VariableDecl(type=type_, initial=ir.Node() as value) if not self.analysis.reads(value):
+                    yield from map(freshened, (*self.conditions(value), *self.to_store(value, type_)))
+
+    def to_run(self, statement: ir.Statement) -> _Conditions:
+        """The conditions of a statement, without those of the statements in it."""
+        values = [*expressions(statement)]
+        match statement:
+            case ir.Choice() if values:
+                return self.conditions(build.any_of(values))
+            case ir.Assign(name, value):
+                type_ = next(v.type for v in self.spec.variables if v.name == name)
+                return *self.conditions(value), *self.to_store(value, type_)
+            case _:
+                return tuple(condition for value in values for condition in self.conditions(value))
+
+    def to_update(self, updates: Body, later: _Conditions = ()) -> _Conditions:
+        """The conditions of ghost updates, and the `later` ones, in terms of the state before the updates."""
+        for update in reversed(updates):
+            match update:
+                case ir.Assign(name, value):
+                    later = tuple(_assigned(self.analysis.inlined(each), name, value) for each in later)
+                case ir.Let(binder, value):
+                    named = partial(ir.LetIn, binder, value, type=t.Bool(), span=update.span)
+                    later = tuple(named(each) if binder.uid in free(each) else each for each in later)
+                case ir.Choice(branches, otherwise):
+                    changed = {part.variable for part in everything(update) if isinstance(part, ir.Assign)}
+                    own = tuple(each for each in later if self.analysis.reads(each) & changed)
+                    found = self.to_update(otherwise, own)
+                    for test, block in reversed(branches):
+                        found = (*given(test, self.to_update(block, own)), *given(build.not_(test), found))
+                    later = (*found, *(each for each in later if each not in own))
+            later = (*self.to_run(update), *later)
+        return later
+
+    def to_store(self, value: ir.Expr, type_: t.Type) -> _Conditions:
+        """The conditions for the numbers of a value that do not come from a place of the same type."""
+        if self.name not in unbounded_in(type_, self.spec):
+            return ()
+        match value, type_:
+            case ir.WithAt(whole, _, new) | ir.Append(whole, new), t.Map(_, item) | t.Seq(_, item):
+                return *self.to_store(whole, type_), *self.to_store(new, item)
+            case ir.Prefix(whole) | ir.Suffix(whole), _:
+                if self.ranges.fits(whole, type_):
+                    return ()
+            case ir.Binary("union", left, right), _:
+                return *self.to_store(left, type_), *self.to_store(right, type_)
+            case ir.SetLiteral(items), t.Set(item):
+                return tuple(condition for each in items for condition in self.to_store(each, item))
+        if self.ranges.fits(value, type_):
+            return ()
+        return *self.inside(value, type_), *self._of_parts(value, type_, self.to_store)
+
+    def away_from_bound(self, value: ir.Expr, type_: t.Type) -> _Conditions:
+        """The conditions that no number or length in a value has reached the bound."""
+        own = self.inside(_length(value), type_.index, "<") if isinstance(type_, t.Seq) else ()
+        return *own, *self.inside(value, type_, "<"), *self._of_parts(value, type_, self.away_from_bound)
+
+    def inside(self, number: ir.Expr, type_: t.Type, operator: Literal["<", "<="] = "<=") -> _Conditions:
+        """The comparisons of a number with those ends of a range that are the bound."""
+        if not isinstance(type_, t.Range):
+            return ()
+        ends = (type_.low, type_.low, number), (type_.high, number, type_.high)
+        return tuple(build.compare(left, operator, right) for end, left, right in ends if self.name in bounds_in(end))
+
+    def _of_parts(self, value: ir.Expr, type_: t.Type, of: Callable[[ir.Expr, t.Type], _Conditions]) -> _Conditions:
+        span = value.span
+        match type_:
+            case t.Option(item):
+                return given(is_some(value), of(ir.Unwrap(value, type=t.erased(item), span=span), item))
+            case t.Record() | t.Message():
+                fields = ((ir.FieldOf(value, f, type=t.erased(x), span=span), x) for f, x in t.fields(self.spec, type_))
+                return tuple(condition for part, x in fields for condition in of(self.analysis.simplified(part), x))
+            case t.Set(item):
+                each = ir.Binder("x", t.erased(item), value, span)
+                return tuple(build.quantified("forall", (each,), c) for c in of(build.use(each), item))
+            case t.Map(key, item) | t.Seq(key, item):
+                each = ir.Binder("x", key, None, span)
+                place = replace(build.use(each), type=t.erased(key))
+                found = of(ir.At(value, place, type=t.erased(item), span=span), item)
+                if isinstance(type_, t.Seq):
+                    is_first = build.compare(ir.Const(0, type=place.type, span=span), "<", place)
+                    found = given(build.all_of([is_first, build.compare(place, "<=", _length(value))]), found)
+                return tuple(build.quantified("forall", (each,), condition) for condition in found)
+            case _:
+                return ()  # `needs` has the messages that enter a bag or a queue
+
+
+def _length(sequence: ir.Expr) -> ir.Expr:
+    assert isinstance(sequence.type, t.Seq)
+    return ir.Length(sequence, type=t.erased(sequence.type.index), span=sequence.span)
+
+
+def _assigned(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
+    if isinstance(expr, ir.Read) and expr.name == variable:
+        return value
+    return expr if isinstance(expr, ir.Old) else rebuild(expr, [_assigned(x, variable, value) for x in children(expr)])
+
+
+class _Cuts:
+    """Adds the tests for one type. Without a `limit`, they are guards."""
+
+    def __init__(self, spec: ir.Spec, name: str, limit: Limit | None) -> None:
+        self.spec, self.limit, self.room = spec, limit, _Room(spec, name)
+
+    def applied(self) -> ir.Spec:
+        procedures = tuple(replace(p, body=self._block(p.body)) for p in self.spec.procedures)
+        initially = (x for formula in self.spec.initially for x in (*self.room.conditions(formula), formula))
+        actions = tuple(map(self._action, self.spec.actions))
+        return replace(self.spec, actions=actions, procedures=procedures, initially=tuple(initially))
+
+    def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        body = self._block(action.body)
+        for parameter in action.parameters if action.prevents_deadlock else ():
+            body = self._after_choice(parameter, body)
+        return replace(action, body=(*body, *self._tests(self.room.to_update(action.ghost_updates))))
+
+    def _tests(self, conditions: Iterable[ir.Expr]) -> Iterator[ir.Statement]:
+        """The tests pass at the end of an order, which the statement after them then meets."""
+        for each in conditions:
+            test = build.negated(false_past_the_end(build.not_(freshened(each)), self.room.analysis))
+            yield ir.Require(test, test.span) if self.limit is None else ir.Within(test, self.limit, test.span)
+
+    def _block(self, body: Body) -> Body:
+        done: Body = ()
+        for statement in reversed(body):
+            match statement:
+                case ir.Pick(binder, where, span):
+                    if where is not None and (self.room.may_fail(where) or self._is_whole(binder)):
+                        done = (*self._block((ir.Require(where, span),)), *done)  # each choice has its own test
+                        statement = replace(statement, where=None)
+                    done = self._after_choice(binder, done)
+                case ir.Choice():
+                    statement = map_branches(statement, self._block)
+            done = (*self._tests(self.room.to_run(statement)), statement, *done)
+        return done
+
+    def _is_whole(self, binder: ir.Binder) -> bool:
+        return binder.domain is None and self.room.name in unbounded_in(binder.type, self.spec)
+
+    def _after_choice(self, binder: ir.Binder, body: Body) -> Body:
+        """The statements after a choice, in which a value at the bound also stands for those beyond it.
+
+        A guard that fails for it, but may hold for them, cuts the step. Otherwise there would be a false deadlock.
+        """
+        if self.limit is None or not self._is_whole(binder):
+            return body
+        is_away = build.all_of(self.room.away_from_bound(build.use(binder), binder.type))
+        dependent: set[int | str] = {binder.uid}
+
+        def depends(root: object) -> bool:
+            names = (x for x in reached(self.spec, root) if isinstance(x, ir.Local | ir.Read))
+            return any((x.uid if isinstance(x, ir.Local) else x.name) in dependent for x in names)
+
+        def stays_false(guard: ir.Expr) -> bool:
+            match guard:
+                case ir.Binary("<" | "<=", ir.Local(uid=uid), other) | ir.Binary(">" | ">=", other, ir.Local(uid=uid)):
+                    is_limit = isinstance(binder.type, t.Range) and not bounds_in(binder.type.low)
+                case ir.Binary("==", ir.Local(uid=uid), other) | ir.Binary("==", other, ir.Local(uid=uid)):
+                    is_limit = isinstance(binder.type, t.Range) and self.room.ranges.fits(other, binder.type)
+                case ir.Binary("in", ir.Local(uid=uid), other):
+                    is_limit = self.room.ranges.fits(other, t.Set(binder.type))
+                case _:
+                    return not depends(guard)
+            return not depends(guard) or (is_limit and uid == binder.uid and not depends(other))
+
+        done: list[ir.Statement] = []
+        for statement in body:
+            if isinstance(statement, ir.Require):
+                parts = [*conjuncts(statement.condition)]
+                open_ = (i for i, part in enumerate(parts) if not stays_false(part))
+                done += self._tests(build.any_of([is_away, *map(build.not_, parts[:i]), parts[i]]) for i in open_)
+            elif depends(statement):
+                done += self._tests([is_away] if can_disable(self.spec, (statement,)) else [])
+                dependent |= {x.variable for x in reached(self.spec, statement) if isinstance(x, ir.Assign)}
+                dependent |= {statement.binder.uid} if isinstance(statement, ir.Let) else set()
+            done.append(statement)
+        return tuple(done)
