@@ -34,6 +34,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State, reads
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.unbounded import can_be_lemma
 from quorate.language.traverse import reached
 from quorate.source import SpecError
 
@@ -200,7 +201,8 @@ class ClauseSource:
     def survives(self, conjecture: Conjecture) -> bool:
         """Whether no sampled state is known to violate the clause. It can be any closed formula."""
         if conjecture not in self._confirmed:
-            self._confirmed[conjecture] = self._is_true_in_sample(conjecture)
+            is_allowed = can_be_lemma(self.spec, conjecture.formula)
+            self._confirmed[conjecture] = is_allowed and self._is_true_in_sample(conjecture)
         return self._confirmed[conjecture]
 
     def _is_true_in_sample(self, conjecture: Conjecture) -> bool:

@@ -26,6 +26,9 @@ from quorate.language.traverse import (
 )
 from quorate.source import Diagnostic, Span
 
+_SIGNS = {"invariant": 1, "lemma": 1, "step": 1, "reachable": -1}
+_A_RANGE = "use a set, or a range such as `0..count` or `1..length(queue)`"
+
 
 def unbounded_types(spec: ir.Spec) -> list[str]:
     return [constant.name for constant in spec.constants if constant.origin is ir.Origin.BOUND]
@@ -51,6 +54,11 @@ def misuses(spec: ir.Spec) -> tuple[Diagnostic, ...]:
         return ()
     uses = _Uses(spec)
     return (*uses.of_keys(),) or (*uses.of_spec(),)
+
+
+def can_be_lemma(spec: ir.Spec, formula: ir.Expr) -> bool:
+    """Whether a lemma with this formula would have none of these errors."""
+    return not unbounded_types(spec) or not any(_Uses(spec).of_value(formula, 1))
 
 
 class _Uses:
@@ -79,9 +87,7 @@ class _Uses:
         spec = self.spec
         for p in spec.properties:
             for clause in p.clauses:
-                yield from self.of_value(
-                    clause, {"invariant": 1, "lemma": 1, "step": 1, "reachable": -1}.get(p.kind, 0)
-                )
+                yield from self.of_value(clause, _SIGNS.get(p.kind, 0))
         for action in spec.actions:
             yield from self.of_action(action)
         assumed = [b for p in spec.liveness for each in p.recurring for b in each.binders]
@@ -134,6 +140,11 @@ class _Uses:
             case ir.Call(name) if (name, sign) not in self.seen:
                 self.seen.add((name, sign))
                 yield from self.of_value(self.definitions[name], sign)
+            case ir.Or(origin=ir.Origin.TAKEN):
+                longer = (part.type for part in reached(self.spec, x) if isinstance(part, ir.Append | ir.Concat))
+                names = [name for type_ in longer if isinstance(type_, t.Seq) for name in unbounded_in(type_.index)]
+                what = "`taken` cannot describe a step that appends to such a sequence"
+                yield from self.refuse(names, what, x.span, "compare the state with `old(…)` instead")
             case ir.And() | ir.Or() | ir.Old():
                 signs = [sign] * len(signs)
             case ir.Not():
@@ -147,6 +158,3 @@ class _Uses:
             yield from self.refuse(self.whole(binder), "this formula cannot range over all of it", x.span, _A_RANGE)
         for child, own in zip(children(x), signs, strict=True):
             yield from self.of_value(child, own)
-
-
-_A_RANGE = "use a set, or a range such as `0..count` or `1..length(queue)`"

@@ -55,7 +55,8 @@ class Operators:
                 self.messages.setdefault(item, v)
         roles = {"", *(role.name for role in self.spec.roles)}
         self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
-        self._names |= {each.name for each in (*self._stored, *tables.stores.values(), *self.spec.constants)}
+        self._given = [each for each in self.spec.constants if each.origin is not ir.Origin.BOUND]
+        self._names |= {each.name for each in (*self._stored, *tables.stores.values(), *self._given)}
         own = self._names | {case for enum in self.spec.enums for case in enum.values}
         self._hidden = tuple(operation for word, operation in _WORDS.items() if word in own)
         keys = {domain for keys in tables.keys for domain in keys}
@@ -72,7 +73,7 @@ class Operators:
         for path in self._definitions():
             yield from self._parts(path)
         declared: list[ir.VariableDecl | ir.ConstantDecl] = [v for v in self._stored if not v.holds_messages]
-        declared += self.spec.constants
+        declared += self._given
         for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
                 yield from self._parts(Operator((), make.read(each), each.type, READ))
