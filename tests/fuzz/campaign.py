@@ -63,6 +63,7 @@ from tests.fuzz.refusals import tables
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
+from tests.fuzz.unbounded_specs import unbounded_text, wide_ranges_agree
 from tests.fuzz.union_specs import unions_text
 from tests.fuzz.value_specs import values_text
 
@@ -212,6 +213,17 @@ TWO_STATES: Mapping[Check, int] = {
     steering.steering_agrees: 5,
     views.hidden_noise_changes_nothing: 5,
 }
+UNBOUNDED: Mapping[Check, int] = {
+    safety.easy_proofs_hold: 1,
+    wide_ranges_agree: 1,
+    validation.formulas_agree: 3,
+    safety.bounded_runs_agree: 3,
+    safety.induction_agrees: 5,
+    export.export_agrees: 5,
+    safety.compiled_code_agrees: 7,
+    reduction.reductions_agree: 11,
+    inference.repairs_hold: 13,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -229,6 +241,7 @@ KINDS = {
     "counting": (counting_text, COUNTING),
     "counters": (counters_text, {counting.counts_hold: 1, validation.formulas_agree: 3}),
     "sums": (sums_text, {counting.counts_hold: 1, validation.formulas_agree: 2}),
+    "unbounded": (unbounded_text, UNBOUNDED),
     "ranges": (ranges_text, {safety.bounded_runs_agree: 1, safety.induction_agrees: 1}),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),

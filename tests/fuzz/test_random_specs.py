@@ -66,6 +66,13 @@ def test_engines_agree_on_fair_lossy_links() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
+def test_unbounded_types_agree_with_wide_ranges() -> None:
+    campaign = compare(seed=1, specs=6, kind="unbounded", first=1)
+    assert campaign.checked["wide_ranges_agree"] and not campaign.refused
+
+
+@pytest.mark.slow
 def test_engines_agree_on_computed_bounds_of_ranges() -> None:
     campaign = compare(seed=1, specs=8, kind="ranges")
     assert campaign.checked["induction_agrees"] and not campaign.refused and not campaign.unsupported.total()

@@ -12,6 +12,7 @@ enum Phase = idle, waiting, critical
 record Vote(ballot: Ballot, value: Value)
 record Empty()
 type Slot = 1..N
+type Tally = 0..
 type Mixed = Slot | Vote | Set[Value]
 message Prepare(ballot: Ballot)
 message Promise(ballot: Ballot, last: Vote?) from Acceptor to Server

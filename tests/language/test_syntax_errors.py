@@ -172,7 +172,6 @@ DECLARATIONS = {
     "state x Int = 0": "1:9 Int Q0101: unexpected `Int`: expected `:` after `x`; the syntax is `state count:",
     "state x: Int": "1:13 Q0101: `x` has no initial value; add `= value`, or `= any`",
     "state x: = 3": "1:10 = Q0101: unexpected `=`: expected a type after `:`",
-    "state x: 0.. = 3": "1:14 = Q0101: unexpected `=`: expected a number after `..`",
     "state x: Set[Int = 3": "1:13 [ Q0109: `[` is never closed",
     "state union: Int = 3": "1:7 union Q0101: `union` is a reserved word and cannot be used as a name",
     "quorum Q off A": "1:10 off Q0101: unexpected `off`: expected `of` after `Q`; the syntax is `quorum Quorum",

@@ -15,6 +15,7 @@ PARTS = {
     "the interpreter": "interpret/**/*.py",
     "finiteness": "prove/liveness/finiteness.py prove/liveness/orders.py prove/liveness/conditions.py",
     "constraints": "prove/planning/constraints.py",
+    "unbounded types": "language/*/unbounded.py",
     "the solver's text": "prove/solver/smtlib*.py prove/solver/queries.py prove/solver/cache.py "
     "prove/solver/process/worker.py prove/solver/instantiation/ground.py prove/logic/normal_forms.py",
     "the plan and the formulas": "prove/logic/*.py prove/counting/*.py prove/planning/obligations.py "

@@ -90,7 +90,7 @@ def _unused_state(spec: ir.Spec) -> Iterator[Diagnostic]:
             )
     constants = _constants(spec)
     for constant in spec.constants:
-        if constant.name not in constants:
+        if constant.name not in constants and constant.origin is not ir.Origin.BOUND:
             hint = "remove it: unless an instance sets it, all its values are explored"
             yield _warning("Q0805", f"`{constant.name}` is never read", constant.span, hint)
 

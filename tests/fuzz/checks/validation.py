@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from quorate.language.load import as_written
 from quorate.prove.prove import planned
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.simulation import validate_network
@@ -17,7 +18,7 @@ def formulas_agree(case: Case) -> Finding | None:
     try:
         plan = planned(case.spec)
         if plan.spec is not case.spec:
-            validate_network(case.spec, plan.spec)
+            validate_network(plan.constraints.applied(as_written(case.spec)), plan.spec)
         validate(plan, work=WORK, text=True)
     except FalseProof as alarm:
         return Finding("", "validation", str(alarm))

@@ -124,7 +124,7 @@ instance wrong
 #   help: did you mean `crashes`?
     nodes <= 1
 #   ^^^^^ Q0210: `nodes` is not a limit of an instance
-#   help: use `crashes`, `timeouts`, `partitions` or `messages`
+#   help: use `crashes`, `timeouts`, `partitions`, `messages` or the name of an unbounded type
 
 instance open
     n = n

@@ -26,20 +26,20 @@ record Tree(left: Tree?, right: Set[Leaf])
 record Leaf(tree: Tree)
 record User(leaf: Leaf)
 record Unbounded(count: Int, message: Ping, all: Set[Set[Int]])
-#                       ^^^ Q0309: the record `Unbounded`, field `count`, cannot hold unbounded integers
-#   help: write a range, such as `0..N`, instead of `Int`
+#                       ^^^ Q0309: the record `Unbounded`, field `count`, cannot hold an `Int`
+#   help: write a range, such as `0..N`, instead of `Int`. Or write `Count`, declare `type Count = 0..`, and add `Count <= 3` to each instance; `type Count = ..` also has negative numbers
 #                                     ^^^^ Q0309: the record `Unbounded`, field `message`, cannot hold a message
 #   help: store the fields of `Ping` that you need in a record
-#                                                ^^^^^^^^^^^^^ Q0309: the record `Unbounded`, field `all`, cannot hold unbounded integers
-#   help: write a range, such as `0..N`, instead of `Int`
+#                                                ^^^^^^^^^^^^^ Q0309: the record `Unbounded`, field `all`, cannot hold an `Int`
+#   help: write a range, such as `0..N`, instead of `Int`. Or write `Count`, declare `type Count = 0..`, and add `Count <= 3` to each instance; `type Count = ..` also has negative numbers
 record Key(nodes: Set[Node])
 record Spelt(node: Nod)
 #                  ^^^ Q0205: unknown type `Nod`
 #   help: did you mean `Node`?
 
 message Ping(count: Int, other: Ping)
-#                   ^^^ Q0309: the message `Ping`, field `count`, cannot hold unbounded integers
-#   help: write a range, such as `0..N`, instead of `Int`
+#                   ^^^ Q0309: the message `Ping`, field `count`, cannot hold an `Int`
+#   help: write a range, such as `0..N`, instead of `Int`. Or write `Count`, declare `type Count = 0..`, and add `Count <= 3` to each instance; `type Count = ..` also has negative numbers
 #                               ^^^^ Q0309: the message `Ping`, field `other`, cannot hold a message
 #   help: store the fields of `Ping` that you need in a record
 message Pong(key: Key) from Phase to Nobody
@@ -58,21 +58,21 @@ constant third: 0..first
 constant fourth: 0..fifth
 constant fifth: 0..9
 constant any_number: Set[Int]
-#                    ^^^^^^^^ Q0309: the constant `any_number` cannot hold unbounded integers
-#   help: write a range, such as `0..N`, instead of `Int`
+#                    ^^^^^^^^ Q0309: the constant `any_number` cannot hold an `Int`
+#   help: write a range, such as `0..N`, instead of `Int`. Or write `Count`, declare `type Count = 0..`, and add `Count <= 3` to each instance; `type Count = ..` also has negative numbers
 
 state a: Map[Set[Int], Bool] = any
 #        ^^^^^^^^^^^^^^^^^^^ Q0311: `Set[Int]` cannot be the key type of a map
 #   help: use a range instead of `Int`, and a record or an enum instead of a message
 state c: Seq[1..3, Node] = []
 #            ^^^^ Q0311: `1..3` cannot be the index type of a sequence
-#   help: use an order declared `from zero`, or a range `0..n`
+#   help: use an order declared `from zero`, a range `0..n`, or a `type Length = 0..`
 state d: Seq[Term, Node] = []
 #            ^^^^ Q0311: `Term` cannot be the index type of a sequence
-#   help: use an order declared `from zero`, or a range `0..n`
+#   help: use an order declared `from zero`, a range `0..n`, or a `type Length = 0..`
 state e: Seq[Node, Node] = []
 #            ^^^^ Q0311: `Node` cannot be the index type of a sequence
-#   help: use an order declared `from zero`, or a range `0..n`
+#   help: use an order declared `from zero`, a range `0..n`, or a `type Length = 0..`
 state f: Node?? = none
 #        ^^^^^^ Q0311: an option cannot contain another option
 #   help: write one `?`

@@ -60,7 +60,7 @@ def _types(spec: ir.Spec) -> list[Entry]:
 
 
 def _state(spec: ir.Spec) -> list[Entry]:
-    found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants]
+    found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants if not d.origin]
     for v in spec.variables:
         if v.of_network or v.kind in ("limit", "queued"):
             continue

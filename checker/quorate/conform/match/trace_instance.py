@@ -316,7 +316,7 @@ def _add_listed(names: ElementNames, sort: str, node: str | int, ordered: bool) 
     names.see(sort, number)
 
 
-_NO_BOUND = 10**30  # for unbounded types: beyond the integers of 64 bits, and their sums
+NO_BOUND = 10**30  # for unbounded types: beyond the integers of 64 bits, and their sums
 _HINTS = {
     "Q0506": "set it with `--set`, or in `constants` of the trace's header",
     "Q0509": "set the quorums with `--set`, and the constants with `--set` or in the trace's header",
@@ -371,7 +371,7 @@ def instance(
     def constant(name: str) -> Computed:
         return lambda domains: _constant(spec, header, name, ValueReader(spec, found.names, domains))
 
-    no_bound = ir.Const(_NO_BOUND, type=ty.Int(), span=spec.span)
+    no_bound = ir.Const(NO_BOUND, type=ty.Int(), span=spec.span)
     bounds = tuple((name, no_bound) for name in unbounded_types(spec) if name not in header.constants)
     decl = ir.InstanceDecl("trace", spec.span, tuple(sizes), (), bounds, (), ())
     try:

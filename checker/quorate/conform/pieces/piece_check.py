@@ -20,6 +20,7 @@ from quorate.conform.match.rejection import cause, rejected_event
 from quorate.conform.match.search import BehaviourSearch, Rejection, Unseen
 from quorate.conform.match.successors import GivenUp, Successors
 from quorate.conform.match.trace_instance import (
+    NO_BOUND,
     Earlier,
     Survey,
     Surveyor,
@@ -323,7 +324,9 @@ class _Task:
             lost=found.lost + run.lost,
             assumed=found.assumed + len(self.steps.assumed),
             unnamed=found.unnamed.union(self._chosen),
-            sizes=tuple(each for each in self.driver.instance.sizes if each[0] not in varying),
+            sizes=tuple(
+                each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
+            ),
             margins={order: min(self.slack[order], _MOST_KEPT_MARGIN) for order in axes},
         )
 

@@ -50,7 +50,8 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
             form, _ = _ARITY[word.text]
             symbols.report.error("Q0205", f"`{word.text}` needs type arguments", word.span, f"write `{form}`")
         case None if word.text.lower() in ("nat", "natural", "uint", "unsigned") and word.text not in symbols.broken:
-            hint = f"{_declare(word.text)}; for a constant `N`, write `Int` and add the line `assume N >= 0`"
+            hint = f"write a range, such as `0..3`, or {_declare(word.text)}; "
+            hint += "for a constant `N`, write `Int` and add the line `assume N >= 0`"
             symbols.report.error("Q0205", f"unknown type `{word.text}`", word.span, hint)
         case None:
             types = [name for name, known in symbols.names.items() if isinstance(known, TypeName)]

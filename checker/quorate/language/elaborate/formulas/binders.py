@@ -187,7 +187,7 @@ def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, 
         case s.RangeType() if not (is_constant(ex, tree.low, scope) and is_constant(ex, tree.high, scope)):
             expr = _interval(ex, tree, scope)
             return item_type(ex, expr), expr
-        case s.RangeType() | s.NamedType() | s.OptionType() | s.GenericType():
+        case s.RangeType() | s.NamedType() | s.OptionType() | s.GenericType() | s.UnboundedType():
             type_ = type_of(ex, tree, scope)
         case s.Name(span, text) if text not in scope.names and (text in BUILTIN_TYPES or _is_type(ex, text)):
             type_ = named_type(ex.symbols, s.Word(span, text))

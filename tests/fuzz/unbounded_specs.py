@@ -1,0 +1,79 @@
+"""Random specs with an unbounded type, and their comparison with a wide range."""
+
+from __future__ import annotations
+
+from random import Random
+
+from tests.edits import replaced
+from tests.fuzz.case import INCOMPLETE, Case, Finding, check_few
+
+NETWORKS = ("lossy, duplicating, reordering", "reordering", "fifo")
+NUMBERS = ("0", "1", "3", "n", "n + 1", "n + 1", "n + 5", "2 * n", "n - 1", "length(queue)", "size(seen) + 1")
+GUARDS = ("true", "true", "n > 0", "n < 2", "n < 4", "queue == []", "n not in seen")
+UPDATES = (
+    ("n := {0}", "n := n + 1", "if n == 1\n            n := {0}"),
+    ("seen := seen union {{{0}}}", "seen := {{x + 1 for x in seen}} union {{0}}", "last := Box({0})"),
+    ("queue := append(queue, {0})", "queue := [{0}] + queue", "queue := if queue == [] then [1, {0}] else tail(queue)"),
+    ("send Note({0}) to Node", "table[Key(n > 0)] := {0}"),
+)
+CLAIMS = (
+    *("Node.n <= 2", "Node.n <= 4", "Node.n >= 0", "length(Node.queue) <= 2", "length(Node.queue) <= Node.n"),
+    *("forall x in Count: x in Node.seen => x <= 2", "Node.last != Box(3)", "Node.queue != append(Node.queue, 0)"),
+)
+CONSTRAINT = (
+    "constraint Node.n <= 2 and length(Node.queue) <= 2 and (forall x in Node.queue: x <= 2)"
+    " and (forall x in Node.seen: x <= 2) and (Node.last == none or Node.last.value <= 2)"
+    " and (forall k in Key: Node.table[k] <= 2) and (forall m in {} Note: m.value <= 2)"
+)
+
+
+def unbounded_text(seed: int, number: int) -> str:
+    random = Random(f"unbounded {seed} {number}")
+
+    def body() -> str:
+        updates = (random.choice(each).format(random.choice(NUMBERS)) for each in random.sample(UPDATES, 2))
+        return "\n        ".join([f"require {random.choice(GUARDS)}", *updates])
+
+    return f"""spec Random
+type Count = {random.choice(("0..", "-1.."))}
+type Length = 0..
+record Box(value: Count)
+record Key(flag: Bool)
+message Note(value: Count) from Node to Node
+network {random.choice(NETWORKS)}
+single role Node
+    durable n: Count = {random.randint(0, 1)}
+    durable seen: Set[Count] = {{}}
+    durable last: Box? = none
+    durable queue: Seq[Length, Count] = []
+    durable table: Map[Key, Count] = {random.choice(("[]", "[k in Key -> 0]"))}
+    action first
+        {body()}
+    action second
+        {body()}
+    on Note(m)
+        n := m.value + {random.randint(0, 1)}
+invariant Claim
+    {random.choice(CLAIMS)}
+instance i
+    messages <= 2
+    Length <= 2
+    Count <= 2
+"""
+
+
+def wide_ranges_agree(case: Case) -> Finding | None:
+    """The bounds cut the same steps as a constraint on wide ranges, and what is proved also holds beyond them."""
+    wide = replaced(case.text.replace("..\n", "..20\n"), ("    Length <= 2\n    Count <= 2\n", ""))
+    free = case.variant(wide)
+    if false := case.proved & {p.name for p in check_few(free.spec, free.decl).violations}:
+        return Finding("unbounded", "invariant holds", f"{false} is proved, but violated with wide ranges")
+    cut = case.variant(f"{wide}    {CONSTRAINT.format('flying' if case.spec.has_transit else 'sent')}\n")
+    ours, theirs = check_few(case.spec, case.decl), check_few(cut.spec, cut.decl)
+    if ours.cut or theirs.cut:
+        return case.skip(INCOMPLETE)
+    if unreal := {p.name for p in ours.violations} - {p.name for p in theirs.violations}:
+        return Finding("unbounded", "violation", f"{unreal} is not violated with wide ranges")
+    if ours.census.states != theirs.census.states:
+        return Finding("unbounded", "states", f"{ours.census.states}, but {theirs.census.states} with a constraint")
+    return None

@@ -1,0 +1,75 @@
+"""Unbounded types: the uses that are refused, the errors that lead to them, and their bound outside of instances."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from quorate.conform.conformance import conform
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.interpret.instance import selected_instances
+from quorate.language import ir
+from quorate.language.load import load_source
+from quorate.source import Source, SpecError
+
+COUNTER = "spec Counter\ntype Count = 0..\nstate n: Count = 0\naction add(x in Count)\n    n := n + x\n"
+
+
+def loaded(more: str = "") -> ir.Spec:
+    return load_source(Source("counter.spec", f"{COUNTER}{more}\n")).spec
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "invariant P\n    exists x in Count: forall y in Count: y <= x",
+        "invariant P\n    forall x in Count: exists y in Count: y > x",
+        "invariant P\n    (forall x in Count: x <= n) => n > 9",
+        "define top = forall x in Count: x <= n\ninvariant P\n    top or not top",
+        "invariant P\n    size({x in Count | x > n}) > 0",
+        "invariant P\n    (sum x in Count: x) >= n",
+        "invariant P\n    (max x in Count by x) >= n",
+        "reachable P\n    forall x in Count: x <= n",
+        "assume forall x in Count: x < 5",
+        "record R(f: Count)\naction a\n    require exists r in R: r.f > n",
+        "action a(x in Count, y in n+1..x)\n    n := y",
+        "action a\n    if n > 0\n        pick x in Count\n        n := x\n    require n > 9",
+        "fair add\nliveness L\n    eventually n > 9",
+        "state q: Seq[Count, Bool] = []\naction a\n    q := append(q, true)\nstep P\n    taken a => q != []",
+        "state m: Map[Count, Bool] = []",
+    ],
+)
+def test_nothing_can_depend_on_the_bound(text: str) -> None:
+    with pytest.raises(SpecError) as raised:
+        loaded(text)
+    assert {each.code for each in raised.value.diagnostics} == {"Q0323"}
+
+
+@pytest.mark.parametrize(
+    ("text", "hint"),
+    [
+        ("state m: 1.. = 1", "type Count = 1.."),
+        ("state m: Int = 0", "type Count = 0.."),
+        ("state m: Nat = 0", "type Nat = 0.."),
+        ("state m: Seq[Bool] = []", "Seq[Length, Bool]"),
+        ("state m: 0..size(Count) = 0", "a sort"),
+        ("instance i\n    Count = 4", "Count <= 4"),
+    ],
+)
+def test_other_spellings_get_a_fix(text: str, hint: str) -> None:
+    with pytest.raises(SpecError) as raised:
+        loaded(text)
+    assert hint in (raised.value.diagnostics[0].hint or "")
+
+
+def test_a_bound_can_be_set_from_outside() -> None:
+    spec = loaded("instance i\n    Count <= 1")
+    (decl,) = selected_instances(spec, [], {"Count": "4"})
+    assert dict(check(spec, decl, Options()).census.bounds) == {"Count <= 4": 4}
+
+
+def test_a_trace_has_no_bound(tmp_path: Path) -> None:
+    trace = tmp_path / "trace.ndjson"
+    trace.write_text('{"action": "add", "args": {"x": 9000000000}, "set": {"n": 9000000000}}\n')
+    assert conform(loaded("instance i\n    Count <= 1"), [str(trace)]).accepted == 1
