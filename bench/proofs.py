@@ -60,14 +60,17 @@ def total(costs: Iterable[Cost]) -> Cost:
     return Cost(*map(sum, zip(*costs, strict=True)))
 
 
-def proof(checkout: Path, spec: Path, cache: str, *options: str) -> Cost:
-    """The cost at which the Quorate of a checkout proves a spec. Raises Failed if it does not."""
+def proof(checkout: Path, spec: Path, cache: str, *options: str, steps: bool = True) -> Cost:
+    """The cost at which the Quorate of a checkout proves a spec. Raises Failed if it does not.
+
+    To count the `steps`, it ignores a cached verdict.
+    """
     command = [*python(checkout, cache), "-m", package(checkout).name, "prove", str(spec), *options]
-    if checkout != ROOT:
+    if checkout != ROOT or not steps:
         return Cost(run(command, checkout).cpu)
     finished = run([*command, "--profile"], checkout)
-    (steps,) = re.findall(r"solver steps: (\d+) of which (\d+)", finished.output.replace(",", ""))
-    return Cost(finished.cpu, *map(int, steps))
+    (counts,) = re.findall(r"solver steps: (\d+) of which (\d+)", finished.output.replace(",", ""))
+    return Cost(finished.cpu, *map(int, counts))
 
 
 def from_empty_cache(checkout: Path, name: str, edits: Iterable[tuple[str, str]] = ()) -> list[Cost]:
@@ -79,8 +82,10 @@ def from_empty_cache(checkout: Path, name: str, edits: Iterable[tuple[str, str]]
             text = spec.read_text(encoding="utf-8")
             if old not in text:
                 raise Failed(f"{spec.name} does not contain `{old}`")
+            if old == new:
+                proof(checkout, spec, cache, steps=False)  # stores the verdict
             spec.write_text(text.replace(old, new), encoding="utf-8")
-            costs.append(proof(checkout, spec, cache))
+            costs.append(proof(checkout, spec, cache, steps=old != new))
         return costs
 
 

@@ -21,6 +21,7 @@ from quorate.report.results import Result, interrupted, of_verdict, unknown
 from quorate.report.text.proof import answer, dot, report
 from quorate.report.text.style import named_sentence, seconds
 from quorate.report.text.trace import View
+from quorate.source import digests
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
 
 
 _PREPARING = 300.0  # additional seconds without progress, after which a proof is considered to hang
+_CACHED = "this result is from the cache: `--no-cache` proves the spec again"
 
 
 def proof_options(
@@ -60,7 +62,7 @@ def proof_results(
     """The result of each file, until an interrupt."""
     for path, loaded in found.loaded:
         try:
-            result = of_verdict(_prove(loaded, request, console, watchers.get(path)), path)
+            result = _prove(path, loaded, request, console, watchers.get(path))
         except Stopped as reason:
             result = unknown(path, request.instance or "proof", "proof", str(reason))
             console.diagnose([exceeded(reason)])
@@ -85,16 +87,30 @@ class ProofRequest:
     memory: int | None
     overrides: dict[str, str]
 
+    @property
+    def reuses_verdict(self) -> bool:
+        """Whether an earlier verdict can answer it: any option that is not listed here asks for other work."""
+        given = {name for name, value in self.solver.items() if value}
+        return self.instance is None and given - {"timeout", "seed", "jobs", "hunt"} == {"cache"}
 
-def _prove(loaded: Loaded, request: ProofRequest, console: Console, watcher: Watcher | None) -> Verdict:
-    """Proves a spec and prints the verdict."""
-    verdict = _new_verdict(loaded, request, console, recall=watcher is None)  # a stored run lacks its `Origin`
+
+def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, watcher: Watcher | None) -> Result:
+    """Proves a spec, unless the cache has its complete proof, and prints the verdict."""
+    cache = VerdictCache.default() if request.reuses_verdict else VerdictCache(None)
+    sources = digests((*loaded.sources, *loaded.spec.source.invariants))
+    key = cache.key("proof", sources, request.solver["timeout"], request.solver["seed"])
+    if (earlier := cache.verdict(key)) is not None:
+        verdict = replace(earlier, notes=(*earlier.notes, _CACHED))
+    else:
+        verdict = _new_verdict(loaded, request, console, recall=watcher is None)  # a stored run lacks its `Origin`
+        if verdict.assurance is Assurance.PROVED:
+            cache.keep_verdict(key, verdict)
     verdict = verdict if watcher is None else watcher.verdict(verdict)
     if request.printed and console.quiet:
         console.out(named_sentence(verdict.spec, answer(verdict), console.style))
     elif request.printed:
         console.out(report(verdict, console.style, View(request.full)))
-    return verdict
+    return replace(of_verdict(verdict, path), cached=earlier is not None)
 
 
 def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, recall: bool) -> Verdict:
