@@ -112,7 +112,7 @@ class Writer:
         lines = [(source, line) for source, piece in zip(sources, pieces, strict=True) for line in piece.lines]
         terms = sorted({x: shown for piece in pieces for x, shown in piece.terms.items()}.items(), key=lambda x: x[1])
         if self.style.marks:
-            lines += [("marks", text.term(text.mark(x))) for x, _ in terms]
+            lines += [("marks", text.mark_of(shown, x.sort)) for x, shown in terms]
         if self.style.thorough:
             lines += [("marks", line) for line in text.stored_quorums()]
         pairs = itertools.combinations([x for x, _ in terms], 2) if splits else ()
@@ -215,6 +215,13 @@ class _Text:
 
     def mark(self, x: Term) -> Term:
         return t.app(Auxiliary("mark", x.sort), (x,), t.BOOL)
+
+    def mark_of(self, text: str, sort: Sort) -> str:
+        """The mark of a term that is written already."""
+        mark = name(symbol := Auxiliary("mark", sort))
+        if mark not in self.symbols:
+            self.declare(symbol, (sort,), t.BOOL)
+        return f"({mark} {text})"
 
     def stored_quorums(self) -> Iterable[str]:
         """Marks for the quorums that functions return. A proof may need one that is not among the closed terms."""
