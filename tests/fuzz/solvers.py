@@ -29,6 +29,7 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
     """The answer that a solver process would give."""
     if not hasattr(child, "finite"):
         child.finite = worker.SatSolver(z3.main_ctx())
+        prover.shared = None  # or it would collect the formulas of all specs
     finite: worker.SatSolver = child.finite
     arguments = {name: value for name, value in request.items() if name != "op"}
     match request["op"]:

@@ -17,6 +17,7 @@ PARTS = {
     "constraints": "prove/planning/constraints.py",
     "unbounded types": "language/*/unbounded.py",
     "the solver's text": "prove/solver/smtlib*.py prove/solver/queries.py prove/solver/cache.py "
+    "prove/solver/process/incremental.py prove/solver/process/z3_answers.py "
     "prove/solver/process/worker.py prove/solver/instantiation/ground.py prove/logic/normal_forms.py",
     "the plan and the formulas": "prove/logic/*.py prove/counting/*.py prove/planning/obligations.py "
     "prove/planning/guidance.py prove/planning/transitions.py prove/liveness/obligations.py prove/liveness/helpful.py "

@@ -19,7 +19,7 @@ from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
 from quorate.support.store import Store
 
-_ENTRY = "proofs-2"  # change the number with the fields of `Hint`
+_ENTRY = "proofs-3"  # change the number with the fields of `Hint`
 _MOST = 20_000  # hints kept; the oldest are removed first
 _SECONDS = 1.0  # of work for the query of a hint
 
@@ -35,6 +35,7 @@ class Hint:
     used: tuple[str, ...] = ()
     proved: str = ""
     unlikely: tuple[str, ...] = ()
+    incremental: bool = False
 
 
 def seal(*texts: str) -> str:
@@ -67,7 +68,9 @@ class HintCache:
     def _stored(self) -> dict[str, Hint]:
         """The hints in the store, the oldest first."""
         stored = json.loads(self.store.get(_ENTRY) or "{}")
-        return {key: Hint(e, p, n, tuple(f), tuple(u), s, tuple(x)) for key, (e, p, n, f, u, s, x) in stored.items()}
+        return {
+            key: Hint(e, p, n, tuple(f), tuple(u), s, tuple(x), i) for key, (e, p, n, f, u, s, x, i) in stored.items()
+        }
 
 
 class CachedProofs:
@@ -93,7 +96,9 @@ class CachedProofs:
         hint = next(filter(None, map(self.hints.get, (self.key(o), *(digest(s, o.name) for s in self.specs)))), None)
         if hint is None or hint.encoding not in ENCODINGS:
             return None
-        query = Query(hint.encoding, hint.premises, _SECONDS, hint.seed, unlikely=hint.unlikely)
+        query = Query(
+            hint.encoding, hint.premises, _SECONDS, hint.seed, unlikely=hint.unlikely, incremental=hint.incremental
+        )
         facts = [f for f in o.facts if f.name in hint.facts]
         proof = Proof(query, facts, hint.used, self.writer.script(o, facts, query))
         return proof, hint.proved == seal(query.encoding, proof.script.text)
@@ -101,7 +106,8 @@ class CachedProofs:
     def keep(self, o: Obligation, proof: Proof) -> None:
         query, facts = proof.query, tuple(dict.fromkeys(f.name for f in proof.facts))
         proved = seal(query.encoding, proof.script.text)
+        hint = Hint(
+            query.encoding, query.premises, query.seed, facts, proof.used, proved, query.unlikely, query.incremental
+        )
         for key in (self.key(o), digest(self.specs[0], o.name)):
-            self.hints.put(
-                key, Hint(query.encoding, query.premises, query.seed, facts, proof.used, proved, query.unlikely)
-            )
+            self.hints.put(key, hint)

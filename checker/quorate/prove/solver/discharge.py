@@ -141,7 +141,7 @@ class Discharger:
             work.left = min(work.left, steps(_MISGUIDED))
         for step in phase.steps:
             if not self.stopped and (found := self.step(step, session, work)):
-                if phase.batch == "property":  # no other thread has this property
+                if phase.batched:  # no other thread has this property
                     self.writer.needed[work.obligation.about].update(found.used)
                 return found
         return self.undecided(work, session) if work.misguided and model is None and not self.stopped else None
@@ -242,8 +242,8 @@ class _Schedule:
         """Run a phase on the obligations in parallel, and return those without a result. Raises Stopped."""
         for known in self.results.values():
             self.discharger.writer.needed[known.obligation.about].update(known.used)
-        alone = phase.batch is None or self.discharger.is_small
-        batches = [[work] for work in works] if alone else _batches(phase, works)
+        alone = not phase.batched or self.discharger.is_small
+        batches = [[work] for work in works] if alone else _batches(works)
         tasks = zip(turns(len(batches)), batches, strict=True)
         asked = {self.pool.submit(partial(self.run_batch, phase, turn, batch)) for turn, batch in tasks}
         while asked:
@@ -274,12 +274,11 @@ class _Schedule:
             self.idle.put(session.child)
 
 
-def _batches(phase: Phase, works: list[ObligationWork]) -> list[list[ObligationWork]]:
-    """The obligations in batches of whole groups."""
-    groups: dict[object, list[ObligationWork]] = {}
+def _batches(works: list[ObligationWork]) -> list[list[ObligationWork]]:
+    """The obligations in batches of whole properties."""
+    groups: dict[str, list[ObligationWork]] = {}
     for work in works:
-        o = work.obligation
-        groups.setdefault(id(o.path) if phase.batch == "path" else o.about, []).append(work)
+        groups.setdefault(work.obligation.about, []).append(work)
     batches: list[list[ObligationWork]] = []
     for members in groups.values():
         if batches and len(batches[-1]) + len(members) <= _BATCH:

@@ -21,7 +21,7 @@ class Query:
     `encoding` is a key of `ENCODINGS`. `widens`: it allows more instances than the query before it, so it is skipped if
     that one ran out of work. `only`: it is for obligations whose premises are `named` in the spec, or `unnamed`, or for
     a small spec whose properties are all `universal`, or for those whose formulas have `sums`.
-    `unlikely`: the premises that `core first` puts last.
+    `unlikely`: the premises that `core first` puts last. `incremental`: such queries of a batch share a solver.
     """
 
     encoding: str
@@ -31,6 +31,7 @@ class Query:
     widens: bool = False
     only: Literal["named", "unnamed", "universal", "sums"] | None = None
     unlikely: tuple[str, ...] = ()
+    incremental: bool = False
 
     @property
     def strategy(self) -> str:
@@ -51,12 +52,12 @@ class Action(Enum):
 class Phase:
     """`scope`: first search for a counterexample with so many elements of each sort, or else for an unsat core.
 
-    `batch`: obligations with the same control `path`, or `property`, share a solver context and run in order.
+    `batched`: the obligations of a property share a solver context and run in order.
     """
 
     steps: tuple[Query | Action, ...]
     scope: int | None = None
-    batch: Literal["path", "property"] | None = None
+    batched: bool = False
 
 
 def _each(premises: Premises, seconds: float, *encodings: str, seed: int = 0) -> tuple[Query, ...]:
@@ -114,13 +115,19 @@ DIRECT = Phase(
     (
         Action.READ_CACHE,
         *NAMED_PREMISES,
-        Query("marks", "own", 0.008, only="unnamed"),
+        Query("marks", "own", 0.008, only="unnamed", incremental=True),
         Query("more triggers", "universal", 0.01, only="universal"),
         Query("plain", "universal", 0.01, only="universal"),
     ),
-    batch="path",
+    batched=True,
 )
-CORE_REUSE = Phase((Query("marks", "reused", 0.03), Query("marks", "universal", 0.025, widens=True)), batch="property")
+CORE_REUSE = Phase(
+    (
+        Query("marks", "reused", 0.025, incremental=True),
+        Query("marks", "universal", 0.014, widens=True, incremental=True),
+    ),
+    batched=True,
+)
 SMALL_SCOPE = Phase(CORE, scope=2)
 CORE_MINIMISATION = Phase((*_MINIMAL_CORE, *CORE_WITH_MORE_WORK), scope=3)
 LONGER_QUERIES = Phase((*_instances(1.5, 1, 2, 3), *CORE_WITH_MORE_WORK))

@@ -142,7 +142,7 @@ class QuerySession:
             facts = [f for f in facts if f.source != COUNTING]  # these are about hidden quorums
             if not (totals if style.sums else counted)([work.obligation.goal, *(f.formula for f in facts)]):
                 return None
-        same = (query.encoding, query.seed, tuple(f.name for f in facts))
+        same = (query.encoding, query.seed, query.incremental, tuple(f.name for f in facts))
         if work.failed.get(same, 0) >= limit or (query.widens and not work.gave_up):
             return None
         work.tried[query.strategy] = None
@@ -157,7 +157,7 @@ class QuerySession:
         has_new_premises = not o.named and sum(f.name in new for f in o.hypotheses) > 1
         if has_new_premises and len(used) < len(facts) and not ENCODINGS[query.encoding].mbqi:
             # fewer hypotheses usually give a smaller core; with model-based instantiation, this takes too long
-            return self.prove(work, used, query, before - work.left) or proof
+            return self.prove(work, used, replace(query, incremental=False), before - work.left) or proof
         return proof
 
     def prove(self, work: ObligationWork, facts: Sequence[Assumption], query: Query, limit: int) -> Proof | None:
@@ -202,7 +202,8 @@ class QuerySession:
                 steps=limit,
             )
         else:
-            request = encoding.request(script, limit, query.seed, fresh=self.fresh) | {"statistics": statistics}
+            request = encoding.request(script, limit, query.seed, fresh=self.fresh)
+            request |= {"statistics": statistics, "incremental": query.incremental}
             self.fresh = False
         answer = self.child.ask(request, patience(limit))
         if answer["answer"] == "error":

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import SolverAnswer
-from quorate.prove.solver.process.z3_answers import taken
+from quorate.prove.solver.process.z3_answers import check_assuming, taken
 
 _SORT = re.compile(r"\(declare-sort (\|[^|]*\|) 0\)")
 _COMPARISON = re.compile(r"\(declare-fun (\|le [^|]*\|) \((\|[^|]*\|) \2\) Bool\)")
@@ -66,12 +66,10 @@ class GroundSolver:
 
     def check(self, steps: int) -> int:
         """Set the `result` for the instances so far, and return the steps that this took."""
-        self.solver.set(rlimit=steps)
         self.solver.add(self.parser.from_string(f"(assert (and true {' '.join(self.waiting)}))"))
         self.waiting.clear()
-        array = (z3.Ast * len(self.assumed))(*(x.ast for x in self.assumed))  # `check` would test each sort
-        result = z3.Z3_solver_check_assumptions(self.context.ref(), self.solver.solver, len(array), array)
-        self.result, before, self.taken = z3.CheckSatResult(result), self.taken, taken(self.solver)
+        self.result = check_assuming(self.solver, self.assumed, steps)
+        before, self.taken = self.taken, taken(self.solver)
         return self.taken - before
 
     def answer(self, export: bool = False) -> SolverAnswer:

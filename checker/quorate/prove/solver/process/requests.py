@@ -13,6 +13,7 @@ class Prove(TypedDict):
     """Whether labelled formulas contradict each other. See `QueryEncoding` for the settings.
 
     `fresh`: use a new context. `statistics`: the answer has the `instances` of the quantifiers.
+    `incremental`: share a solver with the other such queries of the context.
     """
 
     op: Literal["prove"]
@@ -23,6 +24,7 @@ class Prove(TypedDict):
     shallow: bool
     thorough: bool
     fresh: bool
+    incremental: NotRequired[bool]
     statistics: NotRequired[bool]
     steps: int
 

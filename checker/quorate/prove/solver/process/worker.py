@@ -19,10 +19,11 @@ from typing import assert_never
 
 import z3  # type: ignore[import-untyped]
 
+from quorate.prove.solver.process.incremental import IncrementalSolver
 from quorate.prove.solver.process.requests import Prove, Recheck, Request, SolverAnswer
-from quorate.prove.solver.process.z3_answers import answer_of, taken
+from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, in_core, taken
 from quorate.support.host import thread_time
-from quorate.support.processes import READY
+from quorate.support.processes import READY, collect_garbage_rarely
 
 _SHALLOW, _DEEP = (2.0, 7.0), (10.0, 20.0)
 """The lengths of chains of quantifier instances after which Z3 postpones an instance, and after which it drops one.
@@ -44,13 +45,14 @@ _INSTANCES = re.compile(r"\[quantifier_instances\] +k!(\d+) : +(\d+)")
 
 
 class Prover:
-    """Solver queries for every size. Each query has a solver of its own.
+    """Solver queries for every size. Each query has a solver of its own, unless it is `incremental`.
 
-    Queries about the same step share a context, which only saves the time to create one and to build equal terms.
+    Queries of the same batch share a context, which only saves the time to create one and to build equal terms.
     """
 
     def __init__(self) -> None:
         self.context: z3.Context | None = None
+        self.shared: IncrementalSolver | None = None
         self.taken = 0
         """The total number of solver steps in this context."""
 
@@ -69,11 +71,22 @@ class Prover:
 
     def check(self, request: Prove) -> SolverAnswer:
         if request["fresh"] or self.context is None:
-            self.context, self.taken = z3.Context(), 0
+            self.context, self.shared, self.taken = z3.Context(), None, 0
         eager, lazy = _SHALLOW if request.get("shallow") else _DEEP
         z3.set_param("smt.qi.eager_threshold", eager, "smt.qi.lazy_threshold", lazy)  # no effect as solver options
         more = _MORE_TRIGGERS if request.get("thorough") else 0
         z3.set_param("pi.max_multi_patterns", more, "smt.qi.max_multi_patterns", more)
+        answer = self._in_shared_solver(request) if request.get("incremental") else self._in_new_solver(request)
+        before, self.taken = self.taken, answer["steps"]
+        answer["steps"] -= before
+        return answer
+
+    def _in_shared_solver(self, request: Prove) -> SolverAnswer:
+        if self.shared is None or self.shared.options != request["options"]:
+            self.shared = IncrementalSolver(self.context, request["options"])
+        return self.shared.check(request)
+
+    def _in_new_solver(self, request: Prove) -> SolverAnswer:
         solver = z3.SimpleSolver(ctx=self.context) if request["simple"] else z3.Solver(ctx=self.context)
         solver.set(rlimit=request["steps"], **request["options"])
         assertions = request["assertions"]
@@ -81,8 +94,6 @@ class Prover:
         solver.from_string("\n".join(["(set-option :produce-unsat-cores true)", request["declarations"], *named]))
         result = solver.check()
         answer = answer_of(solver, result)
-        before, self.taken = self.taken, answer["steps"]
-        answer["steps"] -= before
         if result == z3.unsat:
             used = (int(name.removeprefix("core ")) for name in _names_in_core(solver))
             answer["used"] = sorted({assertions[i][0] for i in used})
@@ -174,15 +185,10 @@ class SatSolver:
         return answer
 
     def check(self, assumptions: list[int], steps: int) -> z3.CheckSatResult:
-        """The solver's result. It uses the C interface, because Python's checks of sorts take longer than solving."""
-        self.solver.set("rlimit", steps)
-        array = (z3.Ast * len(assumptions))(*(self.literal(x).ast for x in assumptions))
-        return z3.CheckSatResult(z3.Z3_solver_check_assumptions(self.context, self.solver.solver, len(array), array))
+        return check_assuming(self.solver, [self.literal(x) for x in assumptions], steps)
 
     def core(self, assumptions: list[int]) -> list[int]:
-        core = self.solver.unsat_core()
-        found = {z3.Z3_ast_vector_get(self.context, core.vector, i).value for i in range(len(core))}
-        return [x for x in assumptions if self.literal(x).ast.value in found]
+        return in_core(self.solver, {x: self.literal(x) for x in assumptions})
 
     def model(self, variables: list[int]) -> list[int]:
         """The variables that are true in the model."""
@@ -275,6 +281,7 @@ def end_without(parent: int) -> None:
 
 
 def main() -> None:
+    collect_garbage_rarely()
     threading.Thread(target=end_without, args=(os.getppid(),), daemon=True).start()
     z3.set_param("memory_max_size", 4000)
     solvers = Solvers()

@@ -2,9 +2,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+from typing import TypeVar
+
 import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import SolverAnswer
+
+T = TypeVar("T")
+
+
+def check_assuming(solver: z3.Solver, assumptions: Sequence[z3.AstRef], steps: int) -> z3.CheckSatResult:
+    """The solver's result. It uses the C interface, because Python's checks of sorts take longer than solving."""
+    solver.set("rlimit", steps)
+    array = (z3.Ast * len(assumptions))(*(x.ast for x in assumptions))
+    return z3.CheckSatResult(z3.Z3_solver_check_assumptions(solver.ctx.ref(), solver.solver, len(array), array))
+
+
+def in_core(solver: z3.Solver, assumptions: Mapping[T, z3.AstRef]) -> list[T]:
+    """The keys of the assumptions that are in the unsat core."""
+    context, core = solver.ctx.ref(), solver.unsat_core()
+    found = {z3.Z3_ast_vector_get(context, core.vector, i).value for i in range(len(core))}
+    return [key for key, x in assumptions.items() if x.ast.value in found]
 
 
 def answer_of(solver: z3.Solver, result: z3.CheckSatResult) -> SolverAnswer:
