@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
+from quorate.infer.clauses import sampling
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.emptiness import plainly
@@ -230,3 +231,28 @@ def test_each_atom_is_defined_and_has_the_value_that_the_interpreter_gives_it():
 def test_the_core_compiles_without_warnings():
     command = [*build.find_compiler().command, "-Wall", "-Wextra", "-Werror", "-fsyntax-only", f"-I{build.SOURCES}"]
     subprocess.run([*command, build.SOURCES.parents[1] / "infer" / "clauses" / "runtime" / "core.c"], check=True)
+
+
+PLANS = """
+spec Plans
+sort Node
+state planned: Map[Node, Node?] = []
+state ready: Bool = false
+action plan(main in Map[Node, Node], spare in Map[Node, Node])
+    require main == spare
+    forall n in Node: planned[n] := main[n]
+action prepare
+    ready := true
+instance four
+    Node = 4
+"""
+
+
+@pytest.mark.compiler
+def test_an_action_with_very_many_choices_gets_limited_work(monkeypatch):
+    attempts, spec = 5, load_source(Source("plans.spec", PLANS)).spec
+    monkeypatch.setattr(sampling, "WORK", attempts * 4**8)
+    circuit = LoadedCircuit(GateList(Tables(spec)))
+    sample = sampling.InstanceSample(circuit, instantiate(spec, spec.instances[0]), random.Random(0))
+    sample.more(1000)
+    assert 2 < sample.count <= 2 * (1 + attempts)

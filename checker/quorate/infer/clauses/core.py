@@ -64,6 +64,8 @@ class CSampling(Structure):
         ("starts", c_char_p),
         ("views", c_char_p),
         ("states", c_void_p),
+        ("costs", POINTER(c_uint64)),
+        ("work", c_uint64),
         ("seed", c_uint64),
         *_integers("start_count view_count nodes count wanted"),
     )

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import ctypes
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from math import prod
 
 from quorate.explore.problem import Problem
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
@@ -15,6 +16,8 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.constructs.allowlist import Allowlist, named
+from quorate.language.control_paths import Choose, paths
+from quorate.language.traverse import reached
 from quorate.native.compiler.state_packing import Layout
 from quorate.native.walks.walker import ALLOWED, Walker, first_capacity
 from quorate.source import SpecError
@@ -28,6 +31,9 @@ _INTERPRETED = 48  # states; they must fit into one block
 
 MOST_BYTES = 1 << 24
 """The most bytes of packed states that are added at once. Their tables are about ten times as large."""
+
+WORK = 40_000_000
+"""The values that an action with very many choices may try for one addition of states. Each takes about 10 ns."""
 
 
 class _ProofWalker(Walker):
@@ -51,10 +57,13 @@ class InstanceSample:
         self._packing = packing_of(circuit.tables, instance, program.layout)
         self._states = bytearray()
         views = list(_views(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
+        costs = [min(_cost(instance, action), WORK + 1) for action in instance.spec.actions] or [0]  # C has one
         self._task = CSampling(
             model=ctypes.addressof(ctypes.c_uint32.in_dll(self._walker.model, "walker")),
             starts=b"".join(packed(program.layout, s if program.has_world else s[:-1]) for s in starts),
             views=b"".join(view.to_bytes(self._size, "little") for view in views),
+            costs=(ctypes.c_uint64 * len(costs))(*costs),
+            work=WORK,
             start_count=len(starts),
             view_count=len(views),
             nodes=self._walker.nodes.count,
@@ -110,6 +119,21 @@ def interpreted_sample(instance: Instance, chance: random.Random) -> list[State]
             new = list(dict.fromkeys(after for _, after in interpreter.expand(state).steps if after not in found))
             open_ += chance.sample(new, len(new))
     return list(found)
+
+
+def _cost(instance: Instance, action: ir.ActionDecl) -> int:
+    """An estimate of the values that an action tries in one state: for its choices, or for its largest quantifier.
+
+    Most of them may fail a guard, so the number of steps does not show this work.
+    """
+    spec, domains = instance.spec, instance.worlds[0].domains
+
+    def values(binders: Iterable[ir.Binder]) -> int:
+        return prod(domains.size(b.type) for b in binders if b.domain is None)
+
+    choices = (values(x.binder for x in path.items if isinstance(x, Choose)) for path in paths(spec, action))
+    loops = (values(x.binders) for x in reached(spec, [action]) if isinstance(x, ir.Quantified | ir.SetOf))
+    return max([values(action.parameters) * max(choices, default=1), *loops])
 
 
 def _views(layout: Layout, ignored: set[str]) -> Iterator[int]:

@@ -14,6 +14,7 @@
 #define KEEP_ONE_IN 6      /* of the states of a walk are kept, because neighbours refute nearly the same clauses */
 #define IDLE_WALKS 400     /* without a new state, after which the instance counts as exhausted */
 #define FORGIVEN_WALKS 8   /* are subtracted from these for each walk with a new state */
+#define EXPENSIVE 1000     /* values for one attempt; the number of walks limits the work of cheaper actions */
 
 /* Each walk draws its settings from powers of two, because no single value suits all protocols. */
 #define SHORTEST_WALK 4u
@@ -29,6 +30,8 @@ typedef struct {
     const uint64_t *starts;
     const uint64_t *views; /* masks over states; a state is rare if few others agree with it in some view */
     uint64_t *states;      /* the sample: `count` states, with room for `wanted` */
+    uint64_t *costs;       /* for each action, the values that one attempt tries: an estimate, or the most offers so far */
+    uint64_t work;         /* the values that each expensive action may try in all */
     uint64_t seed;
     int32_t start_count, view_count, nodes, count, wanted;
 } Sampling;
@@ -38,7 +41,7 @@ typedef struct {
     Sampling *task;
     size_t words;
     HashTable seen;
-    uint64_t *here;
+    uint64_t *here, *spent;
     uint32_t *counters;
     double *taken, *weights, *left;
     uint8_t *admitted;
@@ -94,6 +97,20 @@ static const uint64_t *origin(Sampler *s)
     return best;
 }
 
+/* Try an action, unless it has used up its work. The other actions go on from the states that it has led to. */
+static bool attempt(Sampler *s, uint32_t action)
+{
+    uint64_t *cost = &s->task->costs[action];
+    if (*cost > EXPENSIVE) {
+        if (*cost > s->task->work - s->spent[action]) return false;
+        s->spent[action] += *cost;
+    }
+    s->worker.offers = 0;
+    bool taken = s->task->model->act(&s->worker, action);
+    if (s->worker.offers > *cost) *cost = s->worker.offers;
+    return taken;
+}
+
 /* Take a step, if there is one. A costly step is taken only with the odds 1 to `costly_odds`, or if there is no other. */
 static bool step(Sampler *s, uint32_t costly_odds)
 {
@@ -108,7 +125,7 @@ static bool step(Sampler *s, uint32_t costly_odds)
             if (left[a] > 0) action = a;
         if (action == actions) return false;
         left[action] = 0;
-        if (!s->task->model->act(&s->worker, action)) continue;
+        if (!attempt(s, action)) continue;
         if (total > 0 && s->worker.label.costly && below(s, costly_odds)) {
             put_off = action;
             continue;
@@ -148,13 +165,14 @@ bool sample(Sampling *task)
         .task = task,
         .words = words,
         .seen = {.slots = calloc(slots, sizeof(Slot)), .size = slots},
-        .here = calloc(2 * words, sizeof *s.here),
+        .here = calloc(2 * words + actions, sizeof *s.here),
         .counters = calloc(COUNTERS, sizeof *s.counters),
         .taken = calloc(3 * actions, sizeof *s.taken),
         .admitted = calloc((size_t)task->nodes + task->model->findings + 1, 1),
     };
     bool allocated = s.seen.slots && s.here && s.counters && s.taken && s.admitted;
     if (allocated) {
+        s.spent = s.here + 2 * words;
         s.weights = s.taken + actions, s.left = s.weights + actions;
         s.worker = (Worker){.state = s.here, .next = s.here + words, .choice = ANY, .random = task->seed};
         s.worker.admitted = s.admitted, s.worker.wanted = s.admitted + task->nodes;
