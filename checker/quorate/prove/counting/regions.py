@@ -52,6 +52,8 @@ class Venn:
 
 
 def size_of(sort: Sort, vocabulary: Vocabulary) -> Term:
+    if sort == t.BOOL:
+        return t.integer(2)
     return t.integer(vocabulary.enums[sort]) if sort in vocabulary.enums else t.built_in("size", sort)
 
 
@@ -69,7 +71,7 @@ def is_finite(total: Term, vocabulary: Vocabulary) -> bool:
     parts = [x for x in t.subterms(total) if x.bound]
     ends = vocabulary.endless.isdisjoint(v.sort for x in parts for v in x.bound)
     variables = (v for x in parts if x.op in t.TOTALS for v in x.bound)
-    return all(ends if v.sort == t.INT else finite_sort([v], vocabulary) for v in variables)
+    return all(ends if v.sort == t.INT else v.sort == t.BOOL or finite_sort([v], vocabulary) for v in variables)
 
 
 def projected(count: Term, vocabulary: Vocabulary) -> Term:

@@ -363,21 +363,19 @@ def _is_extreme(x: Term) -> bool:
 
 def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[str, ...]:
     """The facts about the state that enable the step and make the goal false."""
-    words = FactWriter(plan.spec, objects=_objects(plan, model, check))
+    words = FactWriter(plan.spec, _objects(plan, model, check), plan.evaluator.signature.is_wide)
     grounder, structure = check.grounder, Structure(model, check.grounder)
     names: dict[int, str] = {}
     fixed: list[int] = []
     for (name, values), literal in grounder.truths.items():
         held = literal if literal in model.literals else -literal
-        sorts = grounder.sorts.get(name, ())
         fixed.append(held)
-        names[held] = words.fact(name, sorts, values, t.BOOL, held > 0)
+        names[held] = structure.fact(words, name, values, t.BOOL, held > 0)
     for (name, values, sort), cases in grounder.scalars.items():
-        sorts = grounder.sorts.get(name, ())
         for value, literal in cases.items():
             if structure.holds(literal) and len(cases) > 1:
                 fixed.append(literal)
-                names[literal] = words.fact(name, sorts, values, sort, value)
+                names[literal] = structure.fact(words, name, values, sort, value)
     fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
     always = {*plan.axioms, *plan.ranges}
     guards = [f for f in o.givens if not f.source and f not in always]

@@ -26,6 +26,7 @@ from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.slots import with_slots
 
 _MOST = 10.0  # seconds of work for one query
+_LEAST_GROUNDING = 1.0  # for its formulas, most of which later queries share
 _BRIEF = 0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
 _AFTER_UNKNOWN = 2.0  # for one about an obligation that a smaller scope did not decide
 _COUNTED = 0.5  # for one with many elements of a sort that is counted
@@ -36,7 +37,9 @@ class Refuter:
 
     def __init__(self, plan: ProofPlan, timeout: float, budget: Budget, profile: Profile) -> None:
         self.plan, self.seconds = plan, min(_MOST, timeout)
-        self.checks = {n: FiniteCheck(with_slots(scope(plan, n), plan.spec), self.seconds, profile) for n in (2, 3)}
+        self.grounding = max(_LEAST_GROUNDING, timeout)
+        scopes = {n: with_slots(scope(plan, n), plan.spec) for n in (2, 3)}
+        self.checks = {n: FiniteCheck(each, self.seconds, profile, self.grounding) for n, each in scopes.items()}
         self.budget, self.least_explore = budget, budget.explore / 10
 
     def structure(self, work: ObligationWork, size: int) -> FiniteModel | None:
@@ -77,7 +80,7 @@ class Refuter:
         self, other: FiniteScope, work: ObligationWork, limit: float | None
     ) -> tuple[FiniteResult, Discharged | None]:
         o = work.obligation.unguided or work.obligation
-        with closing(FiniteCheck(other, self.seconds)) as check:
+        with closing(FiniteCheck(other, self.seconds, grounding=self.grounding)) as check:
             outcome = check.decide(o.facts, o.goal, smallest=False, work=limit)
             work.seconds += outcome.seconds
             return outcome, self.refuted(work, outcome, check) if isinstance(outcome, FiniteModel) else None

@@ -7,7 +7,7 @@ are built on this module.
 from __future__ import annotations
 
 import itertools
-import sys
+import math
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import assert_never
@@ -35,14 +35,12 @@ from quorate.prove.logic.symbols import (
     instance_sorts,
     show_sort,
 )
-from quorate.prove.logic.terms import Name, Term
+from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, Options, SymbolicValue
 from quorate.prove.planning.transitions import Transition, placed, transition
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
-from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder, MeteredCircuit
-from quorate.support.work import PER_SECOND, Meter, TooCostly
-
-_SUBFORMULA = 3  # units of work
+from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder
+from quorate.support.work import TooCostly
 
 
 class InstanceEvaluator(SymbolicEvaluator):
@@ -54,6 +52,7 @@ class InstanceEvaluator(SymbolicEvaluator):
                 raise NotInLogic("formulas about an instance need the network as a monotonic message set")
         super().__init__(spec)
         self.scope = scope
+        self.signature.most_shapes = math.inf  # all values are expanded anyway
 
     def value(self, expr: ir.Expr, env: Environment) -> SymbolicValue:
         match expr:
@@ -92,22 +91,15 @@ class _LimitedGrounder(Grounder):
 
     def __init__(self, scope: FiniteScope, seconds: float) -> None:
         super().__init__(scope)
-        self.meter, self.work = Meter(sys.maxsize), int(seconds * PER_SECOND)
-        self.circuit = MeteredCircuit(self.meter)
+        self.seconds = seconds
 
     def literal(self, formula: Term) -> int:
-        self.meter.limit = self.meter.spent + self.work
         try:
-            return super().literal(formula)
+            with self.limited(self.seconds):
+                return super().literal(formula)
         except TooCostly:
-            self.work = 0
+            self.seconds = 0
             raise
-        finally:
-            self.meter.limit = sys.maxsize
-
-    def _formula(self, f: Term, env: dict[Name, int]) -> int:
-        self.meter.spend(_SUBFORMULA)  # also if it is decided without a gate
-        return super()._formula(f, env)
 
 
 class Unrolling:

@@ -76,7 +76,7 @@ class _RunRules:
         self.entering = (Says.SEEN,) if is_cut else (Says.SEEN, Says.ENTERED)
         self.meter, self.chance = Meter(0), Random(unrolling.world)
         self.sampler = Sampler(self.spec, self.chance, self.meter)
-        self.interpretation = Interpretation(self.sampler, ())
+        self.interpretation = Interpretation(self.sampler, (), unrolling.e.signature.is_wide)
         world = interpreter.instance.worlds[unrolling.world]
         self.reference = Reference(replace(interpreter.instance, worlds=(world,)), self.sampler)
         self.state: State = ()

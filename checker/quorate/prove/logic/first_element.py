@@ -37,7 +37,7 @@ def one_pattern(signature: Signature, type_: ty.Type) -> tuple[tuple[Term, ...],
 def _pattern(signature: Signature, type_: ty.Type, variables: list[Term], bits: list[Term]) -> SymbolicValue:
     """One pattern for all values of a type. It adds its variables, the most significant first.
 
-    The logic has no Boolean variables, so the `bits` among them are integers.
+    A choice has no Boolean variables, so the `bits` among them are integers.
     """
     part = partial(_pattern, signature, variables=variables, bits=bits)
     match type_:

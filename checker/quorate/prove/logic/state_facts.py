@@ -5,7 +5,8 @@ The text follows the path of a symbol through the type of its variable. Symbols 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.interpret.display import element
@@ -26,6 +27,7 @@ class FactWriter:
 
     spec: ir.Spec
     objects: Mapping[tuple[Sort, int], str]
+    is_wide: Callable[[ty.Type], bool]
 
     def fact(self, name: Name, sorts: Sequence[Sort], values: Sequence[int], sort: Sort, value: int) -> str:
         """The text for the value of a symbol at some arguments; empty if the symbol is not part of the state."""
@@ -42,7 +44,8 @@ class FactWriter:
                 return ""  # the state shows these messages
         if v.kind == "cut":
             return _literal(f"{next(args)}.reaches({next(args)})", not value)
-        return _Entry(self.spec, iter(name.path), args, bool(value), self.element(sort, value)).variable(v)
+        shown = self.element(sort, value)
+        return _Entry(self.spec, self.is_wide, iter(name.path), args, bool(value), shown).variable(v)
 
     def element(self, sort: Sort, value: int) -> str:
         match sort:
@@ -70,14 +73,17 @@ class _Entry:
     """
 
     spec: ir.Spec
+    is_wide: Callable[[ty.Type], bool]
     path: Iterator[Part]
     args: Iterator[str]
     holds: bool
     value: str
+    has_flags: bool = False
+    """Whether this is inside a wide argument."""
 
     def variable(self, v: ir.VariableDecl) -> str:
         if v.message is not None:
-            return _literal(f"{v.kind} {self.message(v.message)}", self.holds)
+            return _literal(f"{v.kind} {self.argument(ty.Message(v.message))}", self.holds)
         if v.kind == "moved":
             return _literal(f"{next(self.args)}.moved", self.holds)
         if v.role is not None and isinstance(v.type, ty.Map):
@@ -118,6 +124,12 @@ class _Entry:
 
     def argument(self, type_: ty.Type) -> str:
         """A key or an element. Only options, records and messages are split into several arguments."""
+        if not self.has_flags and self.is_wide(type_):
+            next(self.path)
+            return replace(self, has_flags=True).argument(type_)
+        if isinstance(type_, ty.Option) and self.has_flags:
+            flag, inside = next(self.args), self.argument(type_.item)
+            return inside if flag == "true" else "none"
         if isinstance(type_, ty.Option):
             return "none" if next(self.path) == "absent" else self.argument(type_.item)
         if union := ty.union(self.spec, type_):

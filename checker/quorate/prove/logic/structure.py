@@ -19,12 +19,13 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.queues import ONE, BagV, QueueV, copies
+from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
 from quorate.prove.logic.terms import Choice, Name, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose, has_range
 from quorate.prove.solver.finite_scope import FiniteModel
-from quorate.prove.solver.grounding import Grounder
-from quorate.prove.solver.slots import SlotGrounder
+from quorate.prove.solver.grounding import Grounder, binds_wide
+from quorate.prove.solver.slots import Slot, SlotGrounder
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -40,10 +41,21 @@ class Structure:
         self.grounder = grounder
         self.messages: dict[Name, set[tuple[int, ...]]] = {}
         """The members of the sets that have slots."""
+        self.slots: dict[tuple[Name, int], tuple[Name, Slot]] = {}
+        """The relation and the slot that a symbol belongs to, by the symbol and its first argument."""
         for name, slots in grounder.slots.items() if isinstance(grounder, SlotGrounder) else ():
             if slots:
                 used = (slot for slot in slots if self.value(slot.used, {}))
                 self.messages[name] = {tuple(self.value(x, {}) for x in slot.fields) for slot in used}
+                self.slots |= {(x.name, i): (name, s) for i, s in enumerate(slots) for x in (s.used, *s.fields)}
+
+    def fact(self, words: FactWriter, name: Name, values: tuple[int, ...], sort: Sort, value: int) -> str:
+        """The text for a value of a symbol. For a part of a slot, it is the member in that slot, if there is one."""
+        if not values or (name, values[0]) not in self.slots:
+            return words.fact(name, self.grounder.sorts.get(name, ()), values, sort, value)
+        relation, slot = self.slots[name, values[0]]
+        sorts, row = [x.sort for x in slot.fields], [self.value(x, {}) for x in slot.fields]
+        return words.fact(relation, sorts, row, t.BOOL, True) if self.value(slot.used, {}) else ""
 
     def value(self, x: Term, env: Mapping[Name, int]) -> int:
         """The element that a scalar denotes, or 0 or 1 for a formula. `env` has the elements of bound variables."""
@@ -81,16 +93,25 @@ class Structure:
             case "le":
                 return self.value(f.args[0], env) <= self.value(f.args[1], env)
             case "forall":
-                return all(self.value(f.args[0], inner) for inner in self.choices(f.bound, env))
+                return all(self.value(f.args[0], inner) for inner in self.candidates(f.bound, f.args[0], False, env))
             case "exists":
-                return any(self.value(f.args[0], inner) for inner in self.choices(f.bound, env))
+                return any(self.value(f.args[0], inner) for inner in self.candidates(f.bound, f.args[0], True, env))
             case _:
                 return bool(self.value(f, env))
 
-    def choices(self, variables: Sequence[Term], env: Mapping[Name, int]) -> list[dict[Name, int]]:
+    def choices(self, variables: Sequence[Term], env: Mapping[Name, int]) -> Iterator[dict[Name, int]]:
         names = [v.name for v in variables]
         elements = [self.scope.elements(v.sort) for v in variables]
-        return [{**env, **dict(zip(names, values, strict=True))} for values in itertools.product(*elements)]
+        return ({**env, **dict(zip(names, values, strict=True))} for values in itertools.product(*elements))
+
+    def candidates(
+        self, variables: Sequence[Term], f: Term, truth: bool, env: Mapping[Name, int]
+    ) -> Iterator[dict[Name, int]]:
+        """Choices that include all with which the formula has this truth value. They may repeat."""
+        own = SlotGrounder(self.grounder.scope)  # another thread may be using that of the model
+        for case in own.cases(variables, f, truth) if binds_wide(variables) else [{}]:
+            known = {name: self.value(x, env) for name, x in case.items()}
+            yield from self.choices([v for v in variables if v.name not in case], {**env, **known})
 
     def chosen(self, x: Term, choice: Choice, env: Mapping[Name, int]) -> int:
         """The value of a choice, as the grounder defines it. A representative outside of the scope is -1."""
@@ -219,11 +240,9 @@ class Decoder:
         self, domains: Domains, item: ty.Type, contains: Callable[[SymbolicValue], Term], env: Mapping[Name, int]
     ) -> Iterator[tuple[Value, SymbolicValue, Mapping[Name, int]]]:
         """Each member, with its pattern and the elements of the variables in that."""
-        for shape in self.evaluator.signature.shapes(item):
-            member = contains(shape.value)
-            names = [v.name for v in shape.variables]
-            for chosen in itertools.product(*(self.structure.scope.elements(v.sort) for v in shape.variables)):
-                inner = {**env, **dict(zip(names, chosen, strict=True))}
+        for shape in self.evaluator.signature.patterns(item):
+            member = t.and_(shape.condition, contains(shape.value))
+            for inner in self.structure.candidates(shape.variables, member, True, env):
                 if self.structure.value(member, inner):
                     yield self.decode(domains, item, shape.value, inner), shape.value, inner
 

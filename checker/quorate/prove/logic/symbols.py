@@ -125,8 +125,11 @@ class FieldName:
     name: str
 
 
-Presence: TypeAlias = Literal["present", "absent"]
-"""Whether an option in a key or an element has a value. Each pattern of options has symbols of its own."""
+Presence: TypeAlias = Literal["present", "absent", "wide"]
+"""Whether an option in a key or an element has a value. Each pattern of options has symbols of its own.
+
+A `wide` type has too many patterns. It has one symbol, with arguments for the flag and the value of each option.
+"""
 
 Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item", "copies", "queued", "age"]
 """A step into a composite value. An option has a flag and a value; a sequence has a length and items.
@@ -156,14 +159,15 @@ class Uninterpreted:
         return self._digest
 
 
-BuiltInKind: TypeAlias = Literal["zero", "next", "previous", "continues", "size"]
+BuiltInKind: TypeAlias = Literal["zero", "next", "previous", "continues", "size", "blank"]
 
 
 @frozen
 class BuiltIn:
     """A symbol whose meaning follows from the size of a sort. `continues`: whether an element has a next one.
 
-    The `next` of a last element, and the `previous` of the first, are these elements themselves.
+    The `next` of a last element, and the `previous` of the first, are these elements themselves. `blank` is
+    the argument in place of the value of an absent option. A solver knows nothing about it.
     """
 
     kind: BuiltInKind

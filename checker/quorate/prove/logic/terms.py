@@ -341,6 +341,14 @@ def substitute(term: Term, values: Mapping[Name, Term]) -> Term:
     return walk(term)
 
 
+def equations(f: Term, holds: bool) -> Iterator[tuple[Term, Term]]:
+    """Each variable to which an atom with this truth value gives a value, and that value."""
+    if f.op == "var":
+        yield f, truth(holds)
+    elif f.op in ("eq", "iff") and holds:
+        yield from ((v, other) for v, other in (f.args, f.args[::-1]) if v.op == "var")
+
+
 def require_closed(formula: Term) -> None:
     """Raise an internal error if a fact or a goal has a free variable, which would leave its meaning open."""
     if formula.free:

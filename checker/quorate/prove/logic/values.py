@@ -7,6 +7,7 @@ sequences become functions of their arguments.
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial, reduce
@@ -42,10 +43,11 @@ class RecordV:
 
 @frozen_by_identity
 class OptionV:
-    """An option. `item` only matters if `some` is true."""
+    """An option. `item` only matters if `some` is true. `is_padded`: otherwise its scalars are known to be blank."""
 
     some: Term
     item: SymbolicValue
+    is_padded: bool = False
 
 
 @frozen_by_identity
@@ -80,10 +82,14 @@ class NotInLogic(Exception):
 
 @frozen
 class ValuePattern:
-    """A pattern for values of a type: variables, and the value over them. Integer ranges are not taken into account."""
+    """A pattern for values of a type: variables, and the value over them. Integer ranges are not taken into account.
+
+    Only values of the variables that satisfy the `condition` count. No two of them give the same value.
+    """
 
     variables: tuple[Term, ...]
     value: SymbolicValue
+    condition: Term = t.TRUE
 
 
 Options: TypeAlias = tuple[Presence, ...]
@@ -96,6 +102,9 @@ class Signature:
 
     `bound` translates the limit of a range, which is an expression over constants, to a term.
     """
+
+    most_shapes: float = 8
+    """A type with more combinations of Booleans and absent options is *wide*: they get variables, and not copies."""
 
     def __init__(self, spec: Spec, bound: Callable[[Expr], Term]) -> None:
         self.spec, self.bound = spec, bound
@@ -139,6 +148,19 @@ class Signature:
         if isinstance(type_, ty.Entry):
             raise NotInLogic("bounded model checking does not support sparse maps")
         return self.records[type_.name] if isinstance(type_, ty.Record) else self.messages[type_.name]
+
+    def is_wide(self, type_: ty.Type) -> bool:
+        return self._combinations(type_) > self.most_shapes
+
+    def _combinations(self, type_: ty.Type) -> int:
+        match type_:
+            case ty.Option(item):
+                return 1 + self._combinations(item)
+            case ty.Record() | ty.Message():
+                cases = union.cases if (union := ty.union(self.spec, type_)) else [self.fields(type_)]
+                return max(math.prod(self._combinations(field) for _, field in case) for case in cases)
+            case _:
+                return 2 if isinstance(type_, ty.Bool) else 1
 
     # --- symbols
 
@@ -193,6 +215,8 @@ class Signature:
         self, type_: ty.Type, argument: SymbolicValue, result: Callable[[Options, tuple[Term, ...]], SymbolicValue]
     ) -> SymbolicValue:
         """A function applied to a composite argument, with one symbol for each pattern of options in the argument."""
+        if self.is_wide(type_):
+            return result(("wide",), self.row(type_, argument))
         cases = self.split(type_, argument)
         value = result(*cases[-1][1:])
         for condition, options, args in reversed(cases[:-1]):
@@ -220,10 +244,20 @@ class Signature:
                 cases = [(t.not_(some), ("absent",), ())]
                 cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split(item, inside)]
                 return [case for case in cases if case[0] != t.FALSE]
+            case _:
+                return [(t.TRUE, (), self.row(type_, value))]
+
+    def row(self, type_: ty.Type, value: SymbolicValue) -> tuple[Term, ...]:
+        """The scalars of a value, with a flag for each option. Rows are equal exactly if their values are."""
+        match type_, value:
+            case ((ty.Record() | ty.Message()), RecordV(fields)):
+                return tuple(x for name, field in self.fields(type_) for x in self.row(field, fields[name]))
+            case ty.Option(item), OptionV(some, inside, is_padded):
+                return some, *(x if is_padded else t.ite(some, x, _blank(x.sort)) for x in self.row(item, inside))
             case ((ty.Set() | ty.Map() | ty.Seq()), (SetV() | MapV() | SeqV())):
-                return [(t.TRUE, (), (self.representative(type_, value),))]
+                return (self.representative(type_, value),)
             case _, Term():
-                return [(t.TRUE, (), (value,))]
+                return (value,)
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
@@ -253,8 +287,34 @@ class Signature:
 
     # --- quantifiers
 
+    def patterns(self, type_: ty.Type) -> list[ValuePattern]:
+        """The patterns of all values that an expression of the type can have."""
+        return [self.row_pattern(type_)] if self.is_wide(type_) else self.shapes(type_)
+
+    def row_pattern(self, type_: ty.Type) -> ValuePattern:
+        """One pattern for all values of the type. Its variables are the `row` of its value."""
+        match type_:
+            case ty.Bool():
+                flag = self.fresh(t.BOOL)
+                return ValuePattern((flag,), flag)
+            case ty.Option(item):
+                flag, inside = self.fresh(t.BOOL), self.row_pattern(item)
+                blank = t.and_(*(t.eq(v, _blank(v.sort)) for v in inside.variables))
+                option = OptionV(flag, inside.value, is_padded=True)
+                return ValuePattern((flag, *inside.variables), option, t.ite(flag, inside.condition, blank))
+            case ty.Record() | ty.Message():
+                parts = {name: self.row_pattern(field) for name, field in self.fields(type_)}
+                record = RecordV({name: part.value for name, part in parts.items()})
+                conditions = [part.condition for part in parts.values()]
+                if union := ty.union(self.spec, type_):
+                    conditions += map(t.iff, _flags(record), _flags(valid_case(union, record.fields)))
+                return ValuePattern(tuple(v for p in parts.values() for v in p.variables), record, t.and_(*conditions))
+            case _:
+                (only,) = self.shapes(type_)
+                return only
+
     def shapes(self, type_: ty.Type) -> list[ValuePattern]:
-        """The patterns of all values that an expression of the type can have.
+        """A pattern without a condition for each combination of Booleans and absent options in the type.
 
         Integers are unbounded here. `well_typed` adds the ranges for variables and constants, which obey them.
         """
@@ -304,15 +364,15 @@ class Signature:
 
     def every(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all values of the type, including those outside its ranges."""
-        return t.and_(*(t.forall(s.variables, body(s.value)) for s in self.shapes(type_)))
+        return t.and_(*(t.forall(s.variables, t.implies(s.condition, body(s.value))) for s in self.patterns(type_)))
 
     def some(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for a value of the type, possibly outside its ranges."""
-        return t.or_(*(t.exists(s.variables, body(s.value)) for s in self.shapes(type_)))
+        return t.or_(*(t.exists(s.variables, t.and_(s.condition, body(s.value))) for s in self.patterns(type_)))
 
     def count(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The number of values of the type for which `body` holds."""
-        return over_all_shapes([t.count(s.variables, body(s.value)) for s in self.shapes(type_)])
+        return over_all_shapes([t.count(s.variables, t.and_(s.condition, body(s.value))) for s in self.patterns(type_)])
 
     def every_key(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all keys of a map, which are within their ranges."""
@@ -327,7 +387,9 @@ class Signature:
                 return t.eq(a, b)
             case ((ty.Record() | ty.Message()), RecordV(x), RecordV(y)):
                 return t.and_(*(self.equal(ft, x[f], y[f]) for f, ft in self.fields(type_)))
-            case ty.Option(item), OptionV(some_a, a_value), OptionV(some_b, b_value):
+            case ty.Option(item), OptionV(some_a, a_value, padded_a), OptionV(some_b, b_value, padded_b):
+                if (padded_a or padded_b) and ty.is_flat(item, self.spec):  # this gives each variable an equation
+                    return t.and_(*map(t.eq, self.row(type_, a), self.row(type_, b)))
                 both = t.implies(t.and_(some_a, some_b), self.equal(item, a_value, b_value))
                 return t.and_(t.iff(some_a, some_b), both)
             case ty.Set(item), SetV(in_a), SetV(in_b):
@@ -405,6 +467,14 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
     """Whether values of the type can contain integers outside their ranges. The keys of a map cannot."""
     parts = (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, signature.spec)
     return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
+
+
+def _blank(sort: Sort) -> Term:
+    return t.FALSE if sort == t.BOOL else t.integer(0) if sort == t.INT else t.built_in("blank", sort)
+
+
+def _flags(record: RecordV) -> list[Term]:
+    return [field.some for field in record.fields.values() if isinstance(field, OptionV)]
 
 
 def _records(choices: Mapping[str, list[ValuePattern]]) -> list[ValuePattern]:

@@ -57,13 +57,16 @@ class Vacuity:
 def vacuity(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Vacuity:
     """Search for a finite structure that satisfies the premises."""
     if not _can_start(plan, checks):
-        return Vacuity(
+        return _impossible(
+            checks,
             "no initial state with a few elements of each sort satisfies the axioms and assumptions, "
-            "so a proof would be vacuous"
+            "so a proof would be vacuous",
         )
     premises = (*plan.axioms, *plan.ranges, *plan.invariants)
     if not _seems_possible(plan, checks, premises):  # contradictory ones are false in the initial state anyway
-        return Vacuity("no state with a few elements of each sort satisfies all properties: they are contradictory")
+        return _impossible(
+            checks, "no state with a few elements of each sort satisfies all properties: they are contradictory"
+        )
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
@@ -78,6 +81,12 @@ def vacuity(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Vacuity:
         size_limit=_size_limit(plan, checks),
         unchanged=tuple(name for name, ways in changes.items() if not _seems_possible(plan, checks, *ways)),
     )
+
+
+def _impossible(checks: Sequence[FiniteCheck], reason: str) -> Vacuity:
+    if any(check.too_large for check in checks):
+        reason = "the search for a model of the premises exceeds `--solver-limit`, so a proof may be vacuous"
+    return Vacuity(reason)
 
 
 def _can_start(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> bool:
@@ -113,7 +122,7 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
     sorts = [sort for sort in checks[0].scope.sizes if isinstance(sort, ty.Sort | ty.Order)]
     sorts = [sort for sort in sorts if sort not in plan.vocabulary.enums]
     several = (each for each in _other_scopes(plan, exact) if all(each.sizes[sort] > 1 for sort in sorts))
-    if _possible(checks, exact) or _possible_in(chain(without_slots(checks), several), exact):
+    if _possible(checks, exact) or _possible_in(checks, several, exact):
         return ""
     return "of the small sizes, the assumptions allow only those with a single element of some sort"
 
@@ -128,9 +137,7 @@ def _seems_possible(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternative
 
 def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
     """Whether the facts are satisfiable in one of the usual scopes, or with fewer or more elements."""
-    return _possible(checks, *alternatives) or _possible_in(
-        chain(without_slots(checks), _other_scopes(plan, *alternatives)), *alternatives
-    )
+    return _possible(checks, *alternatives) or _possible_in(checks, _other_scopes(plan, *alternatives), *alternatives)
 
 
 def _other_scopes(plan: ProofPlan, *alternatives: Sequence[Assumption]) -> Iterator[FiniteScope]:
@@ -144,9 +151,12 @@ def _other_scopes(plan: ProofPlan, *alternatives: Sequence[Assumption]) -> Itera
     yield from named_scopes(plan, tuple(formulas))
 
 
-def _possible_in(scopes: Iterable[FiniteScope], *alternatives: Sequence[Assumption]) -> bool:
-    for each in scopes:
-        with closing(FiniteCheck(each, _SECONDS)) as check:
+def _possible_in(
+    checks: Sequence[FiniteCheck], scopes: Iterable[FiniteScope], *alternatives: Sequence[Assumption]
+) -> bool:
+    """Like `_possible`, in the structures that the checks have missed, and in other scopes."""
+    for each in chain(without_slots(checks), scopes):
+        with closing(FiniteCheck(each, _SECONDS, grounding=checks[0].grounding)) as check:
             if _possible([check], *alternatives):
                 return True
     return False

@@ -28,8 +28,12 @@ from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.slots import SlotGrounder
 from quorate.support.frozen import frozen
+from quorate.support.work import TooCostly
 
 _MOST_LITERALS = 8
+_GROUNDING = 20.0  # seconds of work for the formulas of one query
+_MOST_ROWS = 1024  # possible members of a wide set without slots
+_MORE_ROWS = 10  # of a wide set, if a few were not enough; three nodes can each send to all
 _MOST_GUESSES, _MOST_ELEMENTS = 8, 128  # of scopes with named sizes, and of a sort in them
 _MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds
 _COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
@@ -68,13 +72,17 @@ FiniteResult = Core | FiniteModel | FiniteUnknown
 class FiniteCheck:
     """A solver process for one scope. Several threads can use it in turn.
 
-    `seconds` is the work limit of each query; `spent` counts the solver's steps for all queries.
+    `seconds` is the work limit of each query, and `grounding` that for its formulas. `spent` counts the solver's steps
+    for all queries.
     """
 
-    def __init__(self, scope: FiniteScope, seconds: float, profile: Profile | None = None) -> None:
-        self.scope = scope
+    def __init__(
+        self, scope: FiniteScope, seconds: float, profile: Profile | None = None, grounding: float = _GROUNDING
+    ) -> None:
+        self.scope, self.grounding = scope, grounding
+        self.too_large: set[Term] = set()
         self.steps = steps(seconds)
-        self.grounder = SlotGrounder(scope) if scope.slots else Grounder(scope)
+        self.grounder = SlotGrounder(scope) if scope.slots or scope.rows else Grounder(scope)
         self.profile = profile or Profile()
         self.child = SolverProcess(self.profile)
         self.given = 0
@@ -102,9 +110,10 @@ class FiniteCheck:
         """
         with self.lock:
             with self.profile.phase("grounding"):
-                literals = self.literals(facts)
-                against = -self.grounder.literal(goal)
-            answer = self.solve([*literals, against], smallest, model=model, work=work)
+                given = self._assumptions(facts, goal)
+            if given is None:
+                return FiniteUnknown(0.0)
+            literals, answer = given[:-1], self.solve(given, smallest, model=model, work=work)
         seconds = float(answer["seconds"])
         if answer["answer"] == "sat":
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
@@ -118,6 +127,20 @@ class FiniteCheck:
             )
         return FiniteUnknown(seconds)
 
+    def _assumptions(self, facts: Sequence[Assumption], goal: Term) -> list[int] | None:
+        """The literals of the facts and the negated goal. None if one exceeds the limit, or has done so before."""
+        facts, found = (*facts, Assumption("goal", goal)), list[int]()
+        if any(fact.formula in self.too_large for fact in facts):
+            return None
+        try:
+            with self.grounder.limited(self.grounding):
+                for fact in facts:
+                    found += self.literals([fact])
+        except TooCostly:
+            self.too_large.add(facts[len(found)].formula)
+            return None
+        return [*found[:-1], -found[-1]]
+
     def literals(self, facts: Sequence[Assumption]) -> list[int]:
         """The literal of each fact. A scope counts, so unlike a proof for every size it needs no facts about sizes."""
         return [YES if f.source == COUNTING else self.grounder.literal(f.formula) for f in facts]
@@ -125,10 +148,9 @@ class FiniteCheck:
     def smallest(self, facts: Sequence[Assumption], goal: Term) -> FiniteModel | None:
         """A counterexample to the obligation in which few relations are true; None if none was found."""
         with self.lock:
-            literals = self.literals(facts)
-            against = -self.grounder.literal(goal)
-            wanted = list(self.grounder.truths.values())
-            given, model = [*literals, against], self.grounder.variables()
+            if (given := self._assumptions(facts, goal)) is None:
+                return None
+            wanted, model = list(self.grounder.truths.values()), self.grounder.variables()
             answer = self.ask(Shrink(op="shrink", assumptions=given, facts=wanted, model=model, steps=self.steps))
         return FiniteModel(self.scope, frozenset(answer["model"])) if answer["answer"] == "sat" else None
 
@@ -182,12 +204,17 @@ def scope(plan: ProofPlan, each: int) -> FiniteScope:
     sizes |= plan.vocabulary.enums
     sizes |= dict.fromkeys(plan.evaluator.signature.reified, each)
     integers = range(each + 2)
-    return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})))
+    return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})), rows=max(3, each + 1))
 
 
-def without_slots(checks: Iterable[FiniteCheck]) -> list[FiniteScope]:
-    """The scopes with the structures that these checks have missed."""
-    return [replace(check.scope, slots={}) for check in checks if not check.is_exact]
+def without_slots(checks: Iterable[FiniteCheck]) -> Iterator[FiniteScope]:
+    """The scopes with structures that these checks have missed. Wide sets get more slots, and then none if feasible."""
+    for check in checks:
+        if isinstance(grounder := check.grounder, SlotGrounder) and not check.is_exact and not check.too_large:
+            if grounder.widest:
+                yield replace(check.scope, slots={}, rows=_MORE_ROWS)
+            if grounder.widest <= _MOST_ROWS:
+                yield replace(check.scope, slots={}, rows=0)
 
 
 def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
@@ -210,7 +237,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     small, total = scope(plan, 2), 0
     for size in _COUNTED_SIZES if counted else ():
         integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
-        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers)
+        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers, rows=size)
         total += sum(instances(formula, larger) for formula in formulas)
         if total > _MOST_INSTANCES:
             return
@@ -236,7 +263,7 @@ def named_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteSc
     for sizes in dict.fromkeys((*declared, *guessed)) if near else ():
         if max(sizes) <= _MOST_ELEMENTS:
             chosen: dict[Sort, int] = dict(zip(near, sizes, strict=True))
-            larger = FiniteScope({**small.sizes, **chosen}, scope(plan, max(sizes)).integers)
+            larger = FiniteScope({**small.sizes, **chosen}, scope(plan, max(sizes)).integers, rows=small.rows)
             if (cost := sum(instances(formula, larger) for formula in formulas)) <= left:
                 left -= cost
                 yield larger

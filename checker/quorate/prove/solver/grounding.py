@@ -7,7 +7,9 @@ subformulas keep the result small.
 from __future__ import annotations
 
 import itertools
+import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from math import prod
 from typing import assert_never
@@ -15,14 +17,15 @@ from typing import assert_never
 from quorate.language import types as ty
 from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort
-from quorate.prove.logic.terms import INT, TOTALS, Choice, Name, Term, computed, exists, require_closed
+from quorate.prove.logic.terms import BOOL, INT, TOTALS, Choice, Name, Term, computed, exists, require_closed
 from quorate.support.frozen import frozen
-from quorate.support.work import Meter
+from quorate.support.work import PER_SECOND, Meter
 
 YES = 1  # the literal that is always true; literals are DIMACS integers
 NO = -1
 
 _FEW = 8  # the most elements for which clauses cover all pairs
+_SUBFORMULA = 3  # units of work
 
 
 @dataclass
@@ -38,6 +41,7 @@ class Circuit:
     clauses: list[tuple[int, ...]] = field(default_factory=lambda: [(YES,)])
     parts: dict[int, tuple[int, ...]] = field(default_factory=dict)
     defined: set[int] = field(default_factory=set)
+    meter: Meter = field(default_factory=lambda: Meter(sys.maxsize))
 
     def define(self, literals: Iterable[int]) -> None:
         """Add clauses so that each of the literals implies the formula that it stands for."""
@@ -62,7 +66,8 @@ class Circuit:
         return self.count
 
     def all_of(self, literals: Sequence[int]) -> int:
-        """The literal for a conjunction."""
+        """The literal for a conjunction. Raises TooCostly."""
+        self.meter.spend(5 + len(literals) // 2)
         if len(literals) == 1:
             return literals[0]
         parts = set(literals)
@@ -106,18 +111,6 @@ class Circuit:
         return found
 
 
-class MeteredCircuit(Circuit):
-    """Counts the work of grounding. Raises TooCostly."""
-
-    def __init__(self, meter: Meter) -> None:
-        super().__init__()
-        self.meter = meter
-
-    def all_of(self, literals: Sequence[int]) -> int:
-        self.meter.spend(5 + len(literals) // 2)
-        return super().all_of(literals)
-
-
 Cases = dict[int, int]  # for each element, the literal that the scalar equals it
 _Table = dict[tuple[int | None, ...], int | Cases]  # the results for one term, by the values of its free variables
 
@@ -127,14 +120,21 @@ class FiniteScope:
     """The number of elements of each sort, and the integers that symbols can have.
 
     `slots`: for variables that are sets of messages, the most members that a large one has (see `slots`).
+    `rows`: the same for all other sets of a wide type, or 0 for no limit.
     """
 
     sizes: Mapping[Sort, int]
     integers: Sequence[int]
     slots: Mapping[str, int] = field(default_factory=dict)
+    rows: int = 0
 
     def elements(self, sort: Sort) -> Sequence[int]:
+        if isinstance(sort, ty.Bool):
+            return range(2)
         return self.integers if isinstance(sort, ty.Int) else range(self.sizes[sort])
+
+    def combinations(self, terms: Sequence[Term]) -> int:
+        return prod([len(self.elements(x.sort)) for x in terms])
 
     def leaves_out(self, formula: Term) -> bool:
         """Whether this is a fact about hidden quorums. A scope has none, because it counts the elements of sets."""
@@ -146,7 +146,7 @@ class FiniteScope:
             return symbol.number
         size = self.sizes[symbol.sort]
         match symbol.kind:
-            case "zero":
+            case "zero" | "blank":
                 return 0
             case "next":
                 return min(size - 1, arguments[0] + 1)
@@ -160,14 +160,22 @@ class FiniteScope:
                 assert_never(symbol.kind)
 
 
+def binds_wide(variables: Sequence[Term]) -> bool:
+    """Whether some of the variables are those of a wide type."""
+    return any(v.sort == BOOL for v in variables)
+
+
 def instances(formula: Term, scope: FiniteScope) -> int:
-    """An upper bound on the number of subformulas after all quantifiers are expanded."""
+    """An estimate of the most subformulas after all quantifiers are expanded."""
     memo: dict[Term, int] = {}
+
+    def copies(x: Term) -> int:
+        return scope.rows**2 if scope.rows and binds_wide(x.bound) else scope.combinations(x.bound)
 
     def results(x: Term) -> int:
         """An estimate of the number of values of a sum, or of its term."""
         if x.op in TOTALS:
-            return results(x.args[0]) * prod(len(scope.elements(v.sort)) for v in x.bound)
+            return results(x.args[0]) * copies(x)
         return 2 if x.sort != INT else max([len(scope.integers), *(results(a) for a in x.args if a.quantified)])
 
     def count(x: Term) -> int:
@@ -177,7 +185,7 @@ def instances(formula: Term, scope: FiniteScope) -> int:
                 inside += count(exists(*candidates(x)))
             if x.op == "sum" or (x.op == "count" and len(x.bound) > 1):  # each term is added to each result so far
                 inside += results(x) * results(x.args[0])
-            memo[x] = inside * prod(len(scope.elements(v.sort)) for v in x.bound)
+            memo[x] = inside * copies(x)
         return memo[x]
 
     return 1 if scope.leaves_out(formula) else count(formula)
@@ -189,10 +197,20 @@ class Grounder:
     def __init__(self, scope: FiniteScope) -> None:
         self.scope = scope
         self.circuit = Circuit()
+        self.meter = self.circuit.meter
         self.truths: dict[tuple[Name, tuple[int, ...]], int] = {}
         self.scalars: dict[tuple[Name, tuple[int, ...], Sort], Cases] = {}
         self.sorts: dict[Name, tuple[Sort, ...]] = {}  # of the arguments of each symbol
         self.memo: dict[Term, tuple[_Table, tuple[Name, ...]]] = {}
+
+    @contextmanager
+    def limited(self, seconds: float) -> Iterator[None]:
+        """A block that raises TooCostly after so much work. What it has grounded stays valid."""
+        self.meter.limit = self.meter.spent + int(min(seconds * PER_SECOND, sys.maxsize))
+        try:
+            yield
+        finally:
+            self.meter.limit = sys.maxsize
 
     def literal(self, formula: Term) -> int:
         """The literal that is equivalent to a closed formula."""
@@ -227,8 +245,11 @@ class Grounder:
         return found
 
     def _formula(self, f: Term, env: dict[Name, int]) -> int:
+        self.meter.spend(_SUBFORMULA)  # also if it is decided without a gate
         c = self.circuit
         match f.op:
+            case "var":
+                return YES if env[f.name] else NO
             case "true" | "false":
                 return YES if f.op == "true" else NO
             case "and":

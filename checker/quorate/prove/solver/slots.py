@@ -2,24 +2,26 @@
 
 A quantifier over the sent messages then has an instance for each slot. A structure with slots is also one without, so
 counterexamples stay true. But one with more messages is missed, so the absence of a structure only suggests premises.
+Sets of a wide type have too many possible members in each scope, so they get slots wherever they are.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from math import prod
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.prove.counting.linear import added
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Objects, Stored, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
-from quorate.prove.solver.grounding import NO, FiniteScope, Grounder
+from quorate.prove.solver.grounding import NO, Cases, FiniteScope, Grounder, binds_wide
 from quorate.support.frozen import frozen
 
 _LARGE = 200  # a set with more possible messages gets slots
 _MOST_CASES = 16  # of one conjunction; further variables are expanded as usual
+_SUBSTITUTION = 50  # units of work for each variable of a case
 
 _Case = dict[Name, Term]
 """Values for some variables of a quantifier."""
@@ -47,17 +49,21 @@ class SlotGrounder(Grounder):
         super().__init__(scope)
         self.slots: dict[Name, tuple[Slot, ...]] = {}
         """For each relation so far. One that is grounded as usual has none."""
+        self.widest = 0
+        """The most possible members of a large set of a wide type so far."""
         self._instances: dict[tuple[tuple[Term, ...], Term, int], list[tuple[tuple[Term, ...], Term]]] = {}
         self._mentions: dict[Term, bool] = {}
 
     def _slots_of(self, f: Term) -> tuple[Slot, ...]:
         name = f.name
-        if not isinstance(name, Uninterpreted) or not isinstance(name.owner, Stored):
+        if not isinstance(name, Uninterpreted) or f.sort != t.BOOL:
             return ()
         if name not in self.slots:
-            count = self.scope.slots.get(name.owner.name, 0)
-            sizes = (2 if a.sort == t.BOOL else len(self.scope.elements(a.sort)) for a in f.args)
-            self.slots[name] = tuple(_slot(name, i, f.args) for i in range(count)) if prod(sizes) > _LARGE else ()
+            count = self.scope.slots.get(name.owner.name, 0) if isinstance(name.owner, Stored) else 0
+            size = self.scope.combinations(f.args)
+            if name.path[-1:] == ("wide",) and size > _LARGE:
+                count, self.widest = self.scope.rows, max(self.widest, size)
+            self.slots[name] = tuple(_slot(name, i, f.args) for i in range(count)) if size > _LARGE else ()
         return self.slots[name]
 
     def _has_slots(self, f: Term) -> bool:
@@ -71,18 +77,42 @@ class SlotGrounder(Grounder):
         return super()._relation(f, env)
 
     def _expand(self, bound: tuple[Term, ...], body: Term, env: dict[Name, int], sign: int) -> int:
-        if not self._has_slots(body):
+        if not self._has_slots(body) and not binds_wide(bound):
             return super()._expand(bound, body, env, sign)
         if (key := (bound, body, sign)) not in self._instances:
-            names = frozenset(v.name for v in bound)
-            cases = self._cases(body, sign < 0, names, names)
-            self._instances[key] = [_instance(bound, body, sign, case) for case in cases]
+            self._instances[key] = [_instance(bound, body, sign, case) for case in self.cases(bound, body, sign < 0)]
         found = []
         for rest, instance in self._instances[key]:
             if (x := super()._expand(rest, instance, env, sign)) == NO:
                 return NO
             found.append(x)
         return self.circuit.all_of(found)
+
+    def _total(self, x: Term, env: dict[Name, int]) -> Cases:
+        body, zero = x.args[0], t.integer(0)
+        term = t.ite(body, t.integer(1), zero) if x.op == "count" else body
+        if not binds_wide(x.bound) or term.op != "ite" or term.args[2] != zero:
+            return super()._total(x, env)
+        member, parts = term.args[0], []
+        for case in [*self.cases(x.bound, member, True)]:
+            if not case:
+                return super()._total(x, env)
+            rest, instance = _instance(x.bound, member, -1, case)
+            parts.append(t.total(rest, t.ite(instance, t.substitute(term.args[1], case), zero)))
+            is_counted = t.and_(*(t.eq(v, case[v.name]) for v in x.bound if v.name in case))
+            member = t.and_(member, t.not_(is_counted))
+        return self.scalar(added(parts), env)
+
+    def cases(self, bound: Sequence[Term], f: Term, truth: bool) -> Iterator[_Case]:
+        """Values for some of the variables. If the formula has this truth value, one case applies."""
+        names = frozenset(v.name for v in bound)
+        for case in self._cases(f, truth, names, names):
+            self.meter.spend(_SUBSTITUTION * len(bound))
+            rest = [v for v in bound if v.name not in case]
+            if case and binds_wide(rest):
+                yield from (case | more for more in self.cases(rest, t.substitute(f, case), truth))
+            else:
+                yield case
 
     def _cases(self, f: Term, truth: bool, names: frozenset[Name], inner: frozenset[Name]) -> list[_Case]:
         """Values for `names`, free of the `inner` variables. If the formula has this truth value, one case applies."""
@@ -91,6 +121,10 @@ class SlotGrounder(Grounder):
         match f.op:
             case "not":
                 return self._cases(f.args[0], not truth, names, inner)
+            case "forall" | "exists" if (f.op == "exists") == truth and binds_wide(f.bound):
+                own = frozenset(v.name for v in f.bound)  # `{s.note for s in slots}` has a case for each slot
+                bodies = (t.substitute(f.args[0], case) for case in self._cases(f.args[0], truth, own, inner | own))
+                return _either([self._cases(body, truth, names, inner | own) for body in bodies])
             case "forall" | "exists":
                 return self._cases(f.args[0], truth, names, inner.union(v.name for v in f.bound))
             case "and" | "or":
@@ -98,10 +132,11 @@ class SlotGrounder(Grounder):
                 return _either(parts) if (f.op == "or") == truth else _together(parts)
             case "app" if truth and (slots := self._slots_of(f)):
                 return [{a.name: x for a, x in zip(f.args, s.fields, strict=True) if a.name in names} for s in slots]
-            case "eq" if truth:
-                for a, b in (f.args, f.args[::-1]):
-                    if a.name in names and b.free.isdisjoint(inner) and not b.quantified:
-                        return [{a.name: b}]
+            case "iff" if not truth:
+                return _either([self._cases(side, True, names, inner) for side in f.args])
+        for v, value in t.equations(f, truth):
+            if v.name in names and value.free.isdisjoint(inner) and not value.quantified:
+                return [{v.name: value}]
         return [{}]
 
 
@@ -119,7 +154,8 @@ def _together(parts: Sequence[list[_Case]]) -> list[_Case]:
     """The combined cases of those parts that give values to more variables, the most informative first."""
     found: list[_Case] = [{}]
     for cases in sorted(parts, key=lambda cases: -min(map(len, cases))):
-        if len(found) * len(cases) <= _MOST_CASES and any(x.keys() - y.keys() for x in cases for y in found):
+        is_small = len(found) * len(cases) <= _MOST_CASES or 1 in (len(found), len(cases))
+        if is_small and any(x.keys() - y.keys() for x in cases for y in found):
             found = [x | y for y in found for x in cases]
     return found
 

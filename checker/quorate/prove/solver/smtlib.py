@@ -298,7 +298,7 @@ class _Text:
 
     def _application(self, x: Term) -> str:
         symbol = x.symbol
-        if isinstance(symbol, BuiltIn) and symbol.kind != "size":
+        if isinstance(symbol, BuiltIn) and symbol.kind not in ("size", "blank"):
             return self._continues(x.args[0]) if symbol.kind == "continues" else self._step(symbol, x.args)
         text = name(symbol)
         if isinstance(symbol, Element):

@@ -17,7 +17,7 @@ from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.planning.quorums import compared_quorums, extensionality
 from quorate.prove.solver import budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, FiniteUnknown, scope
-from quorate.prove.solver.grounding import FiniteScope, MeteredCircuit
+from quorate.prove.solver.grounding import FiniteScope, Grounder
 from quorate.prove.validation.reference import Choices
 from quorate.prove.validation.samples import MOST_ELEMENTS, Sampler
 from quorate.prove.validation.situations import Situation
@@ -47,7 +47,7 @@ def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) ->
     plan = replace(plan, axioms=(*plan.axioms, *distinct))
     for each in _scopes(plan, sampler.counts):
         with closing(FiniteCheck(each, min(_MOST_SECONDS, meter.left / 4 / PER_SECOND))) as check:
-            check.grounder.circuit = MeteredCircuit(meter)
+            check.grounder.circuit.meter = meter
             for situation in (s for s in situations if not s.tests):
                 seed = None
                 meter.spend(_QUERY)
@@ -60,21 +60,23 @@ def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) ->
 def _seed(plan: ProofPlan, sampler: Sampler, check: FiniteCheck, situation: Situation) -> Seed | None:
     step, clauses, before = situation.transition, check.given, check.spent
     guards = plan.initial if step is None else (*step.guards, *step.conditions)
-    model = check.decide((*plan.axioms, *plan.ranges, *guards), t.FALSE, smallest=False)
+    check.literals(facts := (*plan.axioms, *plan.ranges, *guards))  # `decide` would hide TooCostly
+    model = check.decide(facts, t.FALSE, smallest=False)
     steps = check.steps if isinstance(model, FiniteUnknown) else check.spent - before if before else 0
     solving = max(0, steps) * PER_SECOND // budget.PER_SECOND
     sampler.meter.spent_already(solving + _CLAUSE * max(0, check.given - clauses))
     if not isinstance(model, FiniteModel):
         return None
-    structure = _Structure(model, check.grounder)
-    structure.meter = sampler.meter
+    structure = _Structure(model, check.grounder, sampler.meter)
     return _decoded(plan, sampler, Decoder(plan.spec, plan.evaluator, structure), situation)
 
 
 class _Structure(Structure):
     """Counts the work of decoding."""
 
-    meter: Meter
+    def __init__(self, model: FiniteModel, grounder: Grounder, meter: Meter) -> None:
+        self.meter = meter
+        super().__init__(model, grounder)
 
     def value(self, x: Term, env: Mapping[Name, int]) -> int:
         self.meter.spend(1)

@@ -159,7 +159,7 @@ class TermEvaluator:
     def _built_in(self, symbol: BuiltIn, row: Callable[[Values], Row]) -> Code:
         sizes, sort = self.interpretation.sizes, symbol.sort
         match symbol.kind:
-            case "zero":
+            case "zero" | "blank":
                 return _constant(0)
             case "size":
                 return lambda _: sizes[sort]

@@ -35,7 +35,9 @@ class Formulas:
 
     def __init__(self, plan: ProofPlan, sampler: Sampler) -> None:
         self.plan, self.meter = plan, sampler.meter
-        self.interpretation = Interpretation(sampler, plan.evaluator.signature.reified)
+        self.interpretation = Interpretation(
+            sampler, plan.evaluator.signature.reified, plan.evaluator.signature.is_wide
+        )
         self.evaluator = TermEvaluator(self.interpretation)
         self.solver = PinnedSolver(plan, self.interpretation)
         self.evaluator.sizes |= {unknown_size(count).symbol: (count, ()) for count in plan.constant_sets}

@@ -54,7 +54,8 @@ class Interpretation:
     domains: Domains
     state: State
 
-    def __init__(self, sampler: Sampler, reified: Sequence[Objects]) -> None:
+    def __init__(self, sampler: Sampler, reified: Sequence[Objects], is_wide: Callable[[ty.Type], bool]) -> None:
+        self._is_wide = is_wide
         self.sampler, self.spec, self.meter = sampler, sampler.spec, sampler.meter
         self.tables: defaultdict[Symbol, Table] = defaultdict(dict)
         self.sizes: dict[Sort, int] = {}
@@ -198,8 +199,37 @@ class Interpretation:
             case _:
                 assert_never(type_)
 
+    def _wide_key(self, type_: ty.Type, value: Value) -> Row:
+        """The scalars of a value, with a flag for each option. Inside an absent one, all are 0."""
+        match type_:
+            case ty.Record() | ty.Message():
+                fields = self.domains.fields(type_)
+                self.meter.spend(3 * len(fields))
+                return tuple([x for i, (_, f) in enumerate(fields) for x in self._wide_key(f, value and value[i])])
+            case ty.Option(item):
+                return value is not None, *self._wide_key(item, value)
+            case ty.Set() | ty.Map() | ty.Seq() if value is None and not self.occurring(self._sort(type_)):
+                return self._key(type_, self.sampler.value(self.domains, type_))[1]  # the object 0 must exist
+            case _:
+                return (0,) if value is None else self._key(type_, value)[1]
+
+    def _wide_argument(self, type_: ty.Type, scalars: list[int], is_present: bool = True) -> Value:
+        """The inverse of `_wide_key`."""
+        match type_:
+            case ty.Record() | ty.Message():
+                return tuple([self._wide_argument(f, scalars, is_present) for _, f in self.domains.fields(type_)])
+            case ty.Option(item):
+                is_present &= bool(scalars.pop())
+                inside = self._wide_argument(item, scalars, is_present)
+                return inside if is_present else None
+            case _:
+                return self._argument(type_, [], scalars) if is_present else scalars.pop()
+
     def _argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
         """The inverse of `_key`. It takes options and scalars from the ends of the lists."""
+        if options and self._is_wide(type_):
+            options.pop()
+            return self._wide_argument(type_, scalars)
         match type_:
             case ty.Record() | ty.Message():
                 return tuple([self._argument(field, options, scalars) for _, field in self.domains.fields(type_)])
@@ -275,11 +305,12 @@ class Interpretation:
     def _entry_writer(self, symbol: Uninterpreted, key: ty.Type, item: ty.Type) -> _Writer:
         """The writer for pairs of a key and a value. Each pattern of options in the keys has symbols of its own."""
         writers: dict[tuple[Presence, ...], _Writer] = {}
+        wide: tuple[Presence, ...] = ("wide",) if self._is_wide(key) else ()
 
         def write(row: Row, entries: Value) -> None:
             for each, value in entries:
                 self.meter.spend(4)
-                options, scalars = self._key(key, each)
+                options, scalars = (wide, self._wide_key(key, each)) if wide else self._key(key, each)
                 if options not in writers:
                     writers[options] = self._writer(symbol.part(*options), item)
                 writers[options](row + scalars, value)

@@ -75,14 +75,16 @@ class _Planner:
     def binding(self, unbound: _Unbound, parts: Sequence[Literal], taken: frozenset[Name], splits: int) -> Code:
         """The code that binds some of the variables in the best way, and goes on."""
 
-        def rest(names: Iterable[Name], used: Literal | None = None) -> Code:
+        def rest(names: Iterable[Name], *used: Literal | None) -> Code:
             left = {name: v for name, v in unbound.items() if name not in names}
-            return self.plan(left, [p for p in parts if p is not used], taken, splits)
+            return self.plan(left, [p for p in parts if p not in used], taken, splits)
 
-        for part in parts:
-            for v, other in _equations(part, unbound):
-                if other.free.isdisjoint(unbound):
-                    return _let(self.compiler.slot(v), self.compiler.code(other), rest([v.name], part))
+        solved = {v: (x, p) for p in reversed(parts) for v, x in _equations(p, unbound) if x.free.isdisjoint(unbound)}
+        if solved:
+            inner = rest([v.name for v in solved], *(part for _, part in solved.values()))
+            for v, (value, _) in solved.items():
+                inner = _let(self.compiler.slot(v), self.compiler.code(value), inner)
+            return inner
         atoms = [p for p in parts if p[1] and self.columns(p[0], unbound)]
         if atoms:
             best = max(atoms, key=lambda p: len(p[0].args))
@@ -91,7 +93,8 @@ class _Planner:
             return self.rows(best[0], unbound, rest(columns, best if is_used_up else None))
         finite = [v for v in unbound.values() if not isinstance(v.sort, ty.Int | Objects)]
         if splits < _MOST_SPLITS and (len(unbound) > 2 or len(finite) < len(unbound)):
-            for part in (p for p in parts if self.has_candidates(p, unbound)):
+            widest_first = sorted(parts, key=lambda p: -len(unbound.keys() & p[0].free))
+            for part in (p for p in widest_first if self.has_candidates(p, unbound)):
                 if code := self.opened(part, unbound, [p for p in parts if p is not part], taken, splits):
                     return code
         limits = {name: _limits(v, parts, unbound) for name, v in unbound.items() if v.sort == t.INT}
@@ -211,9 +214,7 @@ def _cases(literal: Literal) -> list[list[Literal]]:
 
 
 def _equations(literal: Literal, unbound: _Unbound) -> Iterator[tuple[Term, Term]]:
-    f, sign = literal
-    if f.op == "eq" and sign:
-        yield from ((v, other) for v, other in (f.args, f.args[::-1]) if v.op == "var" and v.name in unbound)
+    return ((v, value) for v, value in t.equations(*literal) if v.name in unbound)
 
 
 def _limits(v: Term, parts: Sequence[Literal], unbound: _Unbound) -> tuple[Term, Term] | None:

@@ -97,6 +97,8 @@ class _Pins:
                 yield ends
         applications = {x.name: x for f in formulas for x in t.subterms(f) if x.op == "app"}
         for x in applications.values():
+            if x.name == BuiltIn("blank", x.sort) and name(x.symbol) in self.declared and self.sizes.get(x.sort) != 0:
+                yield f"(= {name(x.symbol)} {self.element(x.sort, 0)})"
             if _is_of_state(x) and f"(declare-fun {name(x.symbol)} " in self.declared:
                 yield from self.of_relation(x) if x.sort == t.BOOL else self.of_function(x)
 
