@@ -1,5 +1,7 @@
 """A mistake in a design with sums is not proved, and the validation finds a wrong law."""
 
+from dataclasses import replace
+
 import pytest
 from quorate.prove.counting import sums
 from quorate.prove.logic import terms as t
@@ -35,6 +37,7 @@ MISTAKES = {
     "cheques": ("Conserved by write", "c not in open and ", ""),
     "shards": ("Conserved initially", "(sum i in 1..N", "(sum i in 2..N"),
     "journal": ("Total.1 by add", "total + x", "total + 1"),
+    "work_queue": ("Load by work", "load - jobs[1]", "load - jobs[length(jobs)]"),
     "quotas": ("Own by store", "used[u][d] + 1", "1"),
     "stake": ("OneWinner by cast", ") > sum n in Node: weight[n]", ") >= max(1, sum n in Node: weight[n])"),
     "settlement": ("Conserved by settle", "paid[b] + due[b]", "due[b]"),
@@ -62,6 +65,16 @@ def test_the_validation_finds_a_law_that_counts_a_key_twice(monkeypatch):
     monkeypatch.setattr(sums, "_is_among", lambda point, points: among(point, points) if point[0].free else t.FALSE)
     with pytest.raises(FalseProof, match="a law of sizes is false"):
         validate(planned(spec(design("transfers"))), work=500_000)
+
+
+def test_the_validation_finds_a_shift_that_loses_terms(monkeypatch):
+    def stretched(laws, each, _):
+        (x,) = laws.element
+        return replace(each, term=t.substitute(each.term, {x.name: t.arithmetic("add", x, x)}))
+
+    monkeypatch.setattr(sums._Laws, "shifted", stretched)
+    with pytest.raises(FalseProof, match="a law of sizes is false"):
+        validate(planned(spec(design("work_queue"))), work=500_000)
 
 
 FLAG = "spec Flag\nstate up: Bool = false\naction hoist\n    up := true\ninvariant Down\n    not up\n"

@@ -3,20 +3,22 @@
 If no term of a finite sum is negative, the sum is at least each of its terms, and at least 0. A query gets this for the
 difference of any two of its sums, without the terms at a few *points*, such as the keys that a step writes. It can also
 get it for the difference between one sum and two others. Sums of a constant take part with their known values.
+A sum over all integers also takes part with its terms shifted, as the positions in a sequence are by `tail`.
 
-The law is true for any points and constants, so their choice can only make a proof fail.
+The law is true for any points, constants and shifts, so their choice can only make a proof fail.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from enum import Enum, auto
 from functools import lru_cache, partial, reduce
 from itertools import combinations_with_replacement, count, islice, product
 from typing import TypeAlias
 
 from quorate.prove.counting.first_order import has_count
-from quorate.prove.counting.linear import ONE, added, as_term
+from quorate.prove.counting.linear import ONE, added, as_term, linear
 from quorate.prove.counting.regions import is_finite, size_of
 from quorate.prove.counting.thresholds import parameters, unknown_size
 from quorate.prove.logic import terms as t
@@ -28,6 +30,7 @@ from quorate.support.frozen import frozen
 _MOST_SUMS = 10  # over one type in one query; the number of facts grows with its square or cube
 _MOST_POINTS = 8
 _MOST_CONSTANTS = 3
+_MOST_SHIFTS = 3
 _ZERO = t.integer(0)
 
 _Point: TypeAlias = tuple[Term, ...]
@@ -91,10 +94,11 @@ class _Laws:
         self.element = tuple(map(self.fresh, sorts))
 
     def about(self, found: Sequence[Term], goal: Term, products: Sequence[Term], reach: Reach) -> Iterator[Term]:
-        sums, seconds, thirds = ([*map(self.opened, found)] for _ in range(3))  # each with parameters of its own
+        keys = [*self.keys(goal)]
+        sums, seconds, thirds = (self.opened_all(found, keys) for _ in range(3))  # each with parameters of its own
         constants = [*dict.fromkeys(c for each in sums for c in self.constants(each, products))]
         pairs = [(sums[i], seconds[j]) for i, j in combinations_with_replacement(range(len(sums)), 2)]
-        pairs, keys = [(a, b) for a, b in pairs if a != b], [*self.keys(goal)]
+        pairs = [(a, b) for a, b in pairs if a != b]
         for sign in (1, -1):
             for a in sums:
                 yield self.law([(sign, a)], [*a.points, *keys], bounds_terms=True)
@@ -133,6 +137,21 @@ class _Laws:
         points = (p for p in self.points(term) if all(y.free <= known and not y.quantified for y in p))
         return _Sum(as_integers(term), t.substitute(unknown_size(total), new), tuple(new.values()), tuple(points))
 
+    def opened_all(self, found: Sequence[Term], keys: Sequence[_Point]) -> list[_Sum]:
+        """The sums, and again shifted by each distance at which another one reads the same sequence or map."""
+        sums = [*map(self.opened, found)]
+        distances = [[*self.distances(each.term)] for each in sums]
+        plain = [replace(a, points=(*a.points, *keys)) for a, own in zip(sums, distances, strict=True) if not own]
+        shifts = dict.fromkeys((a, by) for own in distances for name, by in own for a in plain if name in a.reads)
+        return [*sums, *(self.shifted(*each) for each in islice(shifts, _MOST_SHIFTS))]
+
+    def shifted(self, each: _Sum, distance: Term) -> _Sum:
+        """The sum of `f(i + distance)` over all integers, which equals that of `f(i)`."""
+        (x,) = self.element
+        assert x.sort == t.INT and not distance.free
+        term = t.substitute(each.term, {x.name: t.arithmetic("add", x, distance)})
+        return replace(each, term=term, points=tuple((t.arithmetic("sub", p, distance),) for (p,) in each.points))
+
     def constants(self, like: _Sum, products: Sequence[Term]) -> Iterator[_Sum]:
         """Sums of a constant over the same sorts or ranges: of 1, of a term of this sum, or of a factor of the size."""
         inside, sizes = list[Term](), list[Term]()
@@ -160,8 +179,18 @@ class _Laws:
         for test in t.subterms(term):
             literals = test.args if test.op in ("and", "or") else (test,)
             atoms = (x.args[0] if x.op == "not" else x for x in literals)
-            sides = [pair for x in atoms if x.op in ("eq", "le") for pair in (x.args, x.args[::-1])]
+            sides = [pair for x in atoms if x.op in ("eq", "iff", "le") for pair in (x.args, x.args[::-1])]
+            flags = (v for v in self.element if v.sort == t.BOOL and (v in literals or t.not_(v) in literals))
+            sides += [(v, t.truth((v in literals) != (test.op == "or"))) for v in flags]
             yield from product(*([b for a, b in sides if a == v] or self.listed(v.sort) for v in self.element))
+
+    def distances(self, term: Term) -> Iterator[tuple[t.Name, Term]]:
+        """The symbols that the term reads at a fixed distance from its only variable, each with that distance."""
+        x = self.element[0]
+        for read in t.subterms(term) if len(self.element) == 1 else ():
+            for key in read.args if isinstance(read.name, Uninterpreted) else ():
+                if key.op in ("add", "sub") and key.free == x.free and not key.quantified and linear(key).get(x) == 1:
+                    yield read.name, t.substitute(key, {x.name: _ZERO})
 
     def listed(self, sort: Sort) -> list[Term]:
         size = self.vocabulary.enums.get(sort, 0)

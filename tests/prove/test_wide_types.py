@@ -1,0 +1,105 @@
+"""Types with many Booleans and options cost little, and the work of grounding is limited."""
+
+from contextlib import closing
+
+import pytest
+from quorate.prove.logic import terms as t
+from quorate.prove.logic import values
+from quorate.prove.prove import planned
+from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteUnknown, scope
+from quorate.prove.validation.cross_check import FalseProof
+from quorate.prove.validation.validate import validate
+from quorate.verdict import Assurance
+
+from tests.edits import replaced
+from tests.fuzz.solvers import solving_here
+from tests.prove.proving import spec, verdict
+
+
+@pytest.fixture(autouse=True)
+def solvers():
+    with solving_here():
+        yield
+
+
+def notes(fields):
+    declared = ", ".join(f"b{i}: Bool, o{i}: Node?" for i in range(fields // 2))
+    return f"""
+spec Notes
+sort Node
+message Note({declared}) from Node
+network lossy, duplicating, reordering
+role Node
+    durable told: Bool = false
+    action tell(b in Bool, o in Node?)
+        require not told
+        told := true
+        send Note({", ".join(["b, o"] * (fields // 2))})
+invariant One
+    forall x, y in sent Note: x.from == y.from => x == y
+lemma Told
+    forall n in Node where sent Note({", ".join("_" * fields)}) from n: n.told
+"""
+
+
+def test_formulas_and_their_grounding_grow_linearly():
+    def costs(fields):
+        plan = planned(spec(notes(fields)))
+        with closing(FiniteCheck(scope(plan, 3), 10)) as check:
+            assert all(isinstance(check.decide(o.facts, o.goal, smallest=False), Core) for o in plan.obligations)
+            return sum(len([*t.subterms(o.goal)]) for o in plan.obligations), check.grounder.meter.spent
+
+    assert all(large < 2.2 * small for small, large in zip(costs(8), costs(16), strict=True))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fields", [4, 8, 16])
+def test_a_wide_message_has_a_proof_and_its_mistake_a_counterexample(fields):
+    found = verdict(notes(fields))
+    assert found.assurance is Assurance.PROVED and found.validation.steps
+    found = verdict(replaced(notes(fields), ("        require not told\n", "")))
+    (failure,) = (o.failure for o in found.obligations if o.failure)
+    assert failure.reachable
+    assert fields == 4 or any(fact.startswith("sent Note(false, none, ") for fact in failure.relevant)
+
+
+BOARD = """
+spec Board
+sort Node
+enum Mark = plain, signed(who: Node)
+record Link(next_to: Node?, strong: Bool)
+record Card(urgent: Bool, link: Link?, mark: Mark, points: (1..2)?)
+constant most: Int
+assume most >= 0
+state cards: Set[Card] = {}
+state count: 0..most = 0
+action add(card in Card)
+    require card not in cards and count < most
+    cards := cards union {card}
+    count := count + 1
+invariant Count
+    count == size(cards)
+"""
+
+
+@pytest.mark.slow
+def test_a_member_with_absent_options_counts_once():
+    assert verdict(BOARD).assurance is Assurance.PROVED
+    wrong = verdict(replaced(BOARD, ("card not in cards and ", "")))
+    assert [o.name for o in wrong.obligations if o.failure] == ["Count by add"]
+
+
+def test_the_validation_finds_an_absent_option_with_another_row(monkeypatch):
+    blank = values._blank
+    monkeypatch.setattr(values, "_blank", lambda sort: t.TRUE if sort == t.BOOL else blank(sort))
+    with pytest.raises(FalseProof):
+        validate(planned(spec(BOARD)), work=500_000)
+
+
+def test_a_formula_that_exceeds_the_limit_of_grounding_is_tried_once():
+    plan = planned(spec(notes(8)))
+    with closing(FiniteCheck(scope(plan, 3), 10, grounding=0.001)) as check:
+        for _ in range(3):
+            assert isinstance(check.decide(plan.invariants, t.FALSE), FiniteUnknown)
+            assert 0 < check.grounder.meter.spent <= 1000
+        assert isinstance(check.decide((), t.TRUE), Core)
