@@ -89,6 +89,22 @@ def test_a_member_with_absent_options_counts_once():
     assert [o.name for o in wrong.obligations if o.failure] == ["Count by add"]
 
 
+@pytest.mark.slow
+def test_a_state_with_all_values_of_a_wide_type_is_not_called_contradictory():
+    found = verdict("""
+spec Seats
+record Seat(a: Bool, b: Bool, c: Bool, d: Bool, row: (1..2)?, near: (1..2)?)
+state free: Map[Seat, Bool] = [s in Seat -> true]
+state sold: Set[Seat] = {}
+action sell(s in Seat)
+    free[s] := false
+    sold := sold union {s}
+invariant Either
+    forall s in Seat: free[s] or s in sold
+""")
+    assert found.assurance is Assurance.PROVED
+
+
 def test_the_validation_finds_an_absent_option_with_another_row(monkeypatch):
     blank = values._blank
     monkeypatch.setattr(values, "_blank", lambda sort: t.TRUE if sort == t.BOOL else blank(sort))

@@ -83,7 +83,7 @@ class _Entry:
 
     def variable(self, v: ir.VariableDecl) -> str:
         if v.message is not None:
-            return _literal(f"{v.kind} {self.argument(ty.Message(v.message))}", self.holds)
+            return _literal(f"{v.kind} {self.key(ty.Message(v.message))}", self.holds)
         if v.kind == "moved":
             return _literal(f"{next(self.args)}.moved", self.holds)
         if v.role is not None and isinstance(v.type, ty.Map):
@@ -94,9 +94,9 @@ class _Entry:
         """The fact about the scalar inside `text`."""
         match type_:
             case ty.Map(key, value):
-                return self.inside(f"{text}[{self.argument(key)}]", value)
+                return self.inside(f"{text}[{self.key(key)}]", value)
             case ty.Set(item):
-                return f"{self.argument(item)} {'in' if self.holds else 'not in'} {text}"
+                return f"{self.key(item)} {'in' if self.holds else 'not in'} {text}"
             case ty.Seq(_, item):
                 if next(self.path) == "length":
                     return f"length({text}) == {self.value}"
@@ -122,11 +122,12 @@ class _Entry:
             case _:
                 assert_never(type_)
 
+    def key(self, type_: ty.Type) -> str:
+        """A whole key or element."""
+        return replace(self, has_flags=self.is_wide(type_) and next(self.path) == "wide").argument(type_)
+
     def argument(self, type_: ty.Type) -> str:
-        """A key or an element. Only options, records and messages are split into several arguments."""
-        if not self.has_flags and self.is_wide(type_):
-            next(self.path)
-            return replace(self, has_flags=True).argument(type_)
+        """A part of a key. Only options, records and messages are split into several arguments."""
         if isinstance(type_, ty.Option) and self.has_flags:
             flag, inside = next(self.args), self.argument(type_.item)
             return inside if flag == "true" else "none"

@@ -203,8 +203,15 @@ def scope(plan: ProofPlan, each: int) -> FiniteScope:
     sizes |= {ty.Quorum(q.name): each for q in spec.quorums}
     sizes |= plan.vocabulary.enums
     sizes |= dict.fromkeys(plan.evaluator.signature.reified, each)
-    integers = range(each + 2)
-    return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})), rows=max(3, each + 1))
+    integers, rows = range(each + 2), 0 if _lists_wide_type(plan) else max(3, each + 1)
+    return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})), rows=rows)
+
+
+def _lists_wide_type(plan: ProofPlan) -> bool:
+    """Whether a quantifier or a map covers all values of a wide type. Then few members are often not enough."""
+    stored = [*(v.type for v in plan.spec.variables), *(c.type for c in plan.spec.constants)]
+    keys = (part.key for type_ in stored for part in ty.types_in(type_, plan.spec) if isinstance(part, ty.Map))
+    return any(map(plan.evaluator.signature.is_wide, (*keys, *plan.evaluator.enumerated)))
 
 
 def without_slots(checks: Iterable[FiniteCheck]) -> Iterator[FiniteScope]:
@@ -237,7 +244,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     small, total = scope(plan, 2), 0
     for size in _COUNTED_SIZES if counted else ():
         integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
-        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers, rows=size)
+        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers, rows=small.rows and size)
         total += sum(instances(formula, larger) for formula in formulas)
         if total > _MOST_INSTANCES:
             return

@@ -52,6 +52,7 @@ class SlotGrounder(Grounder):
         self.widest = 0
         """The most possible members of a large set of a wide type so far."""
         self._instances: dict[tuple[tuple[Term, ...], Term, int], list[tuple[tuple[Term, ...], Term]]] = {}
+        self._members: dict[Term, Term] = {}
         self._mentions: dict[Term, bool] = {}
 
     def _slots_of(self, f: Term) -> tuple[Slot, ...]:
@@ -61,7 +62,7 @@ class SlotGrounder(Grounder):
         if name not in self.slots:
             count = self.scope.slots.get(name.owner.name, 0) if isinstance(name.owner, Stored) else 0
             size = self.scope.combinations(f.args)
-            if name.path[-1:] == ("wide",) and size > _LARGE:
+            if self.scope.rows and name.path[-1:] == ("wide",) and size > _LARGE:
                 count, self.widest = self.scope.rows, max(self.widest, size)
             self.slots[name] = tuple(_slot(name, i, f.args) for i in range(count)) if size > _LARGE else ()
         return self.slots[name]
@@ -73,7 +74,9 @@ class SlotGrounder(Grounder):
 
     def _relation(self, f: Term, env: dict[Name, int]) -> int:
         if slots := self._slots_of(f):
-            return self.formula(t.or_(*(t.and_(s.used, *map(t.eq, f.args, s.fields)) for s in slots)), env)
+            if f not in self._members:
+                self._members[f] = t.or_(*(t.and_(s.used, *map(t.eq, f.args, s.fields)) for s in slots))
+            return self.formula(self._members[f], env)
         return super()._relation(f, env)
 
     def _expand(self, bound: tuple[Term, ...], body: Term, env: dict[Name, int], sign: int) -> int:

@@ -122,7 +122,7 @@ class Interpretation:
         self.meter.spend(10)
         definition = next(d for d in self.spec.definitions if d.name == symbol.owner.name)
         options, scalars = [*reversed(symbol.path)], [*reversed(row)]
-        names = {b.uid: self._argument(b.type, options, scalars) for b in definition.parameters}
+        names = {b.uid: self._whole_argument(b.type, options, scalars) for b in definition.parameters}
         call = (
             Uninterpreted(symbol.owner, symbol.path[: len(symbol.path) - len(options)]),
             row[: len(row) - len(scalars)],
@@ -213,6 +213,12 @@ class Interpretation:
             case _:
                 return (0,) if value is None else self._key(type_, value)[1]
 
+    def _whole_argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
+        if not self._is_wide(type_):
+            return self._argument(type_, options, scalars)
+        options.pop()
+        return self._wide_argument(type_, scalars)
+
     def _wide_argument(self, type_: ty.Type, scalars: list[int], is_present: bool = True) -> Value:
         """The inverse of `_wide_key`."""
         match type_:
@@ -227,9 +233,6 @@ class Interpretation:
 
     def _argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
         """The inverse of `_key`. It takes options and scalars from the ends of the lists."""
-        if options and self._is_wide(type_):
-            options.pop()
-            return self._wide_argument(type_, scalars)
         match type_:
             case ty.Record() | ty.Message():
                 return tuple([self._argument(field, options, scalars) for _, field in self.domains.fields(type_)])
