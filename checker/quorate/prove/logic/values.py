@@ -159,8 +159,14 @@ class Signature:
             case ty.Record() | ty.Message():
                 cases = union.cases if (union := ty.union(self.spec, type_)) else [self.fields(type_)]
                 return max(math.prod(self._combinations(field) for _, field in case) for case in cases)
+            case ty.Bool():
+                return 2
+            case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return 1
+            case ty.Set() | ty.Map() | ty.Seq() | ty.Bag() | ty.Queue():
+                return 1
             case _:
-                return 2 if isinstance(type_, ty.Bool) else 1
+                assert_never(type_)
 
     # --- symbols
 
@@ -244,8 +250,10 @@ class Signature:
                 cases = [(t.not_(some), ("absent",), ())]
                 cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split(item, inside)]
                 return [case for case in cases if case[0] != t.FALSE]
-            case _:
+            case _, (Term() | SetV() | MapV() | SeqV()):
                 return [(t.TRUE, (), self.row(type_, value))]
+            case _:
+                raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
     def row(self, type_: ty.Type, value: SymbolicValue) -> tuple[Term, ...]:
         """The scalars of a value, with a flag for each option. Rows are equal exactly if their values are."""
@@ -294,9 +302,9 @@ class Signature:
     def row_pattern(self, type_: ty.Type) -> ValuePattern:
         """One pattern for all values of the type. Its variables are the `row` of its value."""
         match type_:
-            case ty.Bool():
-                flag = self.fresh(t.BOOL)
-                return ValuePattern((flag,), flag)
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                x = self.fresh(self.sort(type_))
+                return ValuePattern((x,), x)
             case ty.Option(item):
                 flag, inside = self.fresh(t.BOOL), self.row_pattern(item)
                 blank = t.and_(*(t.eq(v, _blank(v.sort)) for v in inside.variables))
@@ -309,9 +317,11 @@ class Signature:
                 if union := ty.union(self.spec, type_):
                     conditions += map(t.iff, _flags(record), _flags(valid_case(union, record.fields)))
                 return ValuePattern(tuple(v for p in parts.values() for v in p.variables), record, t.and_(*conditions))
-            case _:
+            case ty.Set() | ty.Map() | ty.Seq() | ty.Bag() | ty.Queue():
                 (only,) = self.shapes(type_)
                 return only
+            case _:
+                assert_never(type_)
 
     def shapes(self, type_: ty.Type) -> list[ValuePattern]:
         """A pattern without a condition for each combination of Booleans and absent options in the type.

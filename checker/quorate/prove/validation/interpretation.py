@@ -39,6 +39,7 @@ Table: TypeAlias = dict[Row, int]
 
 _Writer: TypeAlias = Callable[[Row, Value], None]
 _Key: TypeAlias = tuple[tuple[Presence, ...], Row]
+_OneArgument = ty.Bool | ty.Int | ty.Range | ty.Sort | ty.Order | ty.Quorum | ty.Enum | ty.Set | ty.Map | ty.Seq
 
 _MOST_OBJECTS = 32  # of a type whose values are all listed; of a larger one, only those that occur are elements
 
@@ -210,8 +211,10 @@ class Interpretation:
                 return value is not None, *self._wide_key(item, value)
             case ty.Set() | ty.Map() | ty.Seq() if value is None and not self.occurring(self._sort(type_)):
                 return self._key(type_, self.sampler.value(self.domains, type_))[1]  # the object 0 must exist
-            case _:
+            case _ if isinstance(type_, _OneArgument):
                 return (0,) if value is None else self._key(type_, value)[1]
+            case _:
+                raise TypeError(f"{ty.show(type_)} cannot be in a key")
 
     def _whole_argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
         if not self._is_wide(type_):
@@ -228,8 +231,10 @@ class Interpretation:
                 is_present &= bool(scalars.pop())
                 inside = self._wide_argument(item, scalars, is_present)
                 return inside if is_present else None
-            case _:
+            case _ if isinstance(type_, _OneArgument):
                 return self._argument(type_, [], scalars) if is_present else scalars.pop()
+            case _:
+                raise TypeError(f"{ty.show(type_)} cannot be in a key")
 
     def _argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
         """The inverse of `_key`. It takes options and scalars from the ends of the lists."""
