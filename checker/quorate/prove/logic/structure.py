@@ -108,8 +108,8 @@ class Structure:
         self, variables: Sequence[Term], f: Term, truth: bool, env: Mapping[Name, int]
     ) -> Iterator[dict[Name, int]]:
         """Choices that include all with which the formula has this truth value. They may repeat."""
-        own = SlotGrounder(self.grounder.scope)  # another thread may be using that of the model
-        for case in own.cases(variables, f, truth) if binds_wide(variables) else [{}]:
+        # Another thread may be using the grounder of the model.
+        for case in SlotGrounder(self.grounder.scope).cases(variables, f, truth) if binds_wide(variables) else [{}]:
             known = {name: self.value(x, env) for name, x in case.items()}
             yield from self.choices([v for v in variables if v.name not in case], {**env, **known})
 
