@@ -78,7 +78,7 @@ def test_induction_on_an_instance_refuses_the_messages_in_transit(network: str) 
     assert proved("    check Bounded\n") == ["Bounded"]
     others = ("    constraint copies(flying Work) <= 1\n", "initially\n    copies(flying Work) == 0\n")
     for lines in ("", *(f"    check Bounded\n{line}" for line in others)):
-        with pytest.raises(SpecError, match="do not support the messages in transit"):
+        with pytest.raises(SpecError, match="does not support the messages in transit"):
             proved(lines)
 
 

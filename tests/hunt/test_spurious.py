@@ -1,4 +1,4 @@
-"""Properties that are false only on the network of proofs."""
+"""Properties that are false only on the set of all sent messages."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ import json
 import pytest
 import quorate
 from quorate.hunt.impossible_step import impossible_step
-from quorate.infer import repair
 from quorate.report.findings import PLAIN
 from quorate.report.formats.json import read_document
 from quorate.report.text.proof import report
@@ -43,6 +42,7 @@ TRANSIT = (
     "allow deadlock",
     "messages <= 1\n    constraint size(flying Part) <= 1\nterminal Done\n    flying Part == {}",
 )
+ADVICE = "the proof needs a lemma about the messages in transit"
 AGAIN = "Part(n: 1) from Writer to Reader arrives again"
 
 
@@ -62,7 +62,7 @@ def test_the_report_names_the_message(edits, said):
     verdict = quorate.loads(replaced(STREAM, *edits)).prove(jobs=1)
     text = " ".join(report(verdict, PLAIN).split())
     assert verdict.outcome is Outcome.UNKNOWN and not any(p.trace for p in verdict.properties)
-    assert "no lemma can help" in text and said in text
+    assert ADVICE in text and said in text
 
 
 def test_a_missing_lemma_is_not_blamed_on_the_network():
@@ -76,16 +76,24 @@ def test_a_run_of_the_spec_is_a_violation_although_a_spurious_one_is_shorter():
     assert len(false.trace.steps) == 4 and impossible_step(spec.typed, false.trace) is None
 
 
-@pytest.mark.parametrize("verb", ["prove", "infer"])
-def test_no_search_for_lemmas_starts_or_is_recommended(command, tmp_path, monkeypatch, verb):  # noqa: F811
-    monkeypatch.setattr(repair, "Strengthening", None)
+def test_each_report_recommends_a_lemma(command, tmp_path, monkeypatch):  # noqa: F811
     monkeypatch.setattr("quorate.cli.output.console.Console.note", lambda _, text, *__: print(text))
     formats = [f"--{name}=report.{name}" for name in ("json", "html", "sarif", "junit")]
-    code, out = command(STREAM, verb, "safe.spec", "--jobs=1", *formats)
-    assert code == 4 and out.endswith("quorate check safe.spec") and "quorate infer" not in out
-    assert all("no lemma can help" in (tmp_path / f"report.{name}").read_text() for name in ("html", "sarif", "junit"))
+    code, out = command(STREAM, "prove", "safe.spec", "--jobs=1", *formats)
+    assert code == 4 and out.endswith("quorate infer safe.spec")
+    assert all(ADVICE in (tmp_path / f"report.{name}").read_text() for name in ("html", "sarif", "junit"))
     VERDICTS.validate(document := json.loads((tmp_path / "report.json").read_text()))
     assert read_document(document)[0].needs_declared_network
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.parametrize("edits", [(), (BAG, TWICE)], ids=["order", "single delivery"])
+def test_the_search_for_lemmas_goes_on_with_the_declared_network(command, tmp_path, edits):  # noqa: F811
+    code, out = command(replaced(STREAM, *edits), "infer", "safe.spec", "--jobs=1", "--write")
+    assert code == 0, out
+    code, out = command((tmp_path / "safe.spec").read_text(), "prove", "safe.spec", "--jobs=1")
+    assert code == 0 and "the proof uses the declared network" in out
 
 
 def test_a_run_beyond_an_assumed_constraint_is_not_blamed_on_the_network():

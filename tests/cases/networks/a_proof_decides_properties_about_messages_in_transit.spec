@@ -1,8 +1,8 @@
-# A proof leaves only the properties about messages in transit undecided.
+# A proof decides properties about the messages in transit.
 #
 # command: prove
-# status Counted: not holds
-# status Single: not holds
+# status Counted: holds
+# status Single: violated
 # status Bounded: holds
 
 spec T
