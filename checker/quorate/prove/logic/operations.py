@@ -1,7 +1,7 @@
 """The operations of the typed form in one table: the value in the interpreter, the translation to logic, and the cases
 in which the operation is undefined.
 
-Proofs depend on the agreement of interpreter and logic. A test therefore runs the examples: in every small state, it
+Proofs depend on the agreement of interpreter and logic. A test therefore runs the examples: in small states, it
 compares the interpreter's value or error with the prover's formulas. The test fails for an operation without an entry.
 """
 
@@ -18,7 +18,7 @@ class Meaning:
 
     `written`: the notation in a spec, or the construct that it comes from. `value`: the value in the interpreter.
     `logic`: the translation in proofs, or empty if they do not support it. `undefined`: when it is undefined; the
-    interpreter then reports one of `codes`. `examples`: formulas and assignments over the spec in the test.
+    interpreter then reports one of `codes`. `examples`: formulas, statements and steps of the spec in the test.
     """
 
     written: str
@@ -123,15 +123,31 @@ OPERATIONS: Mapping[str, Meaning] = {
     "Recur": Meaning("a recursive call", "the body again, if the measure decreases", ""),
     "SentMatch": Meaning("`sent M(x, _)`", "a message has these fields", "a quantifier for each `_`",
         ("sent Note(1) from a", "sent Note(_) from a", "sent Note(n)")),
-    "BagWith": Meaning("`send`", "the bag with one more copy", ""),
-    "BagWithAll": Meaning("`send … to each`", "the bag with one more copy of each", ""),
-    "BagWithout": Meaning("`on`, loss", "the bag with one copy less", ""),
-    "BagItems": Meaning("`on`", "the messages in the bag", ""),
-    "InTransit": Meaning("`flying M(x, _)`, `copies`", "the messages in a bag or in queues with these fields", ""),
-    "Heads": Meaning("`on`", "the first message of each queue", ""),
-    "Enqueue": Meaning("`send`", "(*queue, message)", ""),
-    "Dequeue": Meaning("`on`, loss", "queue[1:]", ""),
-    "QueueLength": Meaning("`messages <= n`", "the number of messages in transit", ""),
-    "Empty": Meaning("the initial network", "()", ""),
+    "BagWith": Meaning("`send`", "the bag with one more copy", "membership by `or`, and copies plus 1",
+        ("send Coin(n) from a to b",)),
+    "BagWithAll": Meaning("`send … to each`", "the bag with one more copy of each", "the same for each",
+        ("send Coin(n) from a to each x in Node where x != b",)),
+    "BagWithout": Meaning("`on`, loss", "the bag with one copy less", "copies minus 1; a member if it had more",
+        ("on Coin",)),
+    "BagItems": Meaning("`on`, `flying M`", "the messages in the bag", "membership; for queues, a number that has it",
+        ("on Coin", "forall x in flying Word: x.number == n", "size(flying Word) == 1")),
+    "InTransit": Meaning("`flying M(x, _)`, `copies`", "the messages in a bag or in queues with these fields",
+        "a quantifier for each `_` in a bag, or for the number in a lane",
+        ("flying Coin(n) to a", "flying Word(n) from a", "flying End from a to b")),
+    "Heads": Meaning("`on`", "the first message of each queue",
+        "number 1 of a lane, unless another lane has an older one", ("on Word", "on End")),
+    "Enqueue": Meaning("`send`", "(*queue, message)", "a message behind the stored ones",
+        ("send Word(n) from a to b", "send End from a to each x in Node where x != b")),
+    "Dequeue": Meaning("`on`, loss", "queue[1:]", "a flag in the lane of the first message", ("on Word",)),
+    "QueueLength": Meaning("`copies`, `messages <= n`", "the number of messages in transit",
+        "only `copies`: the length of a lane, or a sum",
+        ("copies(flying Coin to a) == 2", "copies(flying End from a to b) == n", "copies(flying Word(n)) == 2",
+            "(sum x in flying Coin: copies(x) * x.number) == 2", "(sum x in flying Word: copies(x) * x.number) == 2")),
+    "Ahead": Meaning("`ahead(x, y)`", "a queue has x before y", "< of numbers in one lane, or > of ages in two",
+        ("ahead(flying Word(n), flying Word to a)", "ahead(flying Word, flying End)",
+            "ahead(flying End, flying Word(n))")),
+    "Positions": Meaning("`positions(x)`", "a frozenset of positions within its kind", "the numbers in a lane",
+        ("positions(flying Word(n)) == {1}", "exists x in flying Word, j in positions(x): j == x.number + 1")),
+    "Empty": Meaning("the initial network, `breaking`", "()", "no members, or lanes of length 0", ("crash",)),
 }  # fmt: skip
-"""Operations by the class of the typed form, and binary operators by their sign. Proofs only support set networks."""
+"""Operations by the class of the typed form, and binary operators by their sign."""
