@@ -63,6 +63,7 @@ from tests.fuzz.refusals import tables
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
+from tests.fuzz.transit_specs import transit_text
 from tests.fuzz.unbounded_specs import unbounded_text, wide_ranges_agree
 from tests.fuzz.union_specs import unions_text
 from tests.fuzz.value_specs import values_text
@@ -257,7 +258,8 @@ KINDS = {
     "late-guards": (rearranged(guards_text), {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "late-liveness": (rearranged(liveness_text), LIVENESS),
     "networks": (networks_text, {networks.longer_forms_agree: 1, **MUTATED}),
-    "queues": (queues_text, MUTATED),
+    "queues": (queues_text, {**MUTATED, validation.formulas_agree: 1}),
+    "transit": (transit_text, {validation.formulas_agree: 1, safety.easy_proofs_hold: 3}),
     "mutated": (mutated_text, MUTATED),
     "recurrence-pairs": (paired_text, {liveness.fair_runs_agree: 1}),
     "recurrences": (step_formulas_text, {**TEMPORAL, hunted_liveness.hunted_runs_are_fair: 8}),

@@ -52,15 +52,13 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
         **_each("proofs of liveness do not support a `fair lossy` network", F.FAIR_LOSSY),
         **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
         **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
-        **_each("do not support the messages in transit", F.FLYING, F.OWN_NETWORK),
-        **_each("do not support the messages in transit", F.QUEUE_ORDER),
-        **_each("do not support the messages in transit", F.FLYING, F.BAG, F.FIFO, F.LOSSY, F.BREAKING, F.AFTER_SYNC),
+        **_each("proofs of liveness need", F.LIVENESS, F.QUEUE_ORDER),
     },
     Engine.BOUNDED: {
         **_each("bounded model checking does not support sparse maps", F.SPARSE_MAP),
         **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
         **{
-            Pair({feature}): "proofs need the network as a monotonic message set"
+            Pair({feature}): "formulas about an instance need the network as a monotonic message set"
             for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK, F.QUEUE_ORDER)
         },
     },

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from quorate.language.analyses.transit import stores
 from quorate.language.load import as_written
 from quorate.prove.prove import planned
 from quorate.prove.validation.cross_check import FalseProof
@@ -14,12 +15,14 @@ WORK = 120_000
 
 
 def formulas_agree(case: Case) -> Finding | None:
-    """Unlike the validation in a proof, this does not need a property that is true."""
+    """Unlike the validation in a proof, this does not need a property that is true. It tests both networks."""
     try:
         plan = planned(case.spec)
-        if plan.spec is not case.spec:
-            validate_network(plan.constraints.applied(as_written(case.spec)), plan.spec)
         validate(plan, work=WORK, text=True)
+        if plan.spec is not case.spec and not stores(plan.spec):
+            validate_network(plan.constraints.applied(as_written(case.spec)), plan.spec)
+        if plan.spec.has_abstract_network:
+            validate(planned(case.spec, in_transit=True), work=WORK, text=True)
     except FalseProof as alarm:
         return Finding("", "validation", str(alarm))
     return None
