@@ -11,20 +11,16 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache
 from itertools import combinations, product, zip_longest
-from typing import TYPE_CHECKING, TypeVar
+from typing import Generic, Protocol, TypeVar
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import FieldName, Uninterpreted
+from quorate.prove.logic.symbols import FieldName, Sort, Uninterpreted
 from quorate.prove.logic.terms import Term
 from quorate.support.frozen import frozen_by_identity
 
-if TYPE_CHECKING:
-    from quorate.prove.logic.values import Signature, SymbolicValue
-
-    _Choose = Callable[[Term, SymbolicValue, SymbolicValue], SymbolicValue]
-
 T = TypeVar("T")
+M = TypeVar("M")  # the symbolic value of a message
 
 ZERO, ONE = t.integer(0), t.integer(1)
 
@@ -34,29 +30,29 @@ def if_so(condition: Term, number: Term = ONE) -> Term:
 
 
 @frozen_by_identity
-class BagV:
+class BagV(Generic[M]):
     """A bag. `times` multiplies a number by the copies of a message."""
 
-    contains: Callable[[SymbolicValue], Term]
-    times: Callable[[SymbolicValue, Term], Term]
+    contains: Callable[[M], Term]
+    times: Callable[[M, Term], Term]
 
-    def with_one_of_each(self, is_new: Callable[[SymbolicValue], Term]) -> BagV:
+    def with_one_of_each(self, is_new: Callable[[M], Term]) -> BagV[M]:
         return BagV(
             lambda m: t.or_(self.contains(m), is_new(m)),
             lambda m, n: t.arithmetic("add", self.times(m, n), if_so(is_new(m), n)),
         )
 
-    def without_one_of_each(self, is_taken: Callable[[SymbolicValue], Term]) -> BagV:
+    def without_one_of_each(self, is_taken: Callable[[M], Term]) -> BagV[M]:
         return BagV(
             lambda m: t.and_(self.contains(m), t.implies(is_taken(m), t.lt(ONE, self.times(m, ONE)))),
             lambda m, n: t.arithmetic("sub", self.times(m, n), if_so(t.and_(is_taken(m), self.contains(m)), n)),
         )
 
 
-def stored_bag(contains: Callable[[SymbolicValue], Term], copies: Callable[[SymbolicValue], Term]) -> BagV:
+def stored_bag(contains: Callable[[M], Term], copies: Callable[[M], Term]) -> BagV[M]:
     """The bag with these symbols. Less than one copy of a member counts as one, so that no axiom is needed."""
 
-    def times(message: SymbolicValue, n: Term) -> Term:
+    def times(message: M, n: Term) -> Term:
         count = copies(message)
         return if_so(
             contains(message), t.ite(t.le(count, ONE), n, count if n == ONE else t.arithmetic("mul", count, n))
@@ -66,21 +62,21 @@ def stored_bag(contains: Callable[[SymbolicValue], Term], copies: Callable[[Symb
 
 
 @frozen_by_identity
-class Added:
+class Added(Generic[M]):
     """A message that a step has appended if `present` is true. Ages order these among themselves, too."""
 
     present: Term
-    message: SymbolicValue
+    message: M
     age: Term
 
 
 @frozen_by_identity
-class Lane:
+class Lane(Generic[M]):
     """The messages of one kind: so many `stored` ones, of which the first may be `taken`, and then the `added` ones."""
 
     stored: Term = ZERO
     taken: Term = t.FALSE
-    added: tuple[Added, ...] = ()
+    added: tuple[Added[M], ...] = ()
 
     def length(self, added: int | None = None) -> Term:
         """The number of messages, with all added ones or the first few."""
@@ -100,10 +96,10 @@ class _Either:
 
 
 @frozen_by_identity
-class QueueV:
+class QueueV(Generic[M]):
     """A queue. The symbols for its stored messages are parts of `store`, and begin with the arguments `link`."""
 
-    lanes: Mapping[str, Lane]
+    lanes: Mapping[str, Lane[M]]
     store: Uninterpreted | _Either | None = None
     link: tuple[Term, ...] = ()
 
@@ -119,7 +115,7 @@ class QueueV:
         a, b = (replace(self, store=each).read(value, choose) for each in (self.store.then, self.store.otherwise))
         return choose(self.store.condition, a, b)
 
-    def appended(self, kind: str, message: SymbolicValue) -> QueueV:
+    def appended(self, kind: str, message: M) -> QueueV[M]:
         lane, age = self.lanes[kind], t.integer(-1 - sum(len(each.added) for each in self.lanes.values()))
         return replace(
             self, lanes={**self.lanes, kind: replace(lane, added=(*lane.added, Added(t.TRUE, message, age)))}
@@ -127,7 +123,7 @@ class QueueV:
 
 
 @frozen_by_identity
-class Copy:
+class Copy(Generic[M]):
     """One added message of a lane, or each stored one: then its number is a variable.
 
     `some`: it is `present` for some number. Its `position` counts the messages of its lane, from 1.
@@ -137,7 +133,7 @@ class Copy:
     variables: tuple[Term, ...]
     present: Term
     some: Term
-    message: SymbolicValue
+    message: M
     position: Term
     age: Term
 
@@ -145,7 +141,7 @@ class Copy:
         """The condition for a quantifier with these formulas. A solver finds no instance for a number that none has."""
         return self.present if any(v.name in f.free for v in self.variables for f in formulas) else self.some
 
-    def is_ahead_of(self, other: Copy) -> Term:
+    def is_ahead_of(self, other: Copy[M]) -> Term:
         if len(self.variables) != len(other.variables):
             return t.truth(bool(self.variables))
         if self.kind != other.kind:
@@ -153,7 +149,15 @@ class Copy:
         return t.lt(*self.variables, *other.variables) if self.variables else t.lt(other.age, self.age)
 
 
-def copies(signature: Signature, queue: QueueV, kind: str) -> Iterator[Copy]:
+class Symbols(Protocol[M]):
+    """The part of a signature that queues need."""
+
+    def fresh(self, sort: Sort) -> Term: ...
+    def queued(self, queue: QueueV[M], kind: str, number: Term) -> M: ...
+    def equal(self, type_: ty.Type, a: M, b: M, /) -> Term: ...
+
+
+def copies(signature: Symbols[M], queue: QueueV[M], kind: str) -> Iterator[Copy[M]]:
     """The messages of a lane, with a new variable."""
     lane = queue.lanes[kind]
     if queue.store is not None:
@@ -166,10 +170,10 @@ def copies(signature: Signature, queue: QueueV, kind: str) -> Iterator[Copy]:
         yield Copy(kind, (), each.present, each.present, each.message, position, each.age)
 
 
-def equal_queues(signature: Signature, a: QueueV, b: QueueV) -> Iterator[Term]:
+def equal_queues(signature: Symbols[M], a: QueueV[M], b: QueueV[M]) -> Iterator[Term]:
     """Formulas stating that two queues have equal lanes, and the same order between them."""
 
-    def twins(kind: str) -> Iterator[tuple[Copy, Copy, Term]]:
+    def twins(kind: str) -> Iterator[tuple[Copy[M], Copy[M], Term]]:
         for x, y in product(copies(signature, a, kind), copies(signature, b, kind)):
             yield x, y, t.and_(x.present, y.present, t.eq(x.position, y.position))
 
@@ -189,22 +193,22 @@ def is_older(kind: str, age: Term, other_kind: str, other_age: Term) -> Term:
     return t.le(other_age, age) if kind < other_kind else t.lt(other_age, age)
 
 
-def stored_queue(kinds: tuple[str, ...], store: Uninterpreted, link: tuple[Term, ...]) -> QueueV:
+def stored_queue(kinds: tuple[str, ...], store: Uninterpreted, link: tuple[Term, ...]) -> QueueV[M]:
     return QueueV(
         {kind: Lane(t.app(store.part(FieldName(kind), "queued"), link, t.INT)) for kind in kinds}, store, link
     )
 
 
-def chosen_queue(condition: Term, a: QueueV, b: QueueV, choose: _Choose) -> QueueV:
+def chosen_queue(condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[Term, M, M], M]) -> QueueV[M]:
     """`a` if the condition holds, else `b`."""
 
-    def added(x: Added | None, y: Added | None) -> Added:
+    def added(x: Added[M] | None, y: Added[M] | None) -> Added[M]:
         some = x or y
         assert some is not None
         x, y = (each or replace(some, present=t.FALSE) for each in (x, y))
         return Added(pick(x.present, y.present), choose(condition, x.message, y.message), pick(x.age, y.age))
 
-    def lane(x: Lane, y: Lane) -> Lane:
+    def lane(x: Lane[M], y: Lane[M]) -> Lane[M]:
         both = tuple(added(*pair) for pair in zip_longest(x.added, y.added))
         return Lane(pick(x.stored, y.stored), pick(x.taken, y.taken), both)
 

@@ -227,7 +227,9 @@ class Decoder:
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
-    def queued(self, domains: Domains, queue: QueueV, env: Mapping[Name, int]) -> Iterator[tuple[Value, Value]]:
+    def queued(
+        self, domains: Domains, queue: QueueV[SymbolicValue], env: Mapping[Name, int]
+    ) -> Iterator[tuple[Value, Value]]:
         """The entries of a queue, lane by lane, each after a key for their order."""
         for kind in queue.lanes:
             for copy in copies(self.evaluator.signature, queue, kind):

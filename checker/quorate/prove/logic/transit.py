@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial, reduce
 from itertools import product
-from typing import TYPE_CHECKING, Literal, TypeAlias, assert_never
+from typing import Literal, TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -22,15 +22,13 @@ from quorate.prove.logic.values import (
     NotInLogic,
     RecordV,
     SetV,
+    Signature,
     SymbolicValue,
     ValuePattern,
     as_term,
     over_all_shapes,
 )
 from quorate.support.frozen import frozen_by_identity
-
-if TYPE_CHECKING:
-    from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 
 _Fields: TypeAlias = Mapping[str, SymbolicValue]
 _Kind: TypeAlias = Literal["forall", "exists"]
@@ -43,7 +41,7 @@ class _Link:
 
     variables: tuple[Term, ...]
     exists: Term
-    queue: QueueV
+    queue: QueueV[SymbolicValue]
 
 
 def in_queues(domain: ir.Expr | None) -> ir.InTransit | None:
@@ -58,10 +56,10 @@ def in_queues(domain: ir.Expr | None) -> ir.InTransit | None:
 class Transit:
     """Translates operations in one environment. Raises NotInLogic if the spec has an abstract network."""
 
-    def __init__(self, e: SymbolicEvaluator, env: Environment) -> None:
-        if e.spec.has_abstract_network:
+    def __init__(self, signature: Signature, operand: Callable[[ir.Expr], SymbolicValue]) -> None:
+        if signature.spec.has_abstract_network:
             raise NotInLogic("this proof does not support the messages in transit in a bag or a queue")
-        self.e, self.env, self.signature = e, env, e.signature
+        self.signature, self._operand = signature, operand
 
     def value(self, expr: ir.OfTransit) -> SymbolicValue:
         match expr:
@@ -72,7 +70,9 @@ class Transit:
             case ir.BagWith(bag, message):
                 return self._bag(bag).with_one_of_each(self._equals(message))
             case ir.BagWithAll(bag, messages):
-                return self._bag(bag).with_one_of_each(self.e.contains(messages, self.env))
+                new = self._operand(messages)
+                assert isinstance(new, SetV)
+                return self._bag(bag).with_one_of_each(new.contains)
             case ir.BagWithout(bag, message):
                 return self._bag(bag).without_one_of_each(self._equals(message))
             case ir.BagItems(ir.InTransit() as pattern):
@@ -80,7 +80,7 @@ class Transit:
             case ir.BagItems(bag):
                 return SetV(self._bag(bag).contains)
             case ir.Enqueue(queue, message):
-                return self._queue(queue).appended(ty.show(message.type), self.e.value(message, self.env))
+                return self._queue(queue).appended(ty.show(message.type), self._operand(message))
             case ir.Dequeue(queue):
                 whole = self._queue(queue)
                 return replace(whole, lanes={k: replace(x, taken=_leads(whole, k)) for k, x in whole.lanes.items()})
@@ -97,13 +97,13 @@ class Transit:
             case _:
                 assert_never(expr)
 
-    def _bag(self, expr: ir.Expr) -> BagV:
-        value = self.e.value(expr, self.env)
+    def _bag(self, expr: ir.Expr) -> BagV[SymbolicValue]:
+        value = self._operand(expr)
         assert isinstance(value, BagV)
         return value
 
-    def _queue(self, expr: ir.Expr, *keys: SymbolicValue) -> QueueV:
-        value = self.e.value(expr, self.env)
+    def _queue(self, expr: ir.Expr, *keys: SymbolicValue) -> QueueV[SymbolicValue]:
+        value = self._operand(expr)
         for key in keys:
             assert isinstance(value, MapV)
             value = value.at(key)
@@ -111,14 +111,14 @@ class Transit:
         return value
 
     def _equals(self, message: ir.Expr) -> Callable[[SymbolicValue], Term]:
-        value = self.e.value(message, self.env)
+        value = self._operand(message)
         return lambda other: self.signature.equal(message.type, other, value)
 
     # --- patterns
 
     def _given(self, pattern: ir.InTransit) -> _Fields:
         pairs = zip(self.signature.messages[pattern.kind], pattern.fields, strict=True)
-        return {name: self.e.value(field, self.env) for (name, _), field in pairs if field is not None}
+        return {name: self._operand(field) for (name, _), field in pairs if field is not None}
 
     def _matches(self, kind: str, given: _Fields, message: SymbolicValue) -> Term:
         types = dict(self.signature.messages[kind])
@@ -126,7 +126,7 @@ class Transit:
 
     def _shapes(self, type_: ty.Type, given: SymbolicValue | None) -> list[ValuePattern]:
         """The patterns for the values of a field."""
-        if given is None and isinstance(type_, ty.Sort) and type_.name in self.e.spec.fixed_sizes:
+        if given is None and isinstance(type_, ty.Sort) and type_.name in self.signature.spec.fixed_sizes:
             given = t.app(Element(0, type_), (), type_)
         return self.signature.shapes(type_) if given is None else [ValuePattern((), given)]
 
@@ -138,7 +138,7 @@ class Transit:
             exists = t.and_(*map(self.signature.well_typed, types, (a.value, b.value)))
             yield _Link(a.variables + b.variables, exists, self._queue(channels, a.value, b.value))
 
-    def _copies(self, link: _Link, kind: str, given: _Fields) -> Iterator[tuple[Copy, Term]]:
+    def _copies(self, link: _Link, kind: str, given: _Fields) -> Iterator[tuple[Copy[SymbolicValue], Term]]:
         """The messages of a kind in a queue, each with the condition that it has these fields."""
         for copy in copies(self.signature, link.queue, kind):
             yield copy, t.and_(link.exists, self._matches(kind, given, copy.message))
@@ -151,7 +151,9 @@ class Transit:
         assert pattern is not None
         return self._over(kind, pattern, self._given(pattern), lambda c: body(c.position if is_position else c.message))
 
-    def _over(self, kind: _Kind, pattern: ir.InTransit, given: _Fields, body: Callable[[Copy], Term]) -> Term:
+    def _over(
+        self, kind: _Kind, pattern: ir.InTransit, given: _Fields, body: Callable[[Copy[SymbolicValue]], Term]
+    ) -> Term:
         found = []
         for link in self._links(pattern.store, given):
             for copy, matches in self._copies(link, pattern.kind, given):
@@ -167,7 +169,7 @@ class Transit:
         return self._over("exists", pattern, _fields(message), lambda _: matches)
 
     def _is_head(self, expr: ir.Heads, message: SymbolicValue) -> Term:
-        (link,) = self._links(expr.channels, {**_fields(message), "to": self.e.value(expr.receiver, self.env)})
+        (link,) = self._links(expr.channels, {**_fields(message), "to": self._operand(expr.receiver)})
         leads, head = _leads(link.queue, expr.kind), self.signature.queued(link.queue, expr.kind, ONE)
         return t.and_(link.exists, leads, self._matches(expr.kind, _fields(head), message))
 
@@ -220,7 +222,7 @@ def _fields(message: SymbolicValue) -> _Fields:
     return message.fields
 
 
-def _leads(queue: QueueV, kind: str) -> Term:
+def _leads(queue: QueueV[SymbolicValue], kind: str) -> Term:
     """Whether the queue begins with a message of this kind."""
     if queue.store is None or any(lane.added or lane.taken is not t.FALSE for lane in queue.lanes.values()):
         raise NotInLogic("proofs do not support a step that takes a message from a queue that it has changed")

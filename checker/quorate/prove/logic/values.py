@@ -73,7 +73,9 @@ class SeqV:
     object: Term | None = None
 
 
-SymbolicValue: TypeAlias = Term | RecordV | OptionV | SetV | MapV | SeqV | BagV | QueueV
+SymbolicValue: TypeAlias = (
+    Term | RecordV | OptionV | SetV | MapV | SeqV | BagV["SymbolicValue"] | QueueV["SymbolicValue"]
+)
 
 
 class NotInLogic(Exception):
@@ -207,7 +209,7 @@ class Signature:
             case _:
                 assert_never(type_)
 
-    def queued(self, queue: QueueV, kind: str, number: Term) -> RecordV:
+    def queued(self, queue: QueueV[SymbolicValue], kind: str, number: Term) -> RecordV:
         """A stored message of a queue. Its sender and receiver are those of the link."""
         type_, args = ty.Message(kind), (*queue.link, number)
         message = queue.read(lambda store: self._unknown(type_, store.part(FieldName(kind), "item"), args), choose)

@@ -37,7 +37,7 @@ def laws_of_queues(signature: Signature, type_: ty.Type, value: SymbolicValue) -
             return t.TRUE
 
 
-def _laws(signature: Signature, queue: QueueV) -> Iterator[Term]:
+def _laws(signature: Signature, queue: QueueV[SymbolicValue]) -> Iterator[Term]:
     """No length is negative, and the ages do not rise along a lane."""
     for kind, lane in queue.lanes.items():
         yield t.le(ZERO, lane.stored)
