@@ -13,6 +13,7 @@ from typing import Literal, TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.traverse import subterms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.queues import ONE, ZERO, BagV, Copy, Lane, QueueV, copies, if_so, is_older
 from quorate.prove.logic.symbols import Element
@@ -98,17 +99,10 @@ class Transit:
                 assert_never(expr)
 
     def _bag(self, expr: ir.Expr) -> BagV[SymbolicValue]:
-        value = self._operand(expr)
-        assert isinstance(value, BagV)
-        return value
+        return _as_bag(self._operand(expr))
 
     def _queue(self, expr: ir.Expr, *keys: SymbolicValue) -> QueueV[SymbolicValue]:
-        value = self._operand(expr)
-        for key in keys:
-            assert isinstance(value, MapV)
-            value = value.at(key)
-        assert isinstance(value, QueueV)
-        return value
+        return _as_queue(self._operand(expr), *keys)
 
     def _equals(self, message: ir.Expr) -> Callable[[SymbolicValue], Term]:
         value = self._operand(message)
@@ -215,6 +209,49 @@ class Transit:
             stored = summed(t.TRUE, lane.stored) if each == ONE else summed(is_stored, each, i)
             found = t.arithmetic("sub", stored, summed(lane.taken, head))
         return reduce(partial(t.arithmetic, "add"), (summed(x.present, term(x.message)) for x in lane.added), found)
+
+
+def sent_for_all(
+    signature: Signature, loop: ir.Fold, sent_for: Callable[[SymbolicValue], SymbolicValue]
+) -> SymbolicValue:
+    """The bag or the queues after `forall x in D: send …`. Only one choice of `x` can affect a message or a queue."""
+    field = _own_field(signature, loop)
+    if isinstance(loop.type, ty.Map):
+        return MapV(lambda a: MapV(lambda b: _as_queue(sent_for(a if field == "from" else b), a, b)))
+
+    def bag(message: SymbolicValue) -> BagV[SymbolicValue]:
+        return _as_bag(sent_for(_fields(message)[field]))
+
+    return BagV(lambda m: bag(m).contains(m), lambda m, n: bag(m).times(m, n))
+
+
+def _own_field(signature: Signature, loop: ir.Fold) -> str:
+    """The field of the message that is the bound name. Raises NotInLogic if this name or a later one has none."""
+    if isinstance(loop.body, ir.Fold):
+        _own_field(signature, loop.body)
+    name, is_bag = loop.binders[0], isinstance(loop.type, ty.Bag)
+    for part in subterms(loop.body):
+        match part:
+            case ir.Enqueue(_, m) | ir.BagWith(_, m) | ir.BagWithAll(_, ir.SetOf(item=m)):
+                assert isinstance(m, ir.Construct)
+                for (field, _), x in zip(signature.messages[ty.show(m.type)], m.fields, strict=True):
+                    if isinstance(x, ir.Local) and x.uid == name.uid and (is_bag or field in _ENDS):
+                        return field
+    needed = "a field of the message" if is_bag else "the sender or the receiver"
+    raise NotInLogic(f"proofs on the declared network support this `forall` only if each name is {needed}")
+
+
+def _as_bag(value: SymbolicValue) -> BagV[SymbolicValue]:
+    assert isinstance(value, BagV)
+    return value
+
+
+def _as_queue(value: SymbolicValue, *keys: SymbolicValue) -> QueueV[SymbolicValue]:
+    for key in keys:
+        assert isinstance(value, MapV)
+        value = value.at(key)
+    assert isinstance(value, QueueV)
+    return value
 
 
 def _fields(message: SymbolicValue) -> _Fields:
