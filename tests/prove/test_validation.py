@@ -210,7 +210,7 @@ def test_gallery_is_validated_at_length(path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", ["safety", "values", "formulas", "hints", "counting"])
+@pytest.mark.parametrize("kind", ["safety", "values", "formulas", "hints", "counting", "transit"])
 def test_random_specs_are_validated(kind):
     campaign = Campaign(4, ["formulas_agree"])
     for number in seeds(range(60), 4):
