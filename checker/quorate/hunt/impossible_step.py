@@ -10,16 +10,20 @@ from quorate.interpret.replay import TraceWriter
 from quorate.interpret.restored_runs import columns, first_states, instance_of
 from quorate.language import ir
 from quorate.language.load import as_written
+from quorate.language.passes.unbounded import with_any_bounds
 from quorate.source import SpecError
 from quorate.verdict import RecordValue, Step, Trace
 from quorate.verdict.proof import ImpossibleStep
 
 
-def impossible_step(spec: ir.Spec, trace: Trace) -> ImpossibleStep | None:
-    """The first step that the declared spec cannot take. None if it takes all, or cannot be evaluated."""
+def impossible_step(spec: ir.Spec, trace: Trace, *, fails: bool = False) -> ImpossibleStep | None:
+    """The first step that the declared spec cannot take. None if it takes all, or cannot be evaluated.
+
+    If the run `fails`, it has one more step than its trace, which is undefined.
+    """
     assert trace.origin is not None
     with suppress(SpecError):
-        interpreter = Interpreter(instance_of(as_written(spec), trace.origin))
+        interpreter = Interpreter(instance_of(with_any_bounds(as_written(spec)), trace.origin))
         runs: dict[State, tuple[Step, ...]]
         runs = dict.fromkeys(first_states(interpreter, columns(interpreter.instance, trace)), ())
         for number, step in enumerate(trace.steps if runs else (), start=1):
@@ -27,6 +31,8 @@ def impossible_step(spec: ir.Spec, trace: Trace) -> ImpossibleStep | None:
             if not longer:
                 return _explained(spec, next(iter(runs.values())), step.received, number)
             runs = longer
+        if fails and runs and not any(interpreter.expand(state).has_error for state in runs):
+            return ImpossibleStep(len(trace.steps) + 1)
     return None
 
 

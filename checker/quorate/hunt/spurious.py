@@ -39,11 +39,15 @@ class SpuriousSearch:
             found = searches.violations(searches.grown(usable[0]), budget, rounds)
         if found is None:
             return {}
-        runs = ((p, self._spurious(p, found)) for p in found.violations)
-        return {o.name: run for p, run in runs for o in broken if run and _is_about(o, p)}
+        runs = {}
+        for p in found.violations:
+            own = [o for o in broken if _is_about(o, p)]
+            if own and (run := self._spurious(p, found, fails=p.is_error and own[0].property not in names)):
+                runs |= {o.name: run for o in own}
+        return runs
 
-    def _spurious(self, result: PropertyResult, found: Verdict) -> SpuriousRun | None:
-        if result.trace is None or (step := impossible_step(self.declared.spec, result.trace)) is None:
+    def _spurious(self, result: PropertyResult, found: Verdict, *, fails: bool) -> SpuriousRun | None:
+        if result.trace is None or (step := impossible_step(self.declared.spec, result.trace, fails=fails)) is None:
             return None
         clause = result.clauses[0] if result.clauses else Clause(result.message, (), result.place)
         return SpuriousRun(result.trace, found.sizes, clause, step)

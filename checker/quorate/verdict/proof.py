@@ -12,7 +12,7 @@ from quorate.verdict.values import RecordValue
 
 @frozen
 class ImpossibleStep:
-    """A step that the declared network does not allow. Its `number` counts from 1.
+    """A step that the declared network does not allow. Its `number` counts from 1, and an undefined one is last.
 
     It `repeats` the receipt of a message, or its message `overtakes` an earlier one, or was `overtaken_by` a later one.
     """

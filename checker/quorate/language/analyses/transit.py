@@ -39,6 +39,11 @@ def matching(spec: ir.Spec, kind: str, fields: Iterable[ir.Expr | None]) -> ir.I
     return replace(cast(ir.InTransit, flying(spec, stores(spec)[kind], kind).bag), fields=tuple(fields))
 
 
+def on_link(spec: ir.Spec, kind: str, *ends: ir.Expr | None) -> ir.InTransit:
+    """The messages in transit with this sender and receiver."""
+    return matching(spec, kind, (*(None for _ in ty.fields(spec, ty.Message(kind))[:-2]), *ends))
+
+
 def copies_of(spec: ir.Spec, message: ir.Expr) -> ir.InTransit:
     assert isinstance(message.type, ty.Message)
     layout = ty.fields(spec, message.type)
@@ -48,6 +53,10 @@ def copies_of(spec: ir.Spec, message: ir.Expr) -> ir.InTransit:
 
 def counted(pattern: ir.InTransit) -> ir.Expr:
     return ir.QueueLength(pattern, type=ty.Int(), span=pattern.span)
+
+
+def positions(pattern: ir.InTransit) -> ir.Expr:
+    return ir.Positions(pattern, type=ty.Set(ty.Int()), span=pattern.span)
 
 
 def per_copy(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | None:

@@ -40,7 +40,9 @@ class FactWriter:
         match v.kind, name.path:
             case "channels", (FieldName(kind), "queued"):
                 return f"copies(flying {kind} from {next(args)} to {next(args)}) == {value}"
-            case _ if kinds_in(v.type) and (v.kind != "flying" or "copies" in name.path):
+            case "flying", ("bag", *options):
+                name = replace(name, path=tuple(options))
+            case _ if kinds_in(v.type):
                 return ""  # the state shows these messages
         if v.kind == "cut":
             return _literal(f"{next(args)}.reaches({next(args)})", not value)

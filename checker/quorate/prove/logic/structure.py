@@ -6,6 +6,7 @@ Symbols without a value in the structure do not matter; they are false, or the f
 from __future__ import annotations
 
 import itertools
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from operator import itemgetter
@@ -25,7 +26,7 @@ from quorate.prove.logic.terms import Choice, Name, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose, has_range
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder, binds_wide
-from quorate.prove.solver.slots import Slot, SlotGrounder
+from quorate.prove.solver.slots import Slot, SlotGrounder, bag_of
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -39,14 +40,14 @@ class Structure:
         self.scope = model.scope
         self.true = model.literals
         self.grounder = grounder
-        self.messages: dict[Name, set[tuple[int, ...]]] = {}
+        self.messages: dict[Name, Counter[tuple[int, ...]]] = {}
         """The members of the sets that have slots."""
         self.slots: dict[tuple[Name, int], tuple[Name, Slot]] = {}
         """The relation and the slot that a symbol belongs to, by the symbol and its first argument."""
         for name, slots in grounder.slots.items() if isinstance(grounder, SlotGrounder) else ():
             if slots:
                 used = (slot for slot in slots if self.value(slot.used, {}))
-                self.messages[name] = {tuple(self.value(x, {}) for x in slot.fields) for slot in used}
+                self.messages[name] = Counter(tuple(self.value(x, {}) for x in slot.fields) for slot in used)
                 self.slots |= {(x.name, i): (name, s) for i, s in enumerate(slots) for x in (s.used, *s.fields)}
 
     def fact(self, words: FactWriter, name: Name, values: tuple[int, ...], sort: Sort, value: int) -> str:
@@ -131,6 +132,8 @@ class Structure:
     def known(self, name: Name, values: tuple[int, ...], sort: Sort) -> int:
         if name in self.messages:
             return int(values in self.messages[name])
+        if (bag := bag_of(name)) in self.messages:
+            return self.messages[bag][values]
         if isinstance(sort, ty.Bool):
             return int(self.grounder.truths.get((name, values), 0) in self.true)
         cases = self.grounder.scalars.get((name, values, sort), {})

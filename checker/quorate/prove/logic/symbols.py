@@ -131,10 +131,10 @@ Presence: TypeAlias = Literal["present", "absent", "wide"]
 A `wide` type has too many patterns. It has one symbol, with arguments for the flag and the value of each option.
 """
 
-Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item", "copies", "queued", "age"]
+Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item", "bag", "copies", "queued", "age"]
 """A step into a composite value. An option has a flag and a value; a sequence has a length and items.
 
-A bag has copies. For each kind of messages, a queue has the number that are queued, and their items and ages.
+A bag has members and their copies. For each kind, a queue has a number of queued messages, with items and ages.
 """
 
 

@@ -118,11 +118,13 @@ class Transit:
         types = dict(self.signature.messages[kind])
         return t.and_(*(self.signature.equal(types[name], _fields(message)[name], x) for name, x in given.items()))
 
-    def _shapes(self, type_: ty.Type, given: SymbolicValue | None) -> list[ValuePattern]:
+    def _shapes(self, type_: ty.Type, given: SymbolicValue | None, is_wide: bool = False) -> list[ValuePattern]:
         """The patterns for the values of a field."""
         if given is None and isinstance(type_, ty.Sort) and type_.name in self.signature.spec.fixed_sizes:
             given = t.app(Element(0, type_), (), type_)
-        return self.signature.shapes(type_) if given is None else [ValuePattern((), given)]
+        if given is not None:
+            return [ValuePattern((), given)]
+        return [self.signature.row_pattern(type_)] if is_wide else self.signature.shapes(type_)
 
     def _links(self, channels: ir.Expr, given: _Fields) -> Iterator[_Link]:
         """The queues that can have a message with these fields."""
@@ -190,9 +192,11 @@ class Transit:
 
             return over_all_shapes([self._in_link(x, pattern.kind, term) for x in self._links(pattern.store, given)])
         bag, totals = self._bag(pattern.store), []
-        for shapes in product(*map(self._shapes, layout.values(), map(given.get, layout))):
+        is_wide = self.signature.is_wide(ty.Message(pattern.kind))
+        for shapes in product(*(self._shapes(type_, given.get(name), is_wide) for name, type_ in layout.items())):
             message = RecordV({name: shape.value for name, shape in zip(layout, shapes, strict=True)})
-            totals.append(t.total(tuple(v for s in shapes for v in s.variables), bag.times(message, number(message))))
+            each = if_so(t.and_(*(s.condition for s in shapes)), bag.times(message, number(message)))
+            totals.append(t.total(tuple(v for s in shapes for v in s.variables), each))
         return over_all_shapes(totals)
 
     def _in_link(self, link: _Link, kind: str, term: Callable[[SymbolicValue], Term]) -> Term:

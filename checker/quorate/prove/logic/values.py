@@ -203,7 +203,7 @@ class Signature:
             case ty.Bag(item):
                 counts = self._unknown(ty.Map(item, ty.Int()), name.part("copies"), args)
                 assert isinstance(counts, MapV)
-                return stored_bag(partial(self._member, item, name, args), lambda m: as_term(counts.at(m)))
+                return stored_bag(partial(self._member, item, name.part("bag"), args), lambda m: as_term(counts.at(m)))
             case ty.Queue(kinds):
                 return stored_queue(kinds, name, args)
             case _:

@@ -16,7 +16,7 @@ from typing import assert_never
 
 from quorate.language import types as ty
 from quorate.prove.logic.choices import candidates, is_representative
-from quorate.prove.logic.symbols import BuiltIn, Element, Sort
+from quorate.prove.logic.symbols import BuiltIn, Element, Sort, Uninterpreted
 from quorate.prove.logic.terms import BOOL, INT, TOTALS, Choice, Name, Term, computed, exists, require_closed
 from quorate.support.frozen import frozen
 from quorate.support.work import PER_SECOND, Meter
@@ -120,7 +120,7 @@ class FiniteScope:
     """The number of elements of each sort, and the integers that symbols can have.
 
     `slots`: for variables that are sets of messages, the most members that a large one has (see `slots`).
-    `rows`: the same for all other sets of a wide type, or 0 for no limit.
+    `rows`: the same for bags and all other sets of a wide type, or 0 for no limit.
     """
 
     sizes: Mapping[Sort, int]
@@ -418,5 +418,7 @@ class Grounder:
         key = (name, values, sort)
         if key not in self.scalars:
             elements = self.scope.elements(sort)
+            if isinstance(name, Uninterpreted) and name.path[-1:] == ("queued",):  # each position must be in the scope
+                elements = [*itertools.takewhile(elements.__contains__, itertools.count())]
             self.scalars[key] = dict(zip(elements, self.circuit.one_of(len(elements)), strict=True))
         return self.scalars[key]

@@ -2,7 +2,8 @@
 
 A quantifier over the sent messages then has an instance for each slot. A structure with slots is also one without, so
 counterexamples stay true. But one with more messages is missed, so the absence of a structure only suggests premises.
-Sets of a wide type have too many possible members in each scope, so they get slots wherever they are.
+Sets of a wide type have too many possible members in each scope, so they get slots wherever they are. So do all but
+the smallest bags, whose sums would have too many values. There, a slot is one copy.
 """
 
 from __future__ import annotations
@@ -14,12 +15,14 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.counting.linear import added
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.queues import ZERO, if_so
 from quorate.prove.logic.symbols import Objects, Stored, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.solver.grounding import NO, Cases, FiniteScope, Grounder, binds_wide
 from quorate.support.frozen import frozen
 
 _LARGE = 200  # a set with more possible messages gets slots
+_LARGE_BAG = 6
 _MOST_CASES = 16  # of one conjunction; further variables are expanded as usual
 _SUBSTITUTION = 50  # units of work for each variable of a case
 
@@ -33,6 +36,16 @@ class Slot:
 
     used: Term
     fields: tuple[Term, ...]
+
+    def has(self, row: Sequence[Term]) -> Term:
+        return t.and_(self.used, *map(t.eq, row, self.fields))
+
+
+def bag_of(name: Name) -> Uninterpreted | None:
+    """The relation of a bag, if this is the symbol for its copies."""
+    if not isinstance(name, Uninterpreted) or "copies" not in name.path:
+        return None
+    return replace(name, path=tuple("bag" if part == "copies" else part for part in name.path))
 
 
 def with_slots(scope: FiniteScope, spec: ir.Spec) -> FiniteScope:
@@ -50,21 +63,22 @@ class SlotGrounder(Grounder):
         self.slots: dict[Name, tuple[Slot, ...]] = {}
         """For each relation so far. One that is grounded as usual has none."""
         self.widest = 0
-        """The most possible members of a large set of a wide type so far."""
+        """The most possible members of a large bag or wide set so far."""
         self._instances: dict[tuple[tuple[Term, ...], Term, int], list[tuple[tuple[Term, ...], Term]]] = {}
-        self._members: dict[Term, Term] = {}
+        self._by_slots: dict[Term, Term] = {}
         self._mentions: dict[Term, bool] = {}
 
     def _slots_of(self, f: Term) -> tuple[Slot, ...]:
         name = f.name
-        if not isinstance(name, Uninterpreted) or f.sort != t.BOOL:
+        if not isinstance(name, Uninterpreted) or f.sort != t.BOOL or name.path[-1:] in (("flag",), ("item",)):
             return ()
         if name not in self.slots:
             count = self.scope.slots.get(name.owner.name, 0) if isinstance(name.owner, Stored) else 0
-            size = self.scope.combinations(f.args)
-            if self.scope.rows and name.path[-1:] == ("wide",) and size > _LARGE:
+            size, is_bag = self.scope.combinations(f.args), "bag" in name.path
+            is_large = size > (_LARGE_BAG if is_bag else _LARGE)
+            if self.scope.rows and is_large and (is_bag or name.path[-1:] == ("wide",)):
                 count, self.widest = self.scope.rows, max(self.widest, size)
-            self.slots[name] = tuple(_slot(name, i, f.args) for i in range(count)) if size > _LARGE else ()
+            self.slots[name] = tuple(_slot(name, i, f.args) for i in range(count)) if is_large else ()
         return self.slots[name]
 
     def _has_slots(self, f: Term) -> bool:
@@ -74,10 +88,15 @@ class SlotGrounder(Grounder):
 
     def _relation(self, f: Term, env: dict[Name, int]) -> int:
         if slots := self._slots_of(f):
-            if f not in self._members:
-                self._members[f] = t.or_(*(t.and_(s.used, *map(t.eq, f.args, s.fields)) for s in slots))
-            return self.formula(self._members[f], env)
+            if f not in self._by_slots:
+                self._by_slots[f] = t.or_(*(s.has(f.args) for s in slots))
+            return self.formula(self._by_slots[f], env)
         return super()._relation(f, env)
+
+    def _scalar(self, x: Term, env: dict[Name, int]) -> Cases:
+        if (bag := bag_of(x.name)) and (slots := self._slots_of(t.app(bag, x.args, t.BOOL))):
+            return self.scalar(added([if_so(s.has(x.args)) for s in slots]), env)
+        return super()._scalar(x, env)
 
     def _expand(self, bound: tuple[Term, ...], body: Term, env: dict[Name, int], sign: int) -> int:
         if not self._has_slots(body) and not binds_wide(bound):
@@ -92,19 +111,22 @@ class SlotGrounder(Grounder):
         return self.circuit.all_of(found)
 
     def _total(self, x: Term, env: dict[Name, int]) -> Cases:
-        body, zero = x.args[0], t.integer(0)
-        term = t.ite(body, t.integer(1), zero) if x.op == "count" else body
-        if not binds_wide(x.bound) or term.op != "ite" or term.args[2] != zero:
-            return super()._total(x, env)
-        member, parts = term.args[0], []
+        if x not in self._by_slots:
+            self._by_slots[x] = self._by_cases(x) if binds_wide(x.bound) or self._has_slots(x) else x
+        return super()._total(x, env) if self._by_slots[x] == x else self.scalar(self._by_slots[x], env)
+
+    def _by_cases(self, x: Term) -> Term:
+        """A sum or size with a part for each case in which its term is not 0."""
+        term, parts = if_so(x.args[0]) if x.op == "count" else x.args[0], []
+        member = _support(term)
         for case in [*self.cases(x.bound, member, True)]:
             if not case:
-                return super()._total(x, env)
+                return x
             rest, instance = _instance(x.bound, member, -1, case)
-            parts.append(t.total(rest, t.ite(instance, t.substitute(term.args[1], case), zero)))
+            parts.append(t.total(rest, if_so(instance, t.substitute(term, case))))
             is_counted = t.and_(*(t.eq(v, case[v.name]) for v in x.bound if v.name in case))
             member = t.and_(member, t.not_(is_counted))
-        return self.scalar(added(parts), env)
+        return added(parts)
 
     def cases(self, bound: Sequence[Term], f: Term, truth: bool) -> Iterator[_Case]:
         """Values for some of the variables. If the formula has this truth value, one case applies."""
@@ -143,6 +165,13 @@ class SlotGrounder(Grounder):
         return [{}]
 
 
+def _support(term: Term) -> Term:
+    """A formula that is true wherever the term is not 0."""
+    if term.op == "ite" and term.args[2] == ZERO:
+        return t.and_(term.args[0], _support(term.args[1]))
+    return t.or_(*map(_support, term.args[-2:])) if term.op in ("add", "sub", "ite") else t.truth(term != ZERO)
+
+
 def _slot(relation: Uninterpreted, number: int, args: Sequence[Term]) -> Slot:
     place = t.integer(number)
     fields = (t.app(relation.part("item"), (place, t.integer(i)), a.sort) for i, a in enumerate(args))
@@ -150,7 +179,8 @@ def _slot(relation: Uninterpreted, number: int, args: Sequence[Term]) -> Slot:
 
 
 def _either(parts: Sequence[list[_Case]]) -> list[_Case]:
-    return [{}] if any({} in cases for cases in parts) else [case for cases in parts for case in cases]
+    distinct = {frozenset(case.items()): case for cases in parts for case in cases}
+    return [{}] if frozenset() in distinct else [*distinct.values()]
 
 
 def _together(parts: Sequence[list[_Case]]) -> list[_Case]:

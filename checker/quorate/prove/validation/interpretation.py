@@ -279,7 +279,10 @@ class Interpretation:
             case ty.Seq():
                 return self._sequence_writer(symbol, type_)
             case ty.Bag(item):
-                parts = self._writer(symbol, ty.Set(item)), self._entry_writer(symbol.part("copies"), item, ty.Int())
+                parts = (
+                    self._writer(symbol.part("bag"), ty.Set(item)),
+                    self._entry_writer(symbol.part("copies"), item, ty.Int()),
+                )
                 return lambda row, value: _each(parts)(row, (dict(value), value))
             case ty.Queue(kinds):
                 return lambda row, value: self._write_queue(symbol, row, kinds, value)

@@ -262,6 +262,8 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
 
 
 def _impossible(run: SpuriousRun) -> str:
+    if run.step.number > len(run.trace.steps):
+        return "The step that fails needs such an arrival"
     step, taken = run.step, run.trace.steps[run.step.number - 1]
     if taken.received is None or taken.kind == "lose":
         return f"Step {step.number} takes {taken.action}"

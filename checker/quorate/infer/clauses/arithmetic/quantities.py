@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import permutations, product
+from collections.abc import Iterator, Sequence
+from itertools import combinations, permutations, product
 from typing import NamedTuple
 
 from quorate.infer.clauses.derivation.terms import Term, Terms
@@ -14,6 +14,8 @@ from quorate.language import types as ty
 from quorate.language.analyses.transit import copies_of, counted, matching
 from quorate.language.ir import build
 from quorate.language.traverse import reached
+
+_MOST_PAIRS = 60
 
 
 class Guarded(NamedTuple):
@@ -118,13 +120,29 @@ class Quantities:
         sets = [terms.of(terms.make.read(v)) for v in self._operators.messages.values() if isinstance(v.type, ty.Set)]
         sets += [each.term for each in self._parts if isinstance(each.term.type, ty.Set) and not each.guards]
         yield from (terms.of(ir.Size(each.expr, type=ty.Int(), span=terms.spec.span)) for each in sets)
-        filters = [
+        for number, guards in self.numbers:
+            yield from (self._total(x, guards, number) for x in number.variables if x.type not in flying)
+        yield from self._filtered(self._filters())
+
+    def finer_totals(self) -> Iterator[Guarded]:
+        """The sizes and sums with two tests of one key, which read different variables."""
+        reads = self._terms.analysis.reads
+        tests = [each[0] for each in self._filters() if len(each) == 1 and len(each[0].variables) == 1]
+        pairs = [
+            (a, b) for a, b in combinations(tests, 2) if a.variables == b.variables and reads(a.expr) != reads(b.expr)
+        ]
+        return (Guarded(x) for x in self._filtered(pairs[:_MOST_PAIRS]) if not x.variables)
+
+    def _filters(self) -> list[tuple[Term, ...]]:
+        """The tests with their guards. Each is false initially, as far as its form shows."""
+        terms = self._terms
+        return [
             (*guards, terms.negated(test) if terms.replaced(test, self._start) is terms.true else test)
             for test, guards in self.tests
             if not any(map(_is_flying, guards))
         ]
-        for number, guards in self.numbers:
-            yield from (self._total(x, guards, number) for x in number.variables if x.type not in flying)
+
+    def _filtered(self, filters: Sequence[tuple[Term, ...]]) -> Iterator[Term]:
         for tests in filters:
             yield from (self._total(x, tests) for x in tests[-1].variables if not isinstance(x.type, ty.Enum))
         for tests, (number, guards) in product(filters, self.numbers):

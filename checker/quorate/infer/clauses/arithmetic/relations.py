@@ -64,6 +64,9 @@ class Relations:
         self._guards = (
             self._numbers | self._flying | dict(islice(self._varying(found.totals(), _FLAG), _MOST_QUANTITIES))
         )
+        known = {columns.of(x) for x in self._guards}
+        finer = {columns.of(x): x for x, _ in self._varying(found.finer_totals(), _FLAG) if columns.of(x) not in known}
+        self._finer = [*finer.values()]
         self._tests = list(islice(self._varying(found.tests), _MOST_TESTS))
         products = [terms.computed(a, "*", b) for a, b in product(found.constants, found.sizes) if a in constants]
         values = {x: [n or 0 for n in self._peaks(((1, x),))] for x in (*constants, *products)}
@@ -96,13 +99,20 @@ class Relations:
         return len(form) > _BY_LAW or any(x.operation is not ir.Size for _, x in form)
 
     def _conserved(self) -> Iterator[_Sum]:
-        """The minimal sums of up to five quantities that are constant in each world. Their halves meet in a table."""
+        """The minimal sums of up to five quantities that are constant in each world. Their halves meet in a table.
+
+        There are many finer totals, so each is compared only with one or two counters.
+        """
         chance, firsts = random.Random(0), dict[tuple[int, ...], int]()
         weights = [chance.getrandbits(48) for _ in self._constants[0]]
         for row, world in enumerate(zip(*self._constants, strict=True)):
             weights[firsts.setdefault(world, row)] -= weights[row]  # so a constant column has the hash 0
         plain = (x for x, guards in self._guards.items() if not guards)
-        hashes = {x: sum(map(mul, weights, memoryview(self._columns.of(x)).cast("b"))) for x in plain}
+        hashes = {x: sum(map(mul, weights, memoryview(self._columns.of(x)).cast("b"))) for x in (*plain, *self._finer)}
+        finer = {hashes.pop(x): x for x in self._finer}
+        for form in _sums((x for x in self._numbers if x in hashes), 1, 2):
+            if total := finer.pop(sum(sign * hashes[x] for sign, x in form), None):
+                yield *form, (-1, total)
         halves, found = defaultdict[int, list[_Sum]](list), list[set[Term]]()
         for half in islice(_sums(hashes, 0, 1, 2, 3), _MOST_HALVES):
             self._tick()

@@ -10,26 +10,34 @@ from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import copies_of, flying, stores
+from quorate.language.analyses.transit import copies_of, counted, flying, on_link, positions, stores
 
 
 def streams(terms: Terms, found: Quantities) -> Iterator[Fact]:
-    """Facts that give a field of a message by its position in its queue, and by the state of the two ends."""
+    """Facts that give a field of a message by its position in its queue, the state of its ends, and the answers."""
     spec, one = terms.spec, terms.constant(ty.Int(), 1)
-    for kind, store in stores(spec).items():
+    kinds, tables = stores(spec), [terms.of(terms.make.read(constant)) for constant in spec.constants]
+    for kind, store in kinds.items():
         if store.kind == "channels":
             m, i = terms.universal(ty.Message(kind)), terms.universal(ty.Int())
-            positions = terms.of(ir.Positions(copies_of(spec, m.expr), type=ty.Set(ty.Int()), span=spec.span))
-            premises = terms.compare(m, "in", terms.of(flying(spec, store, kind))), terms.compare(i, "in", positions)
+            own = terms.of(positions(copies_of(spec, m.expr)))
+            premises = terms.compare(m, "in", terms.of(flying(spec, store, kind))), terms.compare(i, "in", own)
             *fields, sender, receiver = terms.fields(m)
             numbers = [*_at_ends(terms, found.numbers, (sender, receiver))]
-            places = [terms.computed(number, "+", i) for number in numbers]
+            answers = (d.name for d in spec.messages if (d.sender, d.receiver) == (receiver.type, sender.type))
+            back = [terms.of(counted(on_link(spec, x, receiver.expr, sender.expr))) for x in answers if x in kinds]
+            places = [terms.computed(number, "+", i) for number in (*numbers, *back)]
             places += [i, *(terms.computed(place, "-", one) for place in places)]
             items = [terms.at(x.parts[0], place) for x, place in product(numbers, places) if x.operation is ir.Length]
             items += [part for item in items if _is_plain_record(terms, item) for part in terms.fields(item)]
+            items += [terms.at(table, item) for table, item in product(tables, items) if _has_key(table, item)]
             for field, value in product(fields, (*places, *items)):
                 if field.type == value.type:
                     yield Fact(premises, terms.compare(field, "==", value))
+
+
+def _has_key(table: Term, key: Term) -> bool:
+    return isinstance(table.type, ty.Map) and table.type.key == key.type
 
 
 def _is_plain_record(terms: Terms, term: Term) -> bool:

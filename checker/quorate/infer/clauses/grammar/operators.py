@@ -11,7 +11,7 @@ from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import copies_of, counted
+from quorate.language.analyses.transit import copies_of, counted, on_link, positions
 from quorate.language.ir import build
 from quorate.language.traverse import everything, subterms
 
@@ -93,16 +93,19 @@ class Operators:
             yield from self._patterns(variable, kind)
 
     def of_copies(self) -> Iterator[Operator]:
-        """The atoms `copies(m) <= 1` and `ahead(m, n)`."""
+        """The atoms `copies(m) <= 1` and `ahead(m, n)`, and that `m` is the last of its kind in its queue."""
         make, stores = self._make, self._tables.stores
         for first, second in itertools.product(self.in_transit, repeat=2):
             binders = make.binder(first), make.binder(second)
             m, n = (copies_of(self.spec, make.local(each)) for each in binders)
             if m.store == n.store and stores[m.kind].kind == "channels":
                 yield Operator(binders, ir.Ahead(m, n, type=ty.Bool(), span=make.span), ty.Bool(), IN_TRANSIT)
-            elif first == second:
+            if first == second and stores[m.kind].kind == "flying":
                 is_single = build.compare(counted(m), "<=", make.constant(ty.Int(), 1))
                 yield Operator(binders[:1], is_single, ty.Bool(), IN_TRANSIT)
+            elif first == second and len(m.fields) > 2:
+                is_last = build.compare(counted(on_link(self.spec, m.kind, *m.fields[-2:])), "in", positions(m))
+                yield Operator(binders[:1], is_last, ty.Bool(), 2 * IN_TRANSIT)
 
     def can_quote(self, expr: ir.Expr) -> bool:
         """Whether the text of a lemma can name all variables, constants and definitions in the expression."""
