@@ -43,6 +43,20 @@ def _opposite(form: _Sum) -> _Sum:
     return tuple((-sign, term) for sign, term in form)
 
 
+def _reduced(form: _Sum, basis: Sequence[dict[Term, int]]) -> dict[Term, int]:
+    """The factors of a sum after Gaussian elimination. There are none if it is a combination of the basis."""
+    rest = {x: sum(sign for sign, y in form if y is x) for _, x in form}
+    for row in basis:
+        pivot = next(iter(row))
+        factors = ((x, rest.get(x, 0) * row[pivot] - row.get(x, 0) * rest.get(pivot, 0)) for x in rest | row)
+        rest = {x: factor for x, factor in factors if factor}
+    return rest
+
+
+def _kinds(term: Term) -> set[ty.Type]:
+    return {x.type for x in term.subterms() if x.operation is ir.InTransit}
+
+
 def _is_lower(peaks: _Peaks, *parts: _Peaks) -> bool:
     """Whether at least half of the peaks are below the sum of the parts."""
     lower = [peak < sum(filter(None, rest)) for peak, *rest in zip(peaks, *parts, strict=True) if peak is not None]
@@ -90,7 +104,18 @@ class Relations:
 
     @cached_property
     def _equations(self) -> list[_Sum]:
-        return list(islice(filter(self._needs_lemma, self._conserved()), _MOST_EQUATIONS))
+        """The conserved sums. One with totals must say something new about its counters.
+
+        Otherwise it would only state a fact about each element, in a form that is hard to prove.
+        """
+        found, basis = list[_Sum](), list[dict[Term, int]]()
+        for form in islice(filter(self._needs_lemma, self._conserved()), _MOST_EQUATIONS):
+            counters = tuple((sign, x) for sign, x in form if x in self._numbers or x in self._flying)
+            if rest := _reduced(counters, basis):
+                basis.append(rest)
+            if rest or counters in (form, ()):
+                found.append(form)
+        return found
 
     def _needs_lemma(self, form: _Sum) -> bool:
         """Whether an equation is more than a split of one set or bag into its parts."""
@@ -110,9 +135,6 @@ class Relations:
         plain = (x for x, guards in self._guards.items() if not guards)
         hashes = {x: sum(map(mul, weights, memoryview(self._columns.of(x)).cast("b"))) for x in (*plain, *self._finer)}
         finer = {hashes.pop(x): x for x in self._finer}
-        for form in _sums((x for x in self._numbers if x in hashes), 1, 2):
-            if total := finer.pop(sum(sign * hashes[x] for sign, x in form), None):
-                yield *form, (-1, total)
         halves, found = defaultdict[int, list[_Sum]](list), list[set[Term]]()
         for half in islice(_sums(hashes, 0, 1, 2, 3), _MOST_HALVES):
             self._tick()
@@ -124,6 +146,9 @@ class Relations:
                         found.append(used)
                         yield tuple(sorted((*other, *_opposite(half)), key=lambda part: part[1].rank))
                 alike += [half] if len(half) < 3 else []
+        for form in _sums((x for x in self._numbers if x in hashes), 1, 2):
+            if total := finer.pop(sum(sign * hashes[x] for sign, x in form), None):
+                yield *form, (-1, total)
 
     def _bounds(self) -> Iterator[Fact]:
         """The bounds that are lower in most worlds than those with fewer premises or quantities."""
@@ -153,11 +178,11 @@ class Relations:
     def _balances(self) -> Iterator[_Sum]:
         """Messages in transit plus stored quantities. Such a sum would be constant if no message were lost."""
         stored = [x for x, guards in self._guards.items() if not guards and x not in self._flying]
-        conserved = {x for form in self._equations for _, x in form}
+        conserved = {kind for form in self._equations for _, x in form for kind in _kinds(x)}
         for others, count in ((1, 1), (1, 2), (2, 1), (2, 2), (3, 1)):
             for flying in combinations(self._flying, count):
                 keys = {*flying[0].variables}
-                if keys == {*flying[-1].variables} and not conserved.issuperset(flying):
+                if keys == {*flying[-1].variables} and not all(_kinds(x) <= conserved for x in flying):
                     rests = _sums((x for x in stored if keys == {*x.variables}), others)
                     rests = (rest for rest in rests if sum(x not in self._numbers for _, x in rest) <= 1)
                     yield from ((*rest, *((1, x) for x in flying)) for rest in rests if len({*rest}) == others)
