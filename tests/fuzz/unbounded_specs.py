@@ -16,6 +16,15 @@ UPDATES = (
     ("queue := append(queue, {0})", "queue := [{0}] + queue", "queue := if queue == [] then [1, {0}] else tail(queue)"),
     ("send Note({0}) to Node", "table[Key(n > 0)] := {0}"),
 )
+CHOICES = (
+    "require {0}\n        n := c",
+    "if c > 0\n            require {0}\n            n := c",
+    "pick d in {{c, 0}} where {0}\n        n := d",
+    "pick d in {{c}} minus seen\n        require {0}\n        last := Box(d)",
+    "keep(c)",
+    "if {0}\n            keep(c)\n        else\n            require n > 0",
+)
+CHOICE_GUARDS = ("c > n", "c > n + 1", "c != n", "c <= n", "c not in seen", "n < 2")
 CLAIMS = (
     *("Node.n <= 2", "Node.n <= 4", "Node.n >= 0", "length(Node.queue) <= 2", "length(Node.queue) <= Node.n"),
     *("forall x in Count: x in Node.seen => x <= 2", "Node.last != Box(3)", "Node.queue != append(Node.queue, 0)"),
@@ -34,6 +43,7 @@ def unbounded_text(seed: int, number: int) -> str:
         updates = (random.choice(each).format(random.choice(NUMBERS)) for each in random.sample(UPDATES, 2))
         return "\n        ".join([f"require {random.choice(GUARDS)}", *updates])
 
+    choose = random.choice(("(c in Count)", "\n        pick c in Count"))
     return f"""spec Random
 type Count = {random.choice(("0..", "-1.."))}
 type Length = 0..
@@ -51,6 +61,12 @@ single role Node
         {body()}
     action second
         {body()}
+    procedure keep(c in Count)
+        require {random.choice(CHOICE_GUARDS)}
+        n := c
+    action third{choose}
+        require c <= 2
+        {random.choice(CHOICES).format(random.choice(CHOICE_GUARDS))}
     on Note(m)
         n := m.value + {random.randint(0, 1)}
 invariant Claim
@@ -74,6 +90,7 @@ def wide_ranges_agree(case: Case) -> Finding | None:
         return case.skip(INCOMPLETE)
     if unreal := {p.name for p in ours.violations} - {p.name for p in theirs.violations}:
         return Finding("unbounded", "violation", f"{unreal} is not violated with wide ranges")
-    if ours.census.states != theirs.census.states:
-        return Finding("unbounded", "states", f"{ours.census.states}, but {theirs.census.states} with a constraint")
+    counts = [(each.census.states, each.census.transitions) for each in (ours, theirs)]
+    if counts[0] != counts[1]:
+        return Finding("unbounded", "states", f"states and steps are {counts[0]}, but {counts[1]} with a constraint")
     return None

@@ -32,6 +32,7 @@ from quorate.language.traverse import (
     map_branches,
     reached,
     rebuild,
+    renamed_body,
 )
 
 _Conditions: TypeAlias = tuple[ir.Expr, ...]
@@ -260,6 +261,7 @@ class _Cuts:
         """The statements after a choice, in which a value at the bound also stands for those beyond it.
 
         A guard that fails for it, but may hold for them, cuts the step. Otherwise there would be a false deadlock.
+        Each test fails only if the statement after it disables the step, so no step is lost.
         """
         if self.limit is None or not self._is_whole(binder):
             return body
@@ -282,15 +284,36 @@ class _Cuts:
                     return not depends(guard)
             return not depends(guard) or (is_limit and uid == binder.uid and not depends(other))
 
-        done: list[ir.Statement] = []
-        for statement in body:
-            if isinstance(statement, ir.Require):
-                parts = [*conjuncts(statement.condition)]
-                open_ = (i for i, part in enumerate(parts) if not stays_false(part))
-                done += self._tests(build.any_of([is_away, *map(build.not_, parts[:i]), parts[i]]) for i in open_)
-            elif depends(statement):
-                done += self._tests([is_away] if can_disable(self.spec, (statement,)) else [])
-                dependent |= {x.variable for x in reached(self.spec, statement) if isinstance(x, ir.Assign)}
-                dependent |= {statement.binder.uid} if isinstance(statement, ir.Let) else set()
-            done.append(statement)
-        return tuple(done)
+        def cut(statements: Body, *, avoidable: bool) -> Body:
+            """`avoidable`: a greater value may take another branch, and so avoid each of these guards."""
+            done: list[ir.Statement] = []
+            for statement in statements:
+                varies = avoidable or depends([*expressions(statement)])
+                match statement:
+                    case ir.Require(condition):
+                        parts = [*conjuncts(condition)]
+                        open_ = (i for i, part in enumerate(parts) if avoidable or not stays_false(part))
+                        tests = (build.any_of([is_away, *map(build.not_, parts[:i]), parts[i]]) for i in open_)
+                        done += (*self._tests(tests), statement)
+                    case ir.Pick(other, where, span) if varies:
+                        dependent.add(other.uid)
+                        has_choice = build.quantified("exists", (other,), build.truth(True, span))
+                        done += (*self._tests([build.any_of([is_away, has_choice])]), replace(statement, where=None))
+                        done += cut(() if where is None else (ir.Require(where, span),), avoidable=avoidable)
+                    case ir.Choice():
+                        done.append(map_branches(statement, partial(cut, avoidable=varies)))
+                    case ir.Invoke() if varies or depends(statement):
+                        done += cut(self._inlined(statement), avoidable=avoidable)
+                    case ir.Let(ir.Binder(uid=name)) | ir.Assign(name) if varies:
+                        dependent.add(name)
+                        done.append(statement)
+                    case _:
+                        done.append(statement)
+            return tuple(done)
+
+        return cut(body, avoidable=False) if can_disable(self.spec, body) else body
+
+    def _inlined(self, call: ir.Invoke) -> Body:
+        called = next(each for each in self.spec.procedures if each.name == call.procedure)
+        given = map(partial(ir.Let, span=call.span), called.parameters, call.arguments)
+        return renamed_body((*given, *self._block(called.body)), {})
