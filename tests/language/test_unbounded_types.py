@@ -8,12 +8,15 @@ import pytest
 from quorate.conform.conformance import conform
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.interpret.instance import selected_instances
+from quorate.hunt.growing import ShortSearches
+from quorate.interpret.instance import instantiate, selected_instances
 from quorate.language import ir
 from quorate.language.load import load_source
+from quorate.prove.instance.induction import prove_instance
 from quorate.source import Source, SpecError
 
 COUNTER = "spec Counter\ntype Count = 0..\nstate n: Count = 0\naction add(x in Count)\n    n := n + x\n"
+PORT = "type Port = 50..\nstate port: Port = any"
 
 
 def loaded(more: str = "") -> ir.Spec:
@@ -37,6 +40,9 @@ def loaded(more: str = "") -> ir.Spec:
         "action a\n    if n > 0\n        pick x in Count\n        n := x\n    require n > 9",
         "fair add\nliveness L\n    eventually n > 9",
         "state q: Seq[Count, Bool] = []\naction a\n    q := append(q, true)\nstep P\n    taken a => q != []",
+        "state q: Seq[Count, Bool] = []\naction a(b in append(q, true))\n    q := [b]",
+        "state q: Seq[Count, Bool] = []\ndefine twice = q + q\naction a(s in {twice})\n    q := s",
+        "state q: Seq[Count, Bool] = []\naction a(s in {q, [true, true]})\n    q := s",
         "state m: Map[Count, Bool] = []",
     ],
 )
@@ -50,6 +56,7 @@ def test_nothing_can_depend_on_the_bound(text: str) -> None:
     ("text", "hint"),
     [
         ("state m: 1.. = 1", "type Count = 1.."),
+        ("state m: 5.. = 5", "Count <= 8"),
         ("state m: Int = 0", "type Count = 0.."),
         ("state m: Nat = 0", "type Nat = 0.."),
         ("state m: Seq[Bool] = []", "Seq[Length, Bool]"),
@@ -67,6 +74,27 @@ def test_a_bound_can_be_set_from_outside() -> None:
     spec = loaded("instance i\n    Count <= 1")
     (decl,) = selected_instances(spec, [], {"Count": "4"})
     assert dict(check(spec, decl, Options()).census.bounds) == {"Count <= 4": 4}
+
+
+@pytest.mark.parametrize("given", [{}, {"Port": "49"}])
+def test_a_missing_or_small_bound_gets_a_fix_above_the_least_value(given: dict[str, str]) -> None:
+    spec = loaded(f"{PORT}\ninstance i\n    Count <= 1")
+    with pytest.raises(SpecError) as raised:
+        instantiate(spec, spec.instances[0], given)
+    assert "`Port <= 53`" in (raised.value.diagnostics[0].hint or "")
+
+
+def test_a_made_up_bound_is_above_the_least_value() -> None:
+    spec = loaded(PORT)
+    (decl,) = ShortSearches(spec, seed=1).declared([])
+    assert dict(instantiate(spec, decl).sizes) == {"Count": "3", "Port": "53"}
+
+
+def test_a_verdict_names_each_bound_once() -> None:
+    spec = loaded(f"{PORT}\ninvariant Low\n    port <= 51\ninstance i\n    Count <= 1\n    Port <= 51")
+    searched, proved = check(spec, spec.instances[0], Options()), prove_instance(spec, spec.instances[0], 1, 10)
+    assert [note.split(";")[0] for note in searched.notes] == ["only within the limit Port <= 51"]
+    assert "Count <= 1" in proved.notes[0] and "Port <= 51" in proved.notes[1]
 
 
 def test_a_trace_has_no_bound(tmp_path: Path) -> None:

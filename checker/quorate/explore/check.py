@@ -36,6 +36,7 @@ from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.first_elements import ordered_sorts
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.analyses.senders import delivery_notes
+from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.passes.branches import marked
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.views import applied_view, hidden_variables
@@ -87,7 +88,7 @@ def check(
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
     if remarks or (wanted.deadlock and not question.deadlock and _has_partial_terminal(spec)):
         verdict = replace(verdict, error_free=None)
-    remarks = (*remarks, *_without_symmetry(spec, question), *advice)
+    remarks = (*bound_notes(spec, decl, verdict), *remarks, *_without_symmetry(spec, question), *advice)
     remarks = (*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes)
     return replace(verdict, agenda=agenda, notes=remarks)
 
@@ -96,6 +97,13 @@ def _has_partial_terminal(spec: ir.Spec) -> bool:
     """Whether a `terminal` may be undefined. Only a search for deadlocks evaluates it."""
     analysis = Analysis(spec)
     return not all(analysis.total(clause) for p in spec.properties if p.kind == "terminal" for clause in p.clauses)
+
+
+def bound_notes(spec: ir.Spec, decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
+    """The bounds of unbounded types that the census does not name. They also limit choices and initial states."""
+    for limit in given_bounds(spec, decl) if verdict.assurance is not Assurance.VIOLATED else ():
+        if not dict(verdict.census.bounds).get(str(limit)):
+            yield f"only within the limit {limit}; runs with more are not covered"
 
 
 def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:

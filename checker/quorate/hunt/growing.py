@@ -17,7 +17,7 @@ from quorate.hunt.rounds import Hunt
 from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
-from quorate.language.analyses.unbounded import unbounded_types
+from quorate.language.analyses.unbounded import bound_offsets
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for
 from quorate.verdict import Verdict
@@ -64,8 +64,9 @@ class ShortSearches:
         obligations = len(self.spec.actions) * sum(len(p.clauses) for p in self.spec.properties)
         rounds = min(_MOST_ROUNDS, max(obligations // _OBLIGATIONS_PER_ROUND, ROUNDS * at_least_one))
         loose = replace(decl, limits=tuple((name, 4 * (most + 1)) for name, most in decl.limits))
-        bounds = ((n, x) for n, x in decl.constants if isinstance(x, ir.Const) and n in unbounded_types(self.spec))
-        loose = with_overrides(self.spec, loose, {name: str(4 * (most.value + 1)) for name, most in bounds})
+        least = bound_offsets(self.spec)
+        counts = ((n, x.value - least[n] + 1) for n, x in decl.constants if isinstance(x, ir.Const) and n in least)
+        loose = with_overrides(self.spec, loose, {name: str(least[name] + 4 * count) for name, count in counts})
         few = {name: int(size < _FEW_NODES) for name, size in decl.sizes}
         for sorts, orders in ((few, 2), (few, 4), (dict.fromkeys(few, 2), 2)):
             if rounds >= ROUNDS:
@@ -104,5 +105,5 @@ class ShortSearches:
 def _made_up(spec: ir.Spec) -> ir.InstanceDecl:
     """An instance for a spec that declares none."""
     sizes = (*((sort.name, 2) for sort in spec.sorts if not sort.single), *((order.name, 3) for order in spec.orders))
-    bounds = tuple((name, ir.Const(3, type=ir.Int(), span=spec.span)) for name in unbounded_types(spec))
+    bounds = tuple((name, ir.Const(n + 3, type=ir.Int(), span=spec.span)) for name, n in bound_offsets(spec).items())
     return replace(default_instance(spec), sizes=sizes, constants=bounds)

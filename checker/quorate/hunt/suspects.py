@@ -14,6 +14,7 @@ from quorate.hunt.spurious import SpuriousSearch, with_spurious_runs
 from quorate.hunt.unproved_liveness import liveness_refutation
 from quorate.interpret.replay import place
 from quorate.language import ir
+from quorate.language.analyses.unbounded import given_bounds
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
 
@@ -134,6 +135,7 @@ def _as_proof(
 def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> Iterator[str]:
     grown = [each for each in (*decl.sizes, *decl.limits) if each not in (*declared.sizes, *declared.limits)]
     settings = [f"--set={name}={size}" for name, size in (grown if spec.instances else decl.sizes)]
+    settings += [f"--set={each.name}={each.most}" for each in given_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)
     yield f"a proof failed, and a short hunt found this run; to hunt in the same instance: {command}"
     for name in (sort.name for sort in spec.sorts if grown == [(sort.name, 2)]):

@@ -12,7 +12,7 @@ from dataclasses import field, replace
 from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import unbounded_in
+from quorate.language.analyses.unbounded import bound_offsets, unbounded_in
 from quorate.language.ir import Spec, UnionDecl
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError
@@ -114,7 +114,8 @@ class Domains:
                 subsets = "to choose from the subsets of one set, write `in subsets(…)`; or choose smaller sizes"
                 error = replace(error, hint=subsets) if isinstance(type_, ty.Set) else error
                 for name in unbounded_in(type_, self.spec)[:1]:
-                    hint = f"give a small bound, as in `--set {name}=100`; in a trace, log the value in `args` instead"
+                    small = f"--set {name}={bound_offsets(self.spec)[name] + 100}"
+                    hint = f"give a small bound, as in `{small}`; in a trace, log the value in `args` instead"
                     error = replace(error, hint=hint)
                 raise SpecError([self.with_cause(error, type_)])
             found = self._listed[type_] = tuple(self._list(type_, span)) if size else ()

@@ -18,6 +18,7 @@ from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.unbounded import bound_offsets, bounds_in
 from quorate.language.traverse import everything, reached
 from quorate.source import Diagnostic, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen_by_identity
@@ -269,6 +270,7 @@ class _Worlds:
         self.assumptions = [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses]
         self.compiled: dict[int, Eval] = {}
         self.tried = 0
+        self.first_failure: Diagnostic | None = None
 
     def all(self) -> tuple[World, ...]:
         """Every world, in order. Raises SpecError if there is none."""
@@ -285,9 +287,7 @@ class _Worlds:
         self.shared = None if self.deciding else self._build(self.values)
         found = list(self._extend(0, self._due()))
         if not found:
-            span = self.assumptions[0].span if self.assumptions else self.decl.span
-            message = f"no interpretation of the constants in `{self.decl.name}` satisfies the assumptions"
-            raise SpecError([Diagnostic("Q0509", message, span, "change the sizes or values of the instance")])
+            raise SpecError([self.first_failure or self._no_world()])
         return self._with_domains(found)
 
     def _families(self) -> dict[str, tuple[frozenset[int], ...]]:
@@ -396,7 +396,8 @@ class _Worlds:
 
         `due[i]` are the assumptions that can be evaluated as soon as these constants have values.
         """
-        if not all(self._true(clause) for clause in due[i]):
+        if false := next((clause for clause in due[i] if not self._true(clause)), None):
+            self.first_failure = self.first_failure or self._no_world(false)
             return
         if i == len(self.order):
             yield dict(self.values)
@@ -418,10 +419,23 @@ class _Worlds:
             yield from self._extend(i + 1, due)
         self.values.pop(constant.name, None)
 
+    def _no_world(self, false: ir.Expr | None = None) -> Diagnostic:
+        """The error if there is no world. The `false` assumption can be about the bound of an unbounded type."""
+        if false is None or not bounds_in(false):
+            span = self.assumptions[0].span if self.assumptions else self.decl.span
+            message = f"no interpretation of the constants in `{self.decl.name}` satisfies the assumptions"
+            return Diagnostic("Q0509", message, span, "change the sizes or values of the instance")
+        name, hint = bounds_in(false)[0], "give a greater bound"
+        if isinstance(false, ir.Binary) and isinstance(false.right, ir.Read):
+            hint += f", such as `{name} <= {_constant(self._evaluator().compile(false.left)) + 3}`"
+        message = f"the bound `{name} <= {self.values[name]}` of `{self.decl.name}` is too small for this value"
+        return Diagnostic("Q0509", message, false.span, hint)
+
     def _choices(self, constant: ir.ConstantDecl) -> Sequence[Value]:
         if constant.origin is ir.Origin.BOUND:
             message = f"the instance `{self.decl.name}` has no bound for `{constant.name}`"
-            hint = f"add `{constant.name} <= 3` to the instance, or give `--set {constant.name}=3`"
+            most = bound_offsets(self.spec)[constant.name] + 3
+            hint = f"add `{constant.name} <= {most}` to the instance, or give `--set {constant.name}={most}`"
             raise SpecError([Diagnostic("Q0505", message, constant.span, hint)])
         if _has_integers(constant.type):
             name = self.decl.name

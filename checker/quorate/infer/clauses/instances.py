@@ -22,6 +22,7 @@ from quorate.interpret.instance import Instance, World, default_instance, instan
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import names_nodes
+from quorate.language.analyses.unbounded import bound_offsets
 from quorate.language.passes.claims import without_liveness, without_safety
 from quorate.language.traverse import everything
 from quorate.source import SpecError
@@ -76,14 +77,14 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
     def by_rule(proportions: Proportions) -> Instance | None:
         found = _closest(spec, proportions, made)
         if found is not None and stores_integers(spec):
-            found = next(filter(None, map(made, _renumbered(found.decl, chance))), found)
+            found = next(filter(None, map(made, _renumbered(spec, found.decl, chance))), found)
         if found is None or not proportions.sparse or len(spec.quorums) < 2:
             return found
         return made(replace(found.decl, quorums=sparse_families(found, chance))) or found
 
     own = (each for each in _declared(spec) if each.constants or (each.quorums and len(spec.quorums) > 1))
     if stores_integers(spec):
-        own = (x for each in own for x in (_renumbered(each, chance) if _overflows(each) else [each]))
+        own = (x for each in own for x in (_renumbered(spec, each, chance) if _overflows(each) else [each]))
     seen = set()
     for instance in chain(map(by_rule, PROPORTIONS), islice(filter(None, map(made, own)), 1)):
         if instance is not None and instance not in seen:
@@ -100,14 +101,15 @@ def _overflows(decl: ir.InstanceDecl) -> bool:
     return any(isinstance(x, ir.Const) and x.value >= MOST_ELEMENTS for _, x in decl.constants)
 
 
-def _renumbered(decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
+def _renumbered(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
     """The instance with other small numbers. With fixed numbers, many sums of constants would be equal."""
     given = {name: x for name, x in decl.constants if isinstance(x, ir.Const) and x.type == ty.Int() and x.value > 0}
-    values = [x.value for x in given.values()]
-    unit = max(1, min(values) // 2) if max(values, default=0) > LARGE_NUMBER else 1
-    tops = {name: 2 + min(x.value // unit, LARGE_NUMBER) for name, x in given.items()}
+    least = dict.fromkeys(given, 0) | bound_offsets(spec)
+    values = {name: max(0, x.value - least[name]) for name, x in given.items()}
+    unit = max(1, min(values.values()) // 2) if max(values.values(), default=0) > LARGE_NUMBER else 1
+    tops = {name: 2 + min(value // unit, LARGE_NUMBER) for name, value in values.items()}
     for _ in range(MOST_NUMBERS):
-        new = {name: replace(given[name], value=chance.randint(top // 3, top)) for name, top in tops.items()}
+        new = {n: replace(given[n], value=least[n] + chance.randint(top // 3, top)) for n, top in tops.items()}
         yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
 
 
@@ -171,7 +173,8 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
         return abs(max((v.value for _, v in constants if isinstance(v, ir.Const)), default=0) - proportions.nodes)
 
     names = [c.name for c in spec.constants if c.type == ty.Int()]
-    numbers = product([ir.Const(n, type=ty.Int(), span=spec.span) for n in (3, 1, 9)], repeat=len(names))
+    least = dict.fromkeys(names, 0) | bound_offsets(spec)
+    numbers = product(*([ir.Const(least[x] + n, type=ty.Int(), span=spec.span) for n in (3, 1, 9)] for x in names))
     guesses = (tuple(zip(names, each, strict=True)) for each in islice(numbers, MOST_NUMBERS))
     for constants in sorted(given, key=distance)[:MOST_CHOICES] or guesses:
         for quorums in _quorums(spec, sizes, proportions.lopsided):

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.liveness import formulas
@@ -27,11 +28,17 @@ from quorate.language.traverse import (
 from quorate.source import Diagnostic, Span
 
 _SIGNS = {"invariant": 1, "lemma": 1, "step": 1, "reachable": -1}
+_A_PICK = "choose this value with `pick`"
 _A_RANGE = "use a set, or a range such as `0..count` or `1..length(queue)`"
 
 
 def unbounded_types(spec: ir.Spec) -> list[str]:
     return [constant.name for constant in spec.constants if constant.origin is ir.Origin.BOUND]
+
+
+def given_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> list[Limit]:
+    names = unbounded_types(spec)
+    return [Limit(name, most.value) for name, most in decl.constants if name in names and isinstance(most, ir.Const)]
 
 
 def bounds_in(expr: ir.Expr) -> list[str]:
@@ -42,6 +49,15 @@ def bounds_in(expr: ir.Expr) -> list[str]:
 def unbounded_in(type_: t.Type, spec: ir.Spec | None = None) -> list[str]:
     """The unbounded types that a type is made of."""
     return [name for part in t.types_in(type_, spec) if isinstance(part, t.Range) for name in bounds_in(part.high)]
+
+
+def bound_offsets(spec: ir.Spec) -> dict[str, int]:
+    """For each unbounded type, what to add to a made-up bound: its least value if that is a positive number, or 0."""
+    found = dict.fromkeys(unbounded_types(spec), 0)
+    for part in everything(spec) if found else ():
+        if isinstance(part, t.Range) and isinstance(part.low, ir.Const):
+            found |= dict.fromkeys(bounds_in(part.high), max(0, part.low.value))
+    return found
 
 
 def can_disable(spec: ir.Spec, body: Body) -> bool:
@@ -74,6 +90,12 @@ class _Uses:
     def whole(self, binder: ir.Binder) -> list[str]:
         return unbounded_in(binder.type, self.spec) if binder.domain is None else []
 
+    def lengthened(self, x: ir.Expr) -> list[str]:
+        """The unbounded types that limit the length of a sequence which the expression builds."""
+        parts = (part for part in reached(self.spec, x) if isinstance(part, ir.Append | ir.Concat | ir.SeqLiteral))
+        types = (part.type for part in parts if children(part))
+        return [name for type_ in types if isinstance(type_, t.Seq) for name in unbounded_in(type_.index)]
+
     def of_keys(self) -> Iterator[Diagnostic]:
         span = self.spec.span
         for part in everything(self.spec):
@@ -102,9 +124,11 @@ class _Uses:
     def of_action(self, action: ir.ActionDecl) -> Iterator[Diagnostic]:
         for domain in filter(None, (parameter.domain for parameter in action.parameters)):
             yield from self.of_value(domain, 0)
+            what = "the values of a parameter cannot build such a sequence"
+            yield from self.refuse(self.lengthened(domain), what, domain.span, _A_PICK)
             for other in (each for each in action.parameters if each.uid in free(domain)):
                 what = f"the values of a parameter cannot depend on `{other.name}`"
-                yield from self.refuse(self.whole(other), what, domain.span, "choose this value with `pick`")
+                yield from self.refuse(self.whole(other), what, domain.span, _A_PICK)
         picked = (part.binder for part in reached(self.spec, action.body) if isinstance(part, ir.Pick))
         for binder in (*action.parameters, *picked) if action.fairness and self.spec.liveness else ():
             yield from self.refuse(
@@ -141,10 +165,8 @@ class _Uses:
                 self.seen.add((name, sign))
                 yield from self.of_value(self.definitions[name], sign)
             case ir.Or(origin=ir.Origin.TAKEN):
-                longer = (part.type for part in reached(self.spec, x) if isinstance(part, ir.Append | ir.Concat))
-                names = [name for type_ in longer if isinstance(type_, t.Seq) for name in unbounded_in(type_.index)]
-                what = "`taken` cannot describe a step that appends to such a sequence"
-                yield from self.refuse(names, what, x.span, "compare the state with `old(…)` instead")
+                what = "`taken` cannot describe a step that builds such a sequence"
+                yield from self.refuse(self.lengthened(x), what, x.span, "compare the state with `old(…)` instead")
             case ir.And() | ir.Or() | ir.Old():
                 signs = [sign] * len(signs)
             case ir.Not():

@@ -53,7 +53,7 @@ from quorate.language.elaborate.type_trees import check_storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
 from quorate.language.passes.peeks import with_sent_for_flying
-from quorate.language.passes.unbounded import with_long_sequences_unequal
+from quorate.language.passes.unbounded import with_room
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Fix, SpecError
@@ -186,7 +186,7 @@ class _Elaborator:
             spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec
         assertions.report_disabling(self.symbols, spec)
         self.report.diagnostics += misuses(spec)
-        return None if self.report.diagnostics else with_long_sequences_unequal(spec), tuple(self.report.diagnostics)
+        return None if self.report.diagnostics else with_room(spec), tuple(self.report.diagnostics)
 
     def _scope_of_step(self) -> Scope:
         return Scope(old=True, taken=self.taken.formula)

@@ -31,8 +31,8 @@ def unbounded_type(ex: Expressions, name: s.Word, tree: s.UnboundedType) -> t.Ra
     return t.Range(ir.Binary("-", ir.Const(0, type=t.Int(), span=tree.span), high, type=t.Int(), span=tree.span), high)
 
 
-def _declare(name: str, values: str = "0..") -> str:
-    return f"declare `type {name} = {values}`, and add `{name} <= 3` to each instance"
+def _declare(name: str, values: str = "0..", least: int = 0) -> str:
+    return f"declare `type {name} = {values}`, and add `{name} <= {least + 3}` to each instance"
 
 
 def named_type(symbols: Symbols, word: s.Word) -> t.Type:
@@ -73,8 +73,9 @@ def _resolve(ex: Expressions, tree: s.TypeTree, scope: Scope) -> t.Type:
             return t.Option(inner)
         case s.RangeType(_, low, high):
             return t.Range(*ex.report.both(lambda: _bound(ex, low, scope), lambda: _bound(ex, high, scope)))
-        case s.UnboundedType(span):
-            hint = f"write `Count` here, {_declare('Count', span.text)}"
+        case s.UnboundedType(span, first):
+            least = first.value if isinstance(first, s.Number) else 0
+            hint = f"write `Count` here, {_declare('Count', span.text, least)}"
             ex.report.error("Q0323", f"the unbounded type `{span.text}` needs a name of its own", span, hint)
         case s.GenericType(span, name, arguments):
             return _generic(ex, span, name, arguments, scope)

@@ -7,19 +7,20 @@ test compares a bound with finitely many values that do not depend on it, so a l
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import replace
+from dataclasses import fields, is_dataclass, replace
 from functools import partial
-from typing import Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.defaults import has_default
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.failures import Ranges
 from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.analyses.preconditions import Preconditions, given
 from quorate.language.analyses.ranges import is_some
-from quorate.language.analyses.unbounded import bounds_in, can_disable, unbounded_in, unbounded_types
+from quorate.language.analyses.unbounded import bounds_in, can_disable, given_bounds, unbounded_in, unbounded_types
 from quorate.language.ir import build
 from quorate.language.traverse import (
     Body,
@@ -29,21 +30,22 @@ from quorate.language.traverse import (
     expressions,
     free,
     freshened,
+    is_position,
     map_branches,
     reached,
     rebuild,
     renamed_body,
+    subterms,
 )
+from quorate.source import Source, Span
 
 _Conditions: TypeAlias = tuple[ir.Expr, ...]
 
 
 def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec whose steps are cut at the bounds of an instance. `instantiate` reports a missing one."""
-    for name, most in decl.constants:
-        if name in unbounded_types(spec):
-            assert isinstance(most, ir.Const)
-            spec = _Cuts(spec, name, Limit(name, most.value)).applied()
+    for limit in given_bounds(spec, decl):
+        spec = _Cuts(spec, limit.name, limit).applied()
     return spec
 
 
@@ -51,20 +53,37 @@ def with_any_bounds(spec: ir.Spec) -> ir.Spec:
     """The spec for a proof: its steps stay within the bounds, which are large enough for the initial values."""
     for name in unbounded_types(spec):
         cuts = _Cuts(spec, name, None)
-        large = ir.Property(f"bound of {name}", spec.span, "assume", tuple(dict.fromkeys(cuts.room.at_start())))
-        spec = cuts.applied()
-        spec = replace(spec, properties=(*spec.properties, large)) if large.clauses else spec
+        spec = _assuming(cuts.applied(), f"bound of {name}", cuts.room.at_start(for_proof=True))
     return spec
 
 
-def with_long_sequences_unequal(spec: ir.Spec) -> ir.Spec:
-    """The spec in whose properties and definitions `a == b + c` is false, and not undefined, if `b + c` is too long."""
+def with_room(spec: ir.Spec) -> ir.Spec:
+    """The spec as it is loaded. It assumes that each bound has room for the least value and for the constants.
+
+    Outside of statements, which are cut, `a == b + c` is false, and not undefined, if `b + c` is too long.
+    """
     for name in unbounded_types(spec):
-        change = partial(bottom_up, change=_Room(spec, name).equation)
-        properties = tuple(replace(p, clauses=tuple(map(change, p.clauses))) for p in spec.properties)
-        definitions = tuple(replace(each, body=change(each.body)) for each in spec.definitions)
-        spec = replace(spec, properties=properties, definitions=definitions)
+        room = _Room(spec, name)
+        spec = _assuming(_with_formulas(spec, room.equation), f"bound of {name}", room.at_start(for_proof=False))
     return spec
+
+
+def _assuming(spec: ir.Spec, name: str, clauses: Iterable[ir.Expr]) -> ir.Spec:
+    added = ir.Property(name, spec.span, "assume", tuple(dict.fromkeys(clauses)))
+    others = (each for each in spec.properties if each.name != name)
+    return replace(spec, properties=(*others, added)) if added.clauses else spec
+
+
+def _with_formulas(part: Any, change: Callable[[ir.Expr], ir.Expr]) -> Any:
+    """A part of a spec with a change to each expression outside of statements."""
+    if isinstance(part, ir.Node):
+        return bottom_up(part, change)
+    if isinstance(part, tuple):
+        return tuple(_with_formulas(each, change) for each in part)
+    if isinstance(part, ir.Statement | Span | Source) or not is_dataclass(type(part)):
+        return part
+    names = (each.name for each in fields(part) if not is_position(each))
+    return replace(part, **{name: _with_formulas(getattr(part, name), change) for name in names})
 
 
 class _Room(Preconditions):
@@ -110,16 +129,21 @@ class _Room(Preconditions):
         whole = build.all_of([*tests, x]) if x.operator == "==" else build.any_of([*map(build.not_, tests), x])
         return replace(whole, span=x.span)
 
-    def at_start(self) -> Iterator[ir.Expr]:
-        """The conditions on constants: the type has a value, and initial values and literals fit."""
+    def at_start(self, *, for_proof: bool) -> Iterator[ir.Expr]:
+        """The conditions on constants: the type has a value, and initial values and literals fit.
+
+        An instance needs fewer: its bound is not negative, and a literal that does not fit is cut or reported.
+        """
         for part in everything(replace(self.spec, instances=())):
             match part:
                 case t.Range(low, high) if self.name in bounds_in(high):
-                    yield build.compare(low, "<=", high)
-                case ir.SeqLiteral():
+                    if for_proof or not has_default(part, ()):
+                        yield build.compare(low, "<=", high)
+                case ir.SeqLiteral() if for_proof:
                     yield from self.needs(part)
                 case ir.VariableDecl(type=type_, initial=ir.Node() as value) if not self.analysis.reads(value):
-                    yield from map(freshened, (*self.conditions(value), *self.to_store(value, type_)))
+                    if for_proof or any(isinstance(x, ir.Read | ir.Call) for x in subterms(value)):
+                        yield from map(freshened, (*self.conditions(value), *self.to_store(value, type_)))
 
     def to_run(self, statement: ir.Statement) -> _Conditions:
         """The conditions of a statement, without those of the statements in it."""
@@ -162,9 +186,9 @@ class _Room(Preconditions):
             case ir.Prefix(whole) | ir.Suffix(whole), _:
                 if self.ranges.fits(whole, type_):
                     return ()
-            case ir.Binary("union", left, right), _:
+            case ir.Binary("union", left, right) | ir.Concat(left, right), _:
                 return *self.to_store(left, type_), *self.to_store(right, type_)
-            case ir.SetLiteral(items), t.Set(item):
+            case ir.SetLiteral(items) | ir.SeqLiteral(items), t.Set(item) | t.Seq(_, item):
                 return tuple(condition for each in items for condition in self.to_store(each, item))
         if self.ranges.fits(value, type_):
             return ()
@@ -188,8 +212,8 @@ class _Room(Preconditions):
             case t.Option(item):
                 return given(is_some(value), of(ir.Unwrap(value, type=t.erased(item), span=span), item))
             case t.Record() | t.Message():
-                fields = ((ir.FieldOf(value, f, type=t.erased(x), span=span), x) for f, x in t.fields(self.spec, type_))
-                return tuple(condition for part, x in fields for condition in of(self.analysis.simplified(part), x))
+                parts = ((ir.FieldOf(value, f, type=t.erased(x), span=span), x) for f, x in t.fields(self.spec, type_))
+                return tuple(condition for part, x in parts for condition in of(self.analysis.simplified(part), x))
             case t.Set(item):
                 each = ir.Binder("x", t.erased(item), value, span)
                 return tuple(build.quantified("forall", (each,), c) for c in of(build.use(each), item))

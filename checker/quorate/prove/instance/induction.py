@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.explore.check import undefined
+from quorate.explore.check import bound_notes, undefined
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.reporting.unchecked import with_unchecked_liveness
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -120,7 +120,7 @@ def prove_instance(
     verdict = with_validation(verdict, together(tests)) if accepted.complete else verdict
     verdict = with_unchecked_liveness(verdict, interpreter.spec)
     reason = f"{cut_text(cut)}: {verdict.reason}" if cut else verdict.reason
-    notes = (*verdict.notes, *_left_to_a_search(decl, verdict))
+    notes = (*verdict.notes, *bound_notes(spec, decl, verdict), *_left_to_a_search(decl, verdict))
     return replace(verdict, seconds=clock.seconds, cut=cut, reason=reason, notes=notes)
 
 
