@@ -142,7 +142,7 @@ def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
     peeks = (part for part in reached(spec, steps) if isinstance(part, ir.InTransit))
     for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints, *initial, *peeks):
         if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula))):
-            message = "proofs do not support the messages in transit in a bag or a queue"
+            message = "this proof does not support the messages in transit in a bag or a queue"
             hint = "`quorate check` decides it for an instance"
             raise SpecError([Diagnostic("Q0902", message, formula.span, hint)])
 
