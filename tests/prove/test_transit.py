@@ -73,7 +73,7 @@ def test_a_mutant_has_a_counterexample_to_induction(case, step, edits):
 @pytest.mark.parametrize("names", ["n in Node, i in 0..1", "i in 0..1, n in Node"])
 @pytest.mark.parametrize("kind", ["fifo", "reordering"])
 def test_a_forall_whose_choices_can_send_equal_messages_is_refused(kind, names):
-    with pytest.raises(SpecError, match="support this `forall` only if each name is"):
+    with pytest.raises(SpecError, match="need each name of this `forall`"):
         planned(spec(replaced(text_of("breaking"), ("n in Node", names), ("fifo, breaking", kind))))
 
 

@@ -241,8 +241,8 @@ def _own_field(signature: Signature, loop: ir.Fold) -> str:
                 for (field, _), x in zip(signature.messages[ty.show(m.type)], m.fields, strict=True):
                     if isinstance(x, ir.Local) and x.uid == name.uid and (is_bag or field in _ENDS):
                         return field
-    needed = "a field of the message" if is_bag else "the sender or the receiver"
-    raise NotInLogic(f"proofs on the declared network support this `forall` only if each name is {needed}")
+    needed = "a field of the same type" if is_bag else "the sender or the receiver"
+    raise NotInLogic(f"proofs on the declared network need each name of this `forall` to be from a set, and {needed}")
 
 
 def _as_bag(value: SymbolicValue) -> BagV[SymbolicValue]:
