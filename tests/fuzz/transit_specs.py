@@ -14,6 +14,7 @@ FIELDS = {
     "Node?": ("none", "n"),
     "0..1?": ("none", "level"),
     "Set[Node]": ("{}", "held union {n}"),
+    "Wide?": ("none", "Wide(n, level == 0, none)"),
     "Note": ("blank", "about(n)"),
 }
 """Types, each with a first and a later value."""
@@ -41,6 +42,7 @@ class _Writer:
 
     def spec(self) -> str:
         lines = ["spec Random", self.node, "enum Note = blank, about(node: Node)"]
+        lines += ["record Wide(node: Node?, low: Bool, other: Node?)"]
         lines += ["constant liar: Node"] * len(self.lies)
         lines += [f"message Work(x: {self.field}, k: 0..1) from Node to Node", "message Stop from Node to Node"]
         lines += [f"network {self.network}", *self.own, "role Node", *indented(self.role())]
