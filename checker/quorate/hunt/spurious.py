@@ -39,7 +39,7 @@ class SpuriousSearch:
             found = searches.violations(searches.grown(usable[0]), budget, rounds)
         if found is None:
             return {}
-        runs = {}
+        runs: dict[str, SpuriousRun] = {}
         for p in found.violations:
             own = [o for o in broken if _is_about(o, p)]
             if own and (run := self._spurious(p, found, fails=p.is_error and own[0].property not in names)):

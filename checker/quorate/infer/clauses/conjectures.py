@@ -20,6 +20,8 @@ class Conjecture:
     """The cost, which is lower for a simpler clause. A simple atom costs about 1."""
     is_derived: bool = field(default=False, compare=False)
     """Whether it is offered before any search. A formula from `derivation/` can be an implication."""
+    is_fitted: bool = field(default=False, compare=False)
+    """Whether it comes from the integers of the sample."""
 
 
 @frozen

@@ -104,12 +104,14 @@ def _overflows(decl: ir.InstanceDecl) -> bool:
 def _renumbered(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
     """The instance with other small numbers. With fixed numbers, many sums of constants would be equal."""
     given = {name: x for name, x in decl.constants if isinstance(x, ir.Const) and x.type == ty.Int() and x.value > 0}
-    least = dict.fromkeys(given, 0) | bound_offsets(spec)
+    least = dict.fromkeys(given, 0) | (bounds := bound_offsets(spec))
     values = {name: max(0, x.value - least[name]) for name, x in given.items()}
     unit = max(1, min(values.values()) // 2) if max(values.values(), default=0) > LARGE_NUMBER else 1
     tops = {name: 2 + min(value // unit, LARGE_NUMBER) for name, value in values.items()}
     for _ in range(MOST_NUMBERS):
-        new = {n: replace(given[n], value=least[n] + chance.randint(top // 3, top)) for n, top in tops.items()}
+        drawn = {name: chance.randint(top // 3, top) for name, top in tops.items()}
+        room = min(2 * sum(n for name, n in drawn.items() if name not in bounds), LARGE_NUMBER)  # as for two leases
+        new = {n: replace(given[n], value=least[n] + x + room * (n in bounds)) for n, x in drawn.items()}
         yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
 
 

@@ -6,19 +6,16 @@ stronger. Like all circuits, these only select candidates.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from functools import partial
-from typing import TYPE_CHECKING, assert_never
+from typing import assert_never
 
-from quorate.infer.clauses.gates import FALSE, TRUE, CopyWires, Gate, SetWires, Test, Wires
+from quorate.infer.clauses.gates import FALSE, TRUE, CopyWires, Gate, GateList, SetWires, Test, Wires
 from quorate.infer.clauses.tables import Untabulated
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import kinds_in, one_message
 from quorate.language.traverse import subterms
-
-if TYPE_CHECKING:
-    from quorate.infer.clauses.wiring import Wiring
 
 _NEW = 100  # a place behind all stored messages
 _Loop = Callable[[Test], int]
@@ -27,8 +24,8 @@ _Loop = Callable[[Test], int]
 class TransitWiring:
     """Its methods raise Untabulated."""
 
-    def __init__(self, wiring: Wiring) -> None:
-        self._wiring, self._gates = wiring, wiring.gates
+    def __init__(self, gates: GateList, operand: Callable[[ir.Expr], Wires], written: Container[str]) -> None:
+        self._gates, self._operand, self._written = gates, operand, written
 
     def channels(self, type_: ty.Type) -> Wires:
         """The stored queues, as a map of maps."""
@@ -36,7 +33,7 @@ class TransitWiring:
         return lambda a: lambda b: tuple(self._where(*x, partial(self._on_link, (a, b))) for x in stored.items())
 
     def of(self, expr: ir.OfTransit) -> Wires:
-        gates, of = self._gates, self._wiring.of
+        gates, of = self._gates, self._operand
         if gates.spec.has_abstract_network:
             raise Untabulated
         match expr:
@@ -90,10 +87,10 @@ class TransitWiring:
 
     def _all(self, store: ir.Expr, kind: str) -> Wires:
         """The messages of a kind in a bag or in channels."""
-        gates, whole = self._gates, self._wiring.of(store)
+        gates, whole = self._gates, self._operand(store)
         if not isinstance(store.type, ty.Map) or not isinstance(store.type.value, ty.Map):
             return whole
-        if isinstance(store, ir.Read) and store.name not in self._wiring.written:
+        if isinstance(store, ir.Read) and store.name not in self._written:
             return self._stored(kind)
         senders, receivers = map(gates.tables.domain, (store.type.key, store.type.value.key))
         lane = kinds_in(store.type).index(kind)
@@ -118,7 +115,7 @@ class TransitWiring:
 
     def _with(self, bag: SetWires, message: ir.Expr, place: int) -> SetWires:
         gates = self._gates
-        new = CopyWires(self._wiring.of(message), gates.constant(place))
+        new = CopyWires(self._operand(message), gates.constant(place))
         return self._bag(
             ty.show(message.type),
             lambda test: gates.either(bag.some(test), test(new)),
@@ -129,7 +126,7 @@ class TransitWiring:
 
     def _some(self, pattern: ir.InTransit) -> _Loop:
         one = one_message(self._gates.spec, pattern)
-        if one is not None and isinstance(copy := self._wiring.of(one), CopyWires):
+        if one is not None and isinstance(copy := self._operand(one), CopyWires):
             return lambda test: test(copy)
         found: SetWires = self.of(pattern)
         return found.some

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import field
-from functools import cache
+from functools import cache, cached_property
 from typing import TypeAlias
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language import ir
 from quorate.language.traverse import everything
+from quorate.prove.counting.first_order import has_count
+from quorate.prove.counting.sums import as_integers
 from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment
-from quorate.prove.logic.terms import Term
+from quorate.prove.logic.symbols import Stored, Uninterpreted
+from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.support.frozen import frozen_by_identity
@@ -37,6 +40,20 @@ class InductionGoal:
     initial: bool = False
     """Whether it is about the initial states. Then it has no premises."""
     action: str = ""
+    guards: tuple[Term, ...] = field(default=(), repr=False)
+
+    @cached_property
+    def counters(self) -> frozenset[Name] | None:
+        """The integers in its formula and its guards. None if it is about a range, a size or a sum."""
+        whole = t.and_(self.formula, *self.guards)
+        is_range = isinstance(self.origin, Obligation) and self.origin.kind in ("range", "defined")
+        return None if is_range or has_count(whole) else _counters(whole)
+
+
+def _counters(formula: Term) -> frozenset[Name]:
+    """The stored integers that a formula reads outside of sizes and sums."""
+    parts = (x for x in t.subterms(as_integers(formula)) if x.sort == t.INT)
+    return frozenset(x.name for x in parts if isinstance(x.name, Uninterpreted))
 
 
 class Goals:
@@ -51,7 +68,8 @@ class Goals:
         self.has_choose = any(isinstance(part, ir.First) for part in everything(plan.spec))
         self.of_clause = cache(lambda clause: tuple(self._of_clause(clause)))
         self.of_obligation = cache(self._of_obligation)
-        self.formula = cache(self._formula)
+        self.formula, self._counters = cache(self._formula), cache(_counters)
+        self._constants = {Uninterpreted(Stored(constant.name)) for constant in plan.spec.constants}
 
     def _formula(self, premise: Premise) -> Term:
         """The formula of a premise, about the state before a step."""
@@ -59,15 +77,20 @@ class Goals:
             return t.and_(*(fact.formula for fact in self.plan.invariants if fact.source == premise))
         return self.truth(premise, self.plan.state.__getitem__)
 
+    def is_direct(self, clause: Conjecture, goal: InductionGoal) -> bool:
+        """Whether a goal can use a clause without an argument from sums to single elements, which solvers find hard."""
+        if goal.counters is None or not clause.is_fitted or not has_count(formula := self.formula(clause)):
+            return True
+        return bool((goal.counters & self._counters(formula)) - self._constants)
+
     def truth(self, clause: Conjecture, state: SymbolicState) -> Term:
         return self.plan.evaluator.truth(clause.formula, Environment({}, state))
 
     def _of_obligation(self, o: Obligation) -> InductionGoal:
         clauses = [p.clauses[o.clause] for p in self.plan.spec.properties if p.name == o.about]
         about = (*clauses, *([self.actions[o.action]] if o.action in self.actions else ()))
-        return InductionGoal(
-            o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=o.initial, action=o.action
-        )
+        facts, guards = tuple(f.formula for f in o.facts), tuple(f.formula for f in o.givens if f.is_guard)
+        return InductionGoal(o, o.goal, facts, about, o.initial, o.action, guards)
 
     def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:
         """The goals of a clause: it is true initially, and kept by each step that writes what it reads."""
@@ -79,7 +102,8 @@ class Goals:
                 known = (*plan.axioms, *plan.ranges, *step.guards, *self.offered)
                 facts = (*(f.formula for f in known), *(c.formula for c in step.checks), self.formula(clause))
                 about = (clause.formula, self.actions[step.path.action])
-                yield InductionGoal(clause, self.truth(clause, step.after.state), facts, about, action=step.path.action)
+                formula, guards = self.truth(clause, step.after.state), tuple(f.formula for f in step.guards)
+                yield InductionGoal(clause, formula, facts, about, action=step.path.action, guards=guards)
 
     def implied(self, clause: Conjecture) -> InductionGoal:
         """The goal that the properties of the spec imply a clause."""

@@ -61,7 +61,7 @@ class Strengthening:
         self.askers: dict[Premise, tuple[InductionGoal, ScopeSolver]] = {}
         """For each premise, the goal that has made it needed."""
         self._runs: ShortRuns | None = None
-        self.counterexamples = 0
+        self.counterexamples = self._effort = 0
 
     def close(self) -> None:
         for solver in self.solvers:
@@ -155,6 +155,7 @@ class Strengthening:
 
     def attempt(self, limits: Attempt) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
+        self._effort = limits.effort
         self.pools.aside.clear()
         self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
@@ -225,6 +226,7 @@ class Strengthening:
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
     ) -> FiniteModel | frozenset[Premise] | None:
         """The cheapest support. Needed clauses are free. Properties are tried in two orders, to name few of them."""
+        needed, others = self._usable(goal, needed), self._usable(goal, others)
         own = [p for p in self._own(goal) if isinstance(p, str) or p in needed]
         rest = [*(clause for clause in needed if clause not in own), *others]
         if not (unnamed := [name for name in self._unnamed(goal) if name not in own]):
@@ -235,6 +237,9 @@ class Strengthening:
             if isinstance(other, frozenset) and len(other) < len(found):
                 return other
         return found
+
+    def _usable(self, goal: InductionGoal, clauses: Sequence[Conjecture]) -> list[Conjecture]:
+        return [clause for clause in clauses if self._effort > 0 or self.goals.is_direct(clause, goal)]
 
     def _own(self, goal: InductionGoal) -> list[Premise]:
         """The support of a goal so far, in a fixed order."""
@@ -319,7 +324,8 @@ class Strengthening:
         """Replace a clause by the rest, if possible. Its first user is tried first, as it most likely needs it."""
         pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(rest))
         users = [pair for pair in pairs if clause in self.supports[pair]]
-        implied = {solver: solver.decide(self.goals.implied(clause), rest, len(rest)) for solver in self.solvers}
+        usable = self._usable(whole := self.goals.implied(clause), rest)
+        implied = {solver: solver.decide(whole, usable, len(usable)) for solver in self.solvers}
         supports = {}
         for goal, solver in sorted(users, key=lambda pair: pair != self.askers[clause]):
             self.working(goal)

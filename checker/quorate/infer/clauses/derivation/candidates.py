@@ -93,7 +93,9 @@ class _Derivation:
                 )
                 is_late, cost = not is_exact, _LOSS_FACTOR * cost if is_exact else cost
             cost *= _LATE_FACTOR if is_late else _EQUATION_FACTOR if is_exact else 1
-            yield Conjecture(f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=not is_late)
+            yield Conjecture(
+                f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=not is_late, is_fitted=True
+            )
 
     def _sites(self, anchors: Anchors) -> dict[Anchor, list[Site]]:
         sites = defaultdict(list)
