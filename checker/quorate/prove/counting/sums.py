@@ -2,7 +2,7 @@
 
 If no term of a finite sum is negative, the sum is at least each of its terms, and at least 0. A query gets this for the
 difference of any two of its sums, without the terms at a few *points*, such as the keys that a step writes. It can also
-get it for the difference between one sum and two others. Sums of a constant take part with their known values.
+get it for the difference between one sum and several. Sums of a constant take part with their known values.
 A sum over all integers also takes part with its terms shifted, as the positions in a sequence are by `tail`.
 
 The law is true for any points, constants and shifts, so their choice can only make a proof fail.
@@ -109,6 +109,8 @@ class _Laws:
             for (a, b), c in product(pairs, [*thirds, *constants]):
                 if c not in (a, b) and (reach is Reach.TRIPLES or _are_halves(a.term, b.term, c.term)):
                     yield self.law([(sign, a), (sign, b), (-sign, c)], (), bounds_terms=False)
+            for group, c in product(_cases(sums), constants) if reach is not Reach.SIMILAR else ():
+                yield self.law([*((sign, a) for a in group), (-sign, c)], (), bounds_terms=False)
 
     def law(self, parts: Sequence[tuple[int, _Sum]], points: Sequence[_Point], *, bounds_terms: bool) -> Term:
         """The law for the sum of the parts with their factors, without the terms at the points."""
@@ -212,6 +214,14 @@ def _default(term: Term) -> Iterator[Term]:
         yield from [term] if term != _ZERO else []
     elif term.op == "ite":
         yield from _default(term.args[1 if term.args[2] == _ZERO and term.args[0].op != "eq" else 2])
+
+
+def _cases(sums: Sequence[_Sum]) -> list[list[_Sum]]:
+    """Groups of three or more sums that read the same state, such as a size for each case of an enum."""
+    groups: dict[frozenset[t.Name], list[_Sum]] = {}
+    for each in (each for each in sums if not each.parameters):
+        groups.setdefault(frozenset(each.reads), []).append(each)
+    return [group for group in groups.values() if len(group) > 2]
 
 
 def _are_halves(a: Term, b: Term, whole: Term) -> bool:

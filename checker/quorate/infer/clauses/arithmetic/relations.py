@@ -22,8 +22,6 @@ _MOST_HALVES, _MOST_EQUATIONS = 30_000, 100
 _MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
 """The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
 _MOST_BALANCES = 3_000
-_BY_LAW = 3
-"""The prover relates so many sizes without a lemma."""
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
@@ -121,7 +119,7 @@ class Relations:
         """Whether an equation is more than a split of one set or bag into its parts."""
         if all(x in self._flying for _, x in form):
             return False
-        return len(form) > _BY_LAW or any(x.operation is not ir.Size for _, x in form)
+        return any(x.operation is not ir.Size for _, x in form)
 
     def _conserved(self) -> Iterator[_Sum]:
         """The minimal sums of up to five quantities that are constant in each world. Their halves meet in a table.
