@@ -264,6 +264,8 @@ class GateList:
             return self.negated(self.some(type_.key, lambda k: self.negated(self.equal(type_.value, a(k), b(k)))))
         if not isinstance(type_, ty.Seq):
             raise Untabulated
+        if FALSE in (a.length, b.length):
+            return self.equal(ty.Int(), a.length, b.length)
 
         def differ(k: int) -> int:
             return self.both(self.is_position(k, a), self.negated(self.equal(type_.item, a.at(k), b.at(k))))

@@ -69,11 +69,20 @@ class Quantities:
         if isinstance(type_, ty.Option):
             yield terms.present(term)
             type_ = type_.item
-        if isinstance(type_, ty.Enum):
+        if isinstance(type_, ty.Enum) or term.type == ty.Option(ty.Bool()):
             values = self._tags(type_)
         elif isinstance(type_, ty.Sort) and type_.name not in terms.spec.fixed_sizes:
             values = [self._key(type_, [term])]
         yield from (terms.compare(term, "==", x if x.type == term.type else terms.lifted(x)) for x in values)
+
+    def looked_up(self) -> Iterator[Guarded]:
+        """The tests with a stored value as a key, such as `done[current]`."""
+        terms = self._terms
+        stored = [x for x, guards in self._parts if not guards and isinstance(x.type, ty.Sort | ty.Order)]
+        for (test, guards), value in product(self.tests, stored):
+            for key in () if guards else test.variables:
+                if key.type == value.type and key not in value.variables:
+                    yield Guarded(terms.replaced(test, {key: value}))
 
     def _tags(self, type_: ty.Type) -> list[Term]:
         """The values of `Bool` or an enum."""

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import random
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import cache, cached_property, reduce
-from itertools import combinations, combinations_with_replacement, islice, product
-from operator import and_, mul
+from functools import cache, reduce
+from itertools import chain, combinations, islice, permutations, product
+from operator import and_
 from typing import TypeAlias
 
 from quorate.infer.clauses.arithmetic.columns import Columns
+from quorate.infer.clauses.arithmetic.conserved import Conserved
+from quorate.infer.clauses.arithmetic.forms import Form, forms_of, in_order, opposite, reduced
 from quorate.infer.clauses.arithmetic.quantities import Guarded, Quantities
 from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.terms import Term, Terms
@@ -18,41 +19,23 @@ from quorate.language import ir
 from quorate.language import types as ty
 
 _MOST_QUANTITIES, _MOST_TESTS, _MOST_WORLDS = 48, 24, 16
-_MOST_HALVES, _MOST_EQUATIONS = 30_000, 100
+_ROWS, _ROWS_OF_PREMISE, _MOST_EQUATIONS = 16_000, 1_000, 100
 _MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
 """The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
-_MOST_BALANCES = 3_000
+_LONGEST_BOUND = 3
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
-_Sum: TypeAlias = tuple[tuple[int, Term], ...]
-"""Terms, each with the sign 1 or -1."""
 _Peaks: TypeAlias = tuple[int | None, ...]
 """The greatest value of a sum in each world; None if the premises are never true there."""
 
 
-def _sums(terms: Iterable[Term], *lengths: int) -> Iterator[_Sum]:
-    signed = [(sign, term) for term in terms for sign in (1, -1)]
-    found = (each for length in lengths for each in combinations_with_replacement(signed, length))
-    return (each for each in found if not any((-sign, term) in each for sign, term in each))
-
-
-def _opposite(form: _Sum) -> _Sum:
-    return tuple((-sign, term) for sign, term in form)
-
-
-def _reduced(form: _Sum, basis: Sequence[dict[Term, int]]) -> dict[Term, int]:
-    """The factors of a sum after Gaussian elimination. There are none if it is a combination of the basis."""
-    rest = {x: sum(sign for sign, y in form if y is x) for _, x in form}
-    for row in basis:
-        pivot = next(iter(row))
-        factors = ((x, rest.get(x, 0) * row[pivot] - row.get(x, 0) * rest.get(pivot, 0)) for x in rest | row)
-        rest = {x: factor for x, factor in factors if factor}
-    return rest
-
-
 def _kinds(term: Term) -> set[ty.Type]:
     return {x.type for x in term.subterms() if x.operation is ir.InTransit}
+
+
+def _negated(peaks: _Peaks) -> _Peaks:
+    return tuple(peak and -peak for peak in peaks)
 
 
 def _is_lower(peaks: _Peaks, *parts: _Peaks) -> bool:
@@ -79,10 +62,12 @@ class Relations:
         known = {columns.of(x) for x in self._guards}
         finer = {columns.of(x): x for x, _ in self._varying(found.finer_totals(), _FLAG) if columns.of(x) not in known}
         self._finer = [*finer.values()]
-        self._tests = list(islice(self._varying(found.tests), _MOST_TESTS))
+        self._plain = [x for x, guards in self._guards.items() if not guards]
+        tests = islice(self._varying((*found.tests, *found.looked_up())), _MOST_TESTS)
+        self._literals = [(*guards, x) for test, guards in tests for x in (test, terms.negated(test))]
         products = [terms.computed(a, "*", b) for a, b in product(found.constants, found.sizes) if a in constants]
         values = {x: [n or 0 for n in self._peaks(((1, x),))] for x in (*constants, *products)}
-        offsets = [*_sums(values, 0, 1, 2), *_sums((x for x in constants if x in found.constants), 3, 4)]
+        offsets = [*forms_of(values, 0, 1, 2), *forms_of((x for x in constants if x in found.constants), 3, 4)]
         self._offsets = {
             each: [sum(sign * values[x][i] for sign, x in each) for i in range(len(self._worlds))]
             for each in offsets[:_MOST_OFFSETS]
@@ -96,57 +81,71 @@ class Relations:
                 yield each
 
     def facts(self) -> Iterator[Fact]:
-        for form in self._equations:
-            yield from self._fact((), form, "==", self._peaks(form))
+        equations = [*self._equations()]
+        for premises, form in (*(((), form) for form in equations), *self._conditional(equations)):
+            yield from self._fact(premises, form, "==", self._peaks(form, premises))
+        for form in islice(dict.fromkeys(self._balances(equations)), _MOST_EQUATIONS):
+            yield from self._fact((), form, "<=", self._peaks(form))
         yield from self._bounds()
 
-    @cached_property
-    def _equations(self) -> list[_Sum]:
-        """The conserved sums. One with totals must say something new about its counters.
+    # --- equations
+
+    def _equations(self) -> Iterator[Form]:
+        """The conserved forms. One with totals must say something new about its counters.
 
         Otherwise it would only state a fact about each element, in a form that is hard to prove.
         """
-        found, basis = list[_Sum](), list[dict[Term, int]]()
-        for form in islice(filter(self._needs_lemma, self._conserved()), _MOST_EQUATIONS):
+        conserved, basis = Conserved(self._columns, self._constants, self._rows(()), _ROWS), list[dict[Term, int]]()
+        finer = conserved.with_one_of(self._finer, (x for x in self._plain if x in self._numbers))
+        forms = chain(conserved.minimal(self._plain, 5, self._tick), finer)
+        for form in islice(filter(self._needs_lemma, forms), _MOST_EQUATIONS):
             counters = tuple((sign, x) for sign, x in form if x in self._numbers or x in self._flying)
-            if rest := _reduced(counters, basis):
+            if rest := reduced(counters, basis):
                 basis.append(rest)
             if rest or counters in (form, ()):
-                found.append(form)
-        return found
+                yield form
 
-    def _needs_lemma(self, form: _Sum) -> bool:
+    def _needs_lemma(self, form: Form) -> bool:
         """Whether an equation is more than a split of one set or bag into its parts."""
-        if all(x in self._flying for _, x in form):
-            return False
-        return any(x.operation is not ir.Size for _, x in form)
+        return any(x not in self._flying for _, x in form) and any(x.operation is not ir.Size for _, x in form)
 
-    def _conserved(self) -> Iterator[_Sum]:
-        """The minimal sums of up to five quantities that are constant in each world. Their halves meet in a table.
+    def _conditional(self, always: Sequence[Form]) -> Iterator[tuple[tuple[Term, ...], Form]]:
+        """The forms that are conserved under one premise. The bounds cover those of two counters."""
+        known = [{x for _, x in form} for form in always]
+        for premises in self._literals:
+            terms = (x for x, guards in (self._numbers | self._flying).items() if {*guards} <= {*premises})
+            conserved = Conserved(self._columns, self._constants, self._rows(premises), _ROWS_OF_PREMISE)
+            for form in islice(filter(self._needs_lemma, conserved.minimal(terms, 4, self._tick)), _MOST_EQUATIONS):
+                own = {x for _, x in form}
+                if len(own) + len(own & self._flying.keys()) > 2 and not any(own <= each for each in known):
+                    yield premises, form
 
-        There are many finer totals, so each is compared only with one or two counters.
-        """
-        chance, firsts = random.Random(0), dict[tuple[int, ...], int]()
-        weights = [chance.getrandbits(48) for _ in self._constants[0]]
-        for row, world in enumerate(zip(*self._constants, strict=True)):
-            weights[firsts.setdefault(world, row)] -= weights[row]  # so a constant column has the hash 0
-        plain = (x for x, guards in self._guards.items() if not guards)
-        hashes = {x: sum(map(mul, weights, memoryview(self._columns.of(x)).cast("b"))) for x in (*plain, *self._finer)}
-        finer = {hashes.pop(x): x for x in self._finer}
-        halves, found = defaultdict[int, list[_Sum]](list), list[set[Term]]()
-        for half in islice(_sums(hashes, 0, 1, 2, 3), _MOST_HALVES):
+    # --- bounds
+
+    def _balances(self, equations: Sequence[Form]) -> Iterator[Form]:
+        """Forms that would be conserved if nothing were lost: each short bound, with all that fits into its slack."""
+        kept = {kind for form in equations for _, x in form for kind in _kinds(x)}
+        amounts = [x for x in self._plain if min(self._columns.levels(x)) >= 0]
+        amounts.sort(key=lambda x: -sum(self._columns.of(x)))
+        stored = [x for x in amounts if x not in self._flying]
+        pairs = (pair for pair in permutations(stored, 2) if not self._numbers.keys().isdisjoint(pair))
+        differences = (((1, a), (-1, b)) for a, b in pairs if {*a.variables} == {*b.variables})
+        for form in islice(chain(forms_of((x for x in stored if x in self._numbers), 1), differences), _MOST_FORMS):
             self._tick()
-            alike = halves[sum(sign * hashes[x] for sign, x in half)]
-            if not any(each <= {x for _, x in half} for each in found):
-                for other in alike:
-                    used = {x for _, x in (*half, *other)}
-                    if not any(each <= used for each in found):
-                        found.append(used)
-                        yield tuple(sorted((*other, *_opposite(half)), key=lambda part: part[1].rank))
-                alike += [half] if len(half) < 3 else []
-        for form in _sums((x for x in self._numbers if x in hashes), 1, 2):
-            if total := finer.pop(sum(sign * hashes[x] for sign, x in form), None):
-                yield *form, (-1, total)
+            full = self._filled(form, (x for x in amounts if {*x.variables} == {*form[0][1].variables}))
+            if len(full) > _LONGEST_BOUND or any(_kinds(x) - kept for _, x in full):
+                yield from [in_order(full)] if self._peaks(opposite(full)) != _negated(self._peaks(full)) else []
+
+    def _filled(self, form: Form, amounts: Iterable[Term]) -> Form:
+        """The form plus each amount that does not raise its peaks."""
+        peaks = self._peaks(form)
+        at_peak = sum(
+            dict(self._levels(form))[n] & w for n, w in zip(peaks, self._worlds, strict=True) if n is not None
+        )
+        for x in amounts:
+            if not at_peak & ~self._columns.levels(x).get(0, 0) and all(x is not y for _, y in form):
+                form = longer if self._peaks(longer := ((1, x), *form)) == peaks else form
+        return form
 
     def _bounds(self) -> Iterator[Fact]:
         """The bounds that are lower in most worlds than those with fewer premises or quantities."""
@@ -162,30 +161,22 @@ class Relations:
                 self._tick()
                 yield from self._fact(premises, form, "<=", peaks)
 
-    def _cases(self) -> Iterator[tuple[tuple[tuple[Term, ...], ...], _Sum]]:
-        """Premises, each with its guards, and a sum with at most one total. More premises get simpler sums."""
-        literals = [(*guards, x) for test, guards in self._tests for x in (test, self._terms.negated(test))]
-        wanted = (f for f in _sums(self._guards, 1, 2, 3) if all(x in self._numbers for _, x in f[:-1] or f))
-        forms = list(islice((f for f in wanted if len({*f}) == len(f) and f[-1][1] not in self._flying), _MOST_FORMS))
-        balances = list(islice(self._balances(), _MOST_BALANCES))
-        pairs = [f for f in (*forms, *balances, *map(_opposite, balances)) if len(f) <= 2 and f[0][1] in self._numbers]
+    def _cases(self) -> Iterator[tuple[tuple[tuple[Term, ...], ...], Form]]:
+        """Premises, each with its guards, and a form with at most one total. More premises get simpler forms."""
+        every = forms_of((x for x in self._guards if x not in self._flying), *range(1, _LONGEST_BOUND + 1))
+        wanted = (f for f in every if all(x in self._numbers for _, x in f[:-1] or f))
+        forms = list(islice((f for f in wanted if len({*f}) == len(f)), _MOST_FORMS))
+        pairs = [f for f in forms if len(f) <= 2]
         differences = [f for f in pairs if sum(sign for sign, _ in f) == 0 and f[-1][1] in self._numbers]
-        for count, allowed in enumerate(([*forms, *balances], pairs, differences)):
-            yield from product(combinations(literals, count), allowed)
+        for count, allowed in enumerate((forms, pairs, differences)):
+            yield from product(combinations(self._literals, count), allowed)
 
-    def _balances(self) -> Iterator[_Sum]:
-        """Messages in transit plus stored quantities. Such a sum would be constant if no message were lost."""
-        stored = [x for x, guards in self._guards.items() if not guards and x not in self._flying]
-        conserved = {kind for form in self._equations for _, x in form for kind in _kinds(x)}
-        for others, count in ((1, 1), (1, 2), (2, 1), (2, 2), (3, 1)):
-            for flying in combinations(self._flying, count):
-                keys = {*flying[0].variables}
-                if keys == {*flying[-1].variables} and not all(_kinds(x) <= conserved for x in flying):
-                    rests = _sums((x for x in stored if keys == {*x.variables}), others)
-                    rests = (rest for rest in rests if sum(x not in self._numbers for _, x in rest) <= 1)
-                    yield from ((*rest, *((1, x) for x in flying)) for rest in rests if len({*rest}) == others)
+    # --- the values of forms
 
-    def _sum_levels(self, form: _Sum) -> list[tuple[int, int]]:
+    def _rows(self, premises: Sequence[Term]) -> int:
+        return reduce(and_, map(self._columns.where, (self._terms.true, *premises)))
+
+    def _sum_levels(self, form: Form) -> list[tuple[int, int]]:
         """The values of a sum in descending order, each with its rows."""
         (sign, term), rest, found = form[0], form[1:], defaultdict[int, int](int)
         for (a, here), (b, there) in product(
@@ -194,12 +185,12 @@ class Relations:
             found[sign * a + b] |= here & there
         return sorted(found.items(), reverse=True)
 
-    def _peaks(self, form: _Sum, premises: Sequence[Term] = ()) -> _Peaks:
-        rows, levels = reduce(and_, map(self._columns.where, premises), -1), self._levels(form)
+    def _peaks(self, form: Form, premises: Sequence[Term] = ()) -> _Peaks:
+        rows, levels = self._rows(premises), self._levels(form)
         parts = (rows & world for world in self._worlds)
         return tuple(next((value for value, at in levels if at & part), None) if part else None for part in parts)
 
-    def _fit(self, peaks: _Peaks) -> _Sum | None:
+    def _fit(self, peaks: _Peaks) -> Form | None:
         """The sum of constants that bounds the peaks best. It must equal most of them."""
         found = {}
         for offset, values in self._offsets.items():
@@ -213,9 +204,9 @@ class Relations:
         offset, gap = min(found, key=found.__getitem__)
         return (*offset, (gap // abs(gap), self._terms.constant(ty.Int(), abs(gap)))) if gap else offset
 
-    def _fact(self, premises: Sequence[Term], form: _Sum, how: ir.BinaryOperator, peaks: _Peaks) -> Iterator[Fact]:
+    def _fact(self, premises: Sequence[Term], form: Form, how: ir.BinaryOperator, peaks: _Peaks) -> Iterator[Fact]:
         if (offset := self._offset(peaks)) is not None:
-            whole = (*form, *_opposite(offset))
+            whole = (*form, *opposite(offset))
             left, right = (self._added([x for sign, x in whole if sign == side]) for side in (1, -1))
             yield Fact((), self._terms.compare(left, how, right)).given(premises)
 

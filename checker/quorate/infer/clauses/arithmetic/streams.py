@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import product
+from itertools import islice, product
 
 from quorate.infer.clauses.arithmetic.quantities import Guarded, Quantities
 from quorate.infer.clauses.derivation.facts import Fact
@@ -11,6 +11,8 @@ from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import copies_of, counted, flying, on_link, positions, stores
+
+_MOST = 1_000  # for one kind of messages
 
 
 def streams(terms: Terms, found: Quantities) -> Iterator[Fact]:
@@ -31,9 +33,11 @@ def streams(terms: Terms, found: Quantities) -> Iterator[Fact]:
             items = [terms.at(x.parts[0], place) for x, place in product(numbers, places) if x.operation is ir.Length]
             items += [part for item in items if _is_plain_record(terms, item) for part in terms.fields(item)]
             items += [terms.at(table, item) for table, item in product(tables, items) if _has_key(table, item)]
-            for field, value in product(fields, (*places, *items)):
-                if field.type == value.type:
-                    yield Fact(premises, terms.compare(field, "==", value))
+            claims = [terms.compare(x, "==", y) for x, y in product(fields, (*places, *items)) if x.type == y.type]
+            tests = [
+                (x,) for test in _at_ends(terms, found.tests, (sender, receiver)) for x in (test, terms.negated(test))
+            ]
+            yield from islice((Fact((*premises, *test), x) for test, x in product([(), *tests], claims)), _MOST)
 
 
 def _has_key(table: Term, key: Term) -> bool:
@@ -45,7 +49,7 @@ def _is_plain_record(terms: Terms, term: Term) -> bool:
 
 
 def _at_ends(terms: Terms, numbers: Sequence[Guarded], ends: Sequence[Term]) -> Iterator[Term]:
-    """The numbers with the ends of a link as their keys."""
+    """The numbers or tests with the ends of a link as their keys."""
     for number, guards in numbers:
         for keys in () if guards else product(*([end for end in ends if end.type == x.type] for x in number.variables)):
             yield terms.replaced(number, dict(zip(number.variables, keys, strict=True)))

@@ -54,6 +54,16 @@ def derived_clauses(terms: Terms, admits: _Test, fitted: Iterable[Fact], at_star
     return sorted((*of_steps.clauses(), *own.tested(fitted, at_start)), key=lambda clause: clause.cost)
 
 
+def _is_balance(bound: Term) -> bool:
+    """Whether it is about messages in transit, or several totals."""
+
+    def parts(term: Term) -> list[Term]:
+        return [x for part in term.parts for x in parts(part)] if term.operation in ("<=", "+") else [term]
+
+    has_copies = any(x.operation is ir.QueueLength for x in bound.subterms())
+    return has_copies or sum(x.operation in (ir.Size, ir.Fold) for x in parts(bound)) > 1
+
+
 def _has_only_totals(term: Term) -> bool:
     if term.operation in ("==", "+"):
         return all(map(_has_only_totals, term.parts))
@@ -86,7 +96,7 @@ class _Derivation:
         for number, fact in enumerate(filter(self._holds, facts)):
             cost = _SIZE_COST * sum(term.size for term in fact.terms)
             is_late, is_exact = _has_only_totals(fact.claim), fact.claim.operation == "=="
-            if not is_exact and any(x.operation is ir.QueueLength for x in fact.claim.subterms()):
+            if fact.claim.operation == "<=" and _is_balance(fact.claim):
                 left, right = fact.claim.parts  # a sum that only losses change is at its bound initially
                 is_exact = not fact.premises and at_start(
                     self._formula(Fact((), self._terms.compare(left, "==", right)))

@@ -165,6 +165,7 @@ class Operators:
             if isinstance(type_, ty.Seq):
                 length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
                 yield self._with_heads(replace(path, expr=length, type=key_type))
+                yield from [self._in_queue(path, length, item_type)] if isinstance(key_type, ty.Range) else []
             entry = ir.At(path.expr, make.local(key), type=ty.erased(item_type), span=span)
             guards = (*path.guards, *make.guards(entry))
             yield from self._parts(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
@@ -177,6 +178,16 @@ class Operators:
             member = make.binder(next(each.of for each in self.spec.quorums if each.name == type_.name))
             test = build.compare(make.local(member), "in", path.expr)
             yield self._with_heads(Operator((*path.parameters, member), test, ty.Bool(), path.cost, path.guards))
+
+    def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Operator:
+        """`x in s` for a sequence, in the form that the elaborator gives it."""
+        make, span = self._make, self._make.span
+        place = make.binder(ty.Int(), ir.Interval(make.constant(ty.Int(), 1), length, type=ty.Set(ty.Int()), span=span))
+        item, entry = make.binder(type_), ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
+        test = build.compare(
+            make.local(item), "in", ir.SetOf((place,), None, entry, type=ty.Set(entry.type), span=span)
+        )
+        return self._with_heads(Operator((*path.parameters, item), test, ty.Bool(), path.cost, path.guards))
 
     def _fields(self, path: Operator) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)
