@@ -51,9 +51,9 @@ class InductionGoal:
 
 
 def _counters(formula: Term) -> frozenset[Name]:
-    """The stored integers that a formula reads outside of sizes and sums."""
+    """The stored integers that a formula reads outside of sizes and sums, except for lengths."""
     parts = (x for x in t.subterms(as_integers(formula)) if x.sort == t.INT)
-    return frozenset(x.name for x in parts if isinstance(x.name, Uninterpreted))
+    return frozenset(x.name for x in parts if isinstance(x.name, Uninterpreted) and "length" not in x.name.path)
 
 
 class Goals:

@@ -11,6 +11,7 @@ from contextlib import closing, suppress
 from itertools import chain, count
 from random import Random
 
+from quorate.language.analyses.transit import stores
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.validation.directed import seeds
 from quorate.prove.validation.rankings import RankingRules
@@ -23,6 +24,7 @@ from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Validation
 
 _MOST = 3 * PER_SECOND  # of work in a proof
+_IN_TRANSIT = 5  # times the work, since formulas about bags and queues are large, and no simulation runs
 _ATTEMPTS = 12  # to find constants that satisfy the assumptions
 _INSTANCE = 100  # units of work for an instance, even if it fails
 _DIRECTED = 60_000  # the least units of work for states from the solver, if some are needed
@@ -30,7 +32,8 @@ _DIRECTED = 60_000  # the least units of work for states from the solver, if som
 
 def usual_work(plan: ProofPlan) -> int:
     """The units of work for the validation in a proof. They grow with the proof, of which they are about a tenth."""
-    return min(_MOST, 25_000 + 6_000 * len(plan.transitions) + 1_700 * sum(not o.decided for o in plan.obligations))
+    work = 25_000 + 6_000 * len(plan.transitions) + 1_700 * sum(not o.decided for o in plan.obligations)
+    return min(_MOST, work * (_IN_TRANSIT if stores(plan.spec) else 1))
 
 
 def validate(plan: ProofPlan, seed: int = 0, work: int | None = None, *, text: bool = False) -> Validation:

@@ -148,7 +148,7 @@ class Quantities:
         return [
             (*guards, terms.negated(test) if terms.replaced(test, self._start) is terms.true else test)
             for test, guards in self.tests
-            if not any(map(_is_flying, guards))
+            if test.operation is not ir.Quantified and not any(map(_is_flying, guards))
         ]
 
     def _filtered(self, filters: Sequence[tuple[Term, ...]]) -> Iterator[Term]:

@@ -184,9 +184,7 @@ class Operators:
         make, span = self._make, self._make.span
         place = make.binder(ty.Int(), ir.Interval(make.constant(ty.Int(), 1), length, type=ty.Set(ty.Int()), span=span))
         item, entry = make.binder(type_), ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
-        test = build.compare(
-            make.local(item), "in", ir.SetOf((place,), None, entry, type=ty.Set(entry.type), span=span)
-        )
+        test = build.quantified("exists", (place,), build.compare(entry, "==", make.local(item)))
         return self._with_heads(Operator((*path.parameters, item), test, ty.Bool(), path.cost, path.guards))
 
     def _fields(self, path: Operator) -> Iterator[Operator]:
