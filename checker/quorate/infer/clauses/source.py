@@ -12,7 +12,7 @@ from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.quantities import Quantities
 from quorate.infer.clauses.arithmetic.relations import Relations
-from quorate.infer.clauses.arithmetic.streams import streams
+from quorate.infer.clauses.arithmetic.streams import stored_queues, streams
 from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
@@ -266,6 +266,7 @@ class ClauseSource:
             columns = Columns(terms, self._vocabulary, self._search.blocks)
             quantities = Quantities(terms, self._vocabulary.operators)
             yield from Relations(terms, quantities, columns, self._tick).facts()
+            yield from stored_queues(terms, quantities)
             yield from streams(terms, quantities)
 
     def derived_excluding(

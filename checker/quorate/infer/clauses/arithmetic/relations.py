@@ -26,6 +26,7 @@ _LONGEST_BOUND = 3
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
+_Case: TypeAlias = tuple[tuple[tuple[Term, ...], ...], Form]
 _Peaks: TypeAlias = tuple[int | None, ...]
 """The greatest value of a sum in each world; None if the premises are never true there."""
 
@@ -84,9 +85,15 @@ class Relations:
         equations = [*self._equations()]
         for premises, form in (*(((), form) for form in equations), *self._conditional(equations)):
             yield from self._fact(premises, form, "==", self._peaks(form, premises))
-        for form in islice(dict.fromkeys(self._balances(equations)), _MOST_EQUATIONS):
+        counted = {x for form in equations if self._counters(form) != form for _, x in form}
+
+        def is_open(form: Form) -> bool:
+            """Whether a bound can say more about totals than the equations do."""
+            return self._counters(form) == form or any(x not in counted for _, x in self._counters(form))
+
+        for form in islice(filter(is_open, dict.fromkeys(self._balances(equations))), _MOST_EQUATIONS):
             yield from self._fact((), form, "<=", self._peaks(form))
-        yield from self._bounds()
+        yield from self._bounds(case for case in islice(self._cases(), _MOST_BOUNDS) if is_open(case[1]))
 
     # --- equations
 
@@ -98,12 +105,17 @@ class Relations:
         conserved, basis = Conserved(self._columns, self._constants, self._rows(()), _ROWS), list[dict[Term, int]]()
         finer = conserved.with_one_of(self._finer, (x for x in self._plain if x in self._numbers))
         forms = chain(conserved.minimal(self._plain, 5, self._tick), finer)
-        for form in islice(filter(self._needs_lemma, forms), _MOST_EQUATIONS):
-            counters = tuple((sign, x) for sign, x in form if x in self._numbers or x in self._flying)
+        found = islice(filter(self._needs_lemma, forms), _MOST_EQUATIONS)
+        for form in sorted(found, key=lambda form: len(form) + len(self._counters(form))):
+            counters = self._counters(form)
             if rest := reduced(counters, basis):
                 basis.append(rest)
             if rest or counters in (form, ()):
                 yield form
+
+    def _counters(self, form: Form) -> Form:
+        """The form without its totals."""
+        return tuple((sign, x) for sign, x in form if x in self._numbers or x in self._flying)
 
     def _needs_lemma(self, form: Form) -> bool:
         """Whether an equation is more than a split of one set or bag into its parts."""
@@ -147,10 +159,10 @@ class Relations:
                 form = longer if self._peaks(longer := ((1, x), *form)) == peaks else form
         return form
 
-    def _bounds(self) -> Iterator[Fact]:
+    def _bounds(self, cases: Iterable[_Case]) -> Iterator[Fact]:
         """The bounds that are lower in most worlds than those with fewer premises or quantities."""
         peaks_of = cache(self._peaks)
-        for chosen, form in islice(self._cases(), _MOST_BOUNDS):
+        for chosen, form in cases:
             guards = tuple(guard for _, x in form for guard in self._guards[x])
             peaks = peaks_of(form, premises := sum(chosen, guards))
             fewer = (peaks_of(form, sum(chosen[:i] + chosen[i + 1 :], guards)) for i in range(len(chosen)))
@@ -161,7 +173,7 @@ class Relations:
                 self._tick()
                 yield from self._fact(premises, form, "<=", peaks)
 
-    def _cases(self) -> Iterator[tuple[tuple[tuple[Term, ...], ...], Form]]:
+    def _cases(self) -> Iterator[_Case]:
         """Premises, each with its guards, and a form with at most one total. More premises get simpler forms."""
         every = forms_of((x for x in self._guards if x not in self._flying), *range(1, _LONGEST_BOUND + 1))
         wanted = (f for f in every if all(x in self._numbers for _, x in f[:-1] or f))

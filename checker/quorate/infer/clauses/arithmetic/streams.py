@@ -1,4 +1,4 @@
-"""Candidates about queues that carry consecutive numbers, or consecutive items of a sequence."""
+"""Candidates about queues and links whose items are different, sorted or consecutive."""
 
 from __future__ import annotations
 
@@ -12,7 +12,24 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import copies_of, counted, flying, on_link, positions, stores
 
+_ORDERS: tuple[ir.BinaryOperator, ...] = ("!=", "<", "<=")
 _MOST = 1_000  # for one kind of messages
+
+
+def stored_queues(terms: Terms, found: Quantities) -> Iterator[Fact]:
+    """Facts that compare two items of a sequence, or an item with its position plus a number."""
+    numbers = [number for number, guards in found.numbers if not guards]
+    for queue in (number.parts[0] for number in numbers if number.operation is ir.Length):
+        index = ty.component_types(queue.type)[0]
+        i = terms.universal(index, [queue])
+        j = terms.universal(index, [queue, i])
+        first, second = terms.at(queue, i), terms.at(queue, j)
+        both = (*terms.needs(first), terms.compare(i, "<", j), *terms.needs(second))
+        for a, b in zip(_with_fields(terms, first), _with_fields(terms, second), strict=True):
+            yield from (Fact(both, terms.compare(a, how, b)) for how in _ORDERS[: 3 if ty.is_ordered(a.type) else 1])
+            for n in (n for n in numbers if a.type == ty.Int() and {*n.variables} <= {*queue.variables}):
+                for side in (a, terms.computed(a, "+", terms.length(queue))):  # from the start, or from the end
+                    yield Fact(terms.needs(first), terms.compare(side, "==", terms.computed(n, "+", i)))
 
 
 def streams(terms: Terms, found: Quantities) -> Iterator[Fact]:
@@ -31,7 +48,7 @@ def streams(terms: Terms, found: Quantities) -> Iterator[Fact]:
             places = [terms.computed(number, "+", i) for number in (*numbers, *back)]
             places += [i, *(terms.computed(place, "-", one) for place in places)]
             items = [terms.at(x.parts[0], place) for x, place in product(numbers, places) if x.operation is ir.Length]
-            items += [part for item in items if _is_plain_record(terms, item) for part in terms.fields(item)]
+            items = [part for item in items for part in _with_fields(terms, item)]
             items += [terms.at(table, item) for table, item in product(tables, items) if _has_key(table, item)]
             claims = [terms.compare(x, "==", y) for x, y in product(fields, (*places, *items)) if x.type == y.type]
             tests = [
@@ -44,8 +61,9 @@ def _has_key(table: Term, key: Term) -> bool:
     return isinstance(table.type, ty.Map) and table.type.key == key.type
 
 
-def _is_plain_record(terms: Terms, term: Term) -> bool:
-    return isinstance(term.type, ty.Record) and not ty.union(terms.spec, term.type)
+def _with_fields(terms: Terms, term: Term) -> list[Term]:
+    is_record = isinstance(term.type, ty.Record) and not ty.union(terms.spec, term.type)
+    return [term, *(terms.fields(term) if is_record else ())]
 
 
 def _at_ends(terms: Terms, numbers: Sequence[Guarded], ends: Sequence[Term]) -> Iterator[Term]:

@@ -28,7 +28,7 @@ _ROUNDS = 2
 _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
 _EQUATION_FACTOR = 0.2
-"""An equation for a counter is cheap, because it implies many shorter bounds that are not inductive."""
+"""An equation, or a fact about all pairs in a queue, is cheap: it implies many shorter ones that are not inductive."""
 _LOSS_FACTOR = 2
 """One that lost messages have turned into a bound costs more."""
 _LATE_FACTOR = 2
@@ -95,7 +95,7 @@ class _Derivation:
     def tested(self, facts: Iterable[Fact], at_start: _Test) -> Iterator[Conjecture]:
         for number, fact in enumerate(filter(self._holds, facts)):
             cost = _SIZE_COST * sum(term.size for term in fact.terms)
-            is_late, is_exact = _has_only_totals(fact.claim), fact.claim.operation == "=="
+            is_late, is_exact = _has_only_totals(fact.claim), fact.claim.operation in ("==", "!=", "<")
             if fact.claim.operation == "<=" and _is_balance(fact.claim):
                 left, right = fact.claim.parts  # a sum that only losses change is at its bound initially
                 is_exact = not fact.premises and at_start(
