@@ -104,11 +104,14 @@ def test_proofs_replace_only_uses_that_allow_more_steps(look: str, is_replaced: 
 
 
 @pytest.mark.slow
-def test_a_proof_leaves_out_a_step_that_needs_the_absence_of_a_message() -> None:
+def test_a_step_that_needs_the_absence_of_a_message_is_proved_on_the_declared_network() -> None:
     more = "invariant Early\n    seen => Node.b > 0\ninvariant Sent\n    Node.begun => sent B"
     verdict = two_messages(SET, "fifo", "require Node.begun and not flying B", more).prove(jobs=1)
     assert [p.status for p in verdict.properties] == [Status.UNKNOWN, Status.HOLDS]
-    assert "the step `look`" in verdict.properties[0].message
+    assert verdict.properties[0].message == "it is not preserved by look"
+    lemma = "\nlemma Kept\n    Node.begun => Node.b > 0 or flying B"
+    verdict = two_messages(SET, "fifo", "require Node.begun and not flying B", more + lemma).prove(jobs=1)
+    assert [p.status for p in verdict.properties] == [Status.HOLDS] * 3
 
 
 @pytest.mark.slow

@@ -65,6 +65,12 @@ def test_the_report_names_the_message(edits, said):
     assert ADVICE in text and said in text
 
 
+def test_an_error_in_the_repeated_step_itself_is_blamed_on_the_network():
+    text = replaced(STREAM, *COUNTS, ("written < 2", "written < 1"), ("seen: 0..2", "seen: 0..1"))
+    verdict = quorate.loads(text).prove(jobs=1)
+    assert verdict.outcome is Outcome.UNKNOWN and verdict.needs_declared_network
+
+
 def test_a_missing_lemma_is_not_blamed_on_the_network():
     verdict = quorate.loads(replaced(STREAM, ("not Reader.confused", "Reader.seen <= Writer.written"))).prove(jobs=1)
     assert verdict.outcome is Outcome.UNKNOWN and not verdict.needs_declared_network

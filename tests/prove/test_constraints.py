@@ -141,7 +141,24 @@ lemma TotalIsInRange
     token.total <= sum n in visited: most + 1
     token.total >= sum n in visited: -span
 """
+WAITERS = """
+ghost waiting: Map[Access, Set[Process]] = []
+after ask(p, access)
+    waiting[access] := waiting[access] union {p}
+after admit
+    let first = old(head(queue))
+    waiting[first.access] := waiting[first.access] minus {first.process}
+lemma QueueHasTheWaiters
+    forall a in Access, p in waiting[a]: Request(p, a) in queue
+    length(queue) <= size(waiting[read]) + size(waiting[write])
+"""
+SEEN = "lemma ConfirmedIsSeen\n    confirmed == bit => seen == bit\n"
 CLASSICS = {  # the lemmas, and a mistake with the obligation that it breaks
+    "handshake": (SEEN, ("    require confirmed == bit\n", ""), "NothingIsSkipped by offer"),
+    "memory": ("", ("    require phase[p] == ready\n", ""), "OneCallAtATime by call"),
+    "readers_writers": (WAITERS, ("        require readers == {}\n", ""), "WriterIsAlone.2 by admit"),
+    "termination": ("", ("    require active[n]\n", ""), "NoFalseAlarm by wake"),
+    "ewd840": ("", ("    require n.active\n", ""), "NoFalseAlarm by wake"),
     "termination_async": ("", ("    require active[n]\n", ""), "NoFalseAlarm by post"),
     "alternating_bit": (BITS, ("append(acks, seen)", "[seen] + acks"), "OldAcksComeFirst.2 by acknowledge"),
     "ewd998": (TOTAL, ("    n.colour := black\n", ""), "TokenKnowsOrFails by receive"),
@@ -157,4 +174,5 @@ def test_a_classic_is_safe_but_its_mutant_is_not_proved(name):
     found = prove(spec(text, str(path)), options)
     assert not failed(found) and all(p.status is Status.HOLDS for p in found.properties if p.kind != "liveness")
     mutant = spec(replaced(text, mistake), str(path))
-    assert failed(prove(mutant, replace(options, only=(label,), timeout=1.0))) == [label]
+    broken = failed(prove(mutant, replace(options, only=(label,), timeout=1.0)))
+    assert {name.partition(" [")[0] for name in broken} == {label}
