@@ -19,9 +19,11 @@ from quorate.language import ir
 from quorate.language.load import load
 
 from bench.measure import Failed, python, run, time_limit
+from bench.proofs import from_empty_cache
 
 ROOT = Path(__file__).parent.parent
 SPECS, PROTOCOLS, EDITS = ROOT / "specs", ROOT / "bench" / "protocols", ROOT / "bench" / "edits"
+DESIGNS = ROOT / "bench" / "designs"
 
 LARGE = ("paxos", "raft", "viewstamped_replication", "zab")
 DRAWN, SEED = 60, 1
@@ -183,6 +185,21 @@ def protocols(names: Sequence[str], seeds: int, limit: float) -> None:
     cases = files(PROTOCOLS, names)
     seeded = [replace(case, name=f"{case.name}, seed {seed}", seed=seed) for case in cases for seed in range(seeds)]
     table(seeded if seeds > 1 else cases, limit)
+
+
+@main.command()
+@click.argument("names", nargs=-1, type=_stems(DESIGNS), metavar="[NAMES]...")
+@click.option(
+    "--baseline",
+    type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path),
+    default=ROOT,
+    help="Another checkout of Quorate for the proof of Raft.",
+)
+def designs(names: Sequence[str], baseline: Path) -> None:
+    """Prove the designs NAMES of bench/designs (default: all), each in five times as long as Raft's proof takes."""
+    raft = from_empty_cache(baseline, "raft")[0].seconds
+    click.echo(f"Raft's proof takes {raft:.1f} CPU s\n")
+    table(files(DESIGNS, names), round(5 * raft))
 
 
 @main.command()
