@@ -35,9 +35,9 @@ def for_instance(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = H
     """The spec with the properties and bounds of the instance, and without state that does not affect them."""
     return apply_passes(
         spec,
-        *_with(decl, select_claims, with_bounds),  # a ghost that can cut a step stays, whatever the `errors` are
+        partial(select_claims, decl=decl),
         partial(without_unread_history, decl=decl, errors=errors),
-        *_with(decl, with_waiting_lies, with_constraints, with_limits),
+        *_with(decl, with_waiting_lies, with_bounds, with_constraints, with_limits),
     )
 
 

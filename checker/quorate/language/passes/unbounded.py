@@ -49,6 +49,14 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     return spec
 
 
+def cutting_ghosts(spec: ir.Spec) -> list[ir.Expr]:
+    """The ghost variables in updates that can exceed a bound. Without them, an instance would have more runs."""
+    rooms = [_Room(spec, name) for name in unbounded_types(spec)]
+    updates = [a.ghost_updates for a in spec.actions if any(room.to_update(a.ghost_updates) for room in rooms)]
+    names = {part.variable for part in everything(updates) if isinstance(part, ir.Assign)}
+    return [ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.name in names]
+
+
 def with_any_bounds(spec: ir.Spec) -> ir.Spec:
     """The spec for a proof: its steps stay within the bounds, which are large enough for the initial values."""
     for name in unbounded_types(spec):

@@ -14,6 +14,7 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes.constraints import on_steps, step_conditions, with_constraints
 from quorate.language.passes.history import HistoryErrors, influential, without_history
+from quorate.language.passes.unbounded import cutting_ghosts
 from quorate.language.types import erased
 from quorate.support.frozen import frozen
 
@@ -66,7 +67,7 @@ def without_unread_history(
     spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors, *, fair_runs: bool = False
 ) -> ir.Spec:
     """The result of `without_history` for the formulas of an instance. An assumed view keeps its visible ghosts."""
-    formulas = (*decl.formulas, *step_conditions(spec, decl))
+    formulas = (*decl.formulas, *step_conditions(spec, decl), *cutting_ghosts(spec))
     small = without_history(spec, formulas, errors, fair_runs=fair_runs)
     view = applied_view(with_constraints(small, replace(decl, constraints=on_steps(decl.constraints))), decl)
     if view is None or view.doubt is None:
