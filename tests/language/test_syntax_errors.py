@@ -71,7 +71,7 @@ FORMULAS = {
     "choose x in S where P | Q": "27 | Q0101: `|` is not an operator; write",
     "exists x in ((1..2)?)?: P": "20 .. Q0311: an option cannot contain another option; write one `?`",
     "a ? b : c": "7 ? Q0101: `?` is not an operator; write `if c then a else b`",
-    "a == 1..3": "10 1..3 Q0101: a range is not a value; write the set `{i for i in 1..3}`",
+    "1..3 == a": "6 .. Q0101: a range needs parentheses here; write `(low..high)`",
     "if a then b": "16 Q0101: the line ends too early: expected `else` or an operator after `b`; the syntax is",
     "if a b else c": "10 b Q0101: unexpected `b`: expected `then` or an operator after `a`; the syntax is `if c then",
     "forall a in B c": "19 c Q0101: unexpected `c`: expected `:` after `B`; the syntax is `forall x in",

@@ -301,8 +301,7 @@ def _habit(failure: Failure) -> Diagnostic | None:
         case "?" if in_formula:
             return failure.diagnostic("`?` is not an operator", "write `if c then a else b`")
         case ".." if in_formula:
-            hint = "write the set `{i for i in low..high}`, or test a number with `x in low..high`"
-            return failure.diagnostic("a range is not a value", hint)
+            return failure.diagnostic("a range needs parentheses here", "write `(low..high)`")
         case ":" if "in" in failure.expected and failure.first in words("action timeout procedure define"):
             return failure.diagnostic(
                 "parameters are declared with `in`, not `:`", f"write `{previous} in …`", write="in"

@@ -251,6 +251,14 @@ class MapImage(Tree):
 
 
 @frozen
+class RangeSet(Tree):
+    """`low..high` as a value"""
+
+    low: ExprTree
+    high: ExprTree
+
+
+@frozen
 class SetDisplay(Tree):
     """`{a, b}`, `{}`"""
 
@@ -359,6 +367,7 @@ ExprTree: TypeAlias = (
     Number | Name | Dot | Apply | Method | Subscript | Slice | Unary | BinaryOperation | Connective | Comparison
     | Conditional | Quantifier | SetFilter | SetImage | MapImage | SetDisplay | SeqDisplay | Extremum | Wildcard
     | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose | Taken | MapDisplay | Labelled
+    | RangeSet
 )  # fmt: skip
 
 # --- statements -------------------------------------------------------------------------------------

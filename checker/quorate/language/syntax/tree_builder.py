@@ -489,6 +489,7 @@ class Builder(Transformer[Any, Any]):
     conditional = s.Conditional
     quantifier = first_word(s.Quantifier)
     extremum = first_word(s.Extremum)
+    range_set = s.RangeSet
     set_filter = s.SetFilter
     set_display = _ending_in_list(s.SetDisplay)
     seq_display = _ending_in_list(s.SeqDisplay)
@@ -506,9 +507,7 @@ class Builder(Transformer[Any, Any]):
 
     def in_range(self, span: Span, item: s.ExprTree, operator: str, low: s.ExprTree, high: s.ExprTree) -> s.ExprTree:
         if operator not in ("in", "not in"):
-            bounds = low.span.to(high.span)
-            hint = f"write the set `{{i for i in {bounds.text}}}`, or test a number with `in`"
-            raise SpecError([Diagnostic("Q0101", "a range is not a value", bounds, hint)])
+            return s.Comparison(span, (item, s.RangeSet(low.span.to(high.span), low, high)), (operator,))
         between = s.Comparison(span, (low, item, high), ("<=", "<="), is_range=True)
         return between if operator == "in" else s.Unary(span, "not", between)
 

@@ -201,6 +201,17 @@ def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, 
     return type_, None
 
 
+def range_set(ex: Expressions, tree: s.RangeSet, scope: Scope) -> ir.Expr:
+    """`low..high` as the set of its elements."""
+    for bound in (tree.low, tree.high):
+        if isinstance(bound, s.BinaryOperation) and bound.operator in ("union", "minus", "intersect"):
+            message = f"a range beside `{bound.operator}` needs parentheses"
+            ex.report.error("Q0101", message, tree.span, "write `(low..high)`")
+    each = ir.Binder("member", *_domain(ex, s.RangeType(tree.span, tree.low, tree.high), scope), tree.span)
+    item = local(each, tree.span)
+    return ir.SetOf((each,), None, item, type=t.Set(item.type), span=tree.span)
+
+
 def _interval(ex: Expressions, tree: s.RangeType, scope: Scope) -> ir.Expr:
     """`low..high` with bounds that vary: integers, or elements of an order."""
     high = members.as_kind(ex.symbols, ex.complete(lambda: ex.infer(tree.high, scope, t.Int())), members.NUMBERS)

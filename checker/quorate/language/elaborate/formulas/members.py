@@ -147,7 +147,7 @@ def suggested(symbols: Symbols, tree: s.ExprTree, wanted: t.Type | None) -> t.Ty
         return wanted
     kind: UnionType
     match tree:
-        case s.SetDisplay() | s.SetImage() | s.BinaryOperation(_, "union" | "intersect" | "minus"):
+        case s.SetDisplay() | s.SetImage() | s.RangeSet() | s.BinaryOperation(_, "union" | "intersect" | "minus"):
             kind = SETS
         case s.Name(_, text) if isinstance(symbols.names.get(text), TypeName) and not symbols.is_node(tree):
             kind = SETS

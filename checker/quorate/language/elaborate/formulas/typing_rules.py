@@ -8,7 +8,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Scope
 from quorate.language.elaborate.formulas import collections, iteration, name_resolution, operators, unions
-from quorate.language.elaborate.formulas.binders import bind_all
+from quorate.language.elaborate.formulas.binders import bind_all, range_set
 from quorate.language.elaborate.formulas.coercions import plain
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system import messages
@@ -59,6 +59,8 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return _quantified(ex, tree, scope)
         case s.SetFilter() | s.SetImage():
             return collections.set_of(ex, tree, scope, wanted)
+        case s.RangeSet():
+            return range_set(ex, tree, scope)
         case s.MapImage(span, binding, value):
             return collections.map_image(ex, span, binding, value, scope, wanted)
         case s.SetDisplay() | s.SeqDisplay():
