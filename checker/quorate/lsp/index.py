@@ -57,7 +57,12 @@ class Index:
     def entries(self) -> tuple[OutlineEntry, ...]:
         """The declarations and members of all files. A replacement comes after the declaration that it replaces."""
         declared = (entry for file in reversed(self.files) for entry in outline(file))
-        return tuple(each for entry in declared for each in (entry, *entry.members))
+        return tuple(self._resolved(each) for entry in declared for each in (entry, *entry.members))
+
+    def _resolved(self, entry: OutlineEntry) -> OutlineEntry:
+        """The entry, with its enum as the owner of a value that several enums have."""
+        shared = self.uses.entities.get(entry.span) if entry.kind == "value" else None
+        return entry if shared is None else replace(entry, entity=shared)
 
     @cached_property
     def declarations(self) -> dict[Entity, OutlineEntry]:

@@ -36,7 +36,7 @@ class Intended:
 
 
 class NeedsType(Exception):
-    """Raised for `none`, `zero`, `{}` and `[]` if their type is unknown. The enclosing expression may provide one."""
+    """Raised for `none`, `zero`, `{}`, `[]` and a case of several enums. The enclosing expression may give a type."""
 
     def __init__(self, text: str, span: Span, instead: Intended | None = None) -> None:
         super().__init__(text)
@@ -219,11 +219,22 @@ class Access:
 
 @frozen
 class EnumValue:
-    """A case of an enum. If any case has fields, the type is a record."""
+    """A case of an enum. If any case has fields, the type is a record. `others`: later enums' cases with this name."""
 
     type: t.Enum | t.Record
     position: int
     span: Span
+    others: tuple[EnumValue, ...] = ()
+
+    def of(self, *types: t.Type | None) -> EnumValue | None:
+        """The case with this name in one of the types."""
+        return next((case for case in (self, *self.others) if case.type in types), None)
+
+    def beside(self, known: Symbol | None) -> EnumValue | None:
+        """The symbol for this case and an earlier one with its name, if that is a case of other enums."""
+        if isinstance(known, EnumValue) and known.of(self.type) is None:
+            return replace(known, others=(*known.others, self))
+        return None
 
 
 @frozen
@@ -436,6 +447,14 @@ class Symbols:
         if isinstance(symbol := self.lookup(word, role), Broken):
             raise Failed
         return symbol
+
+    def case(self, word: s.Word | s.Name, *types: t.Type | None) -> EnumValue | None:
+        """The case with this name in one of the types. Records the use, with the enum if several have the name."""
+        known = self.names.get(word.text)
+        if not isinstance(known, EnumValue) or (case := known.of(*types)) is None:
+            return None
+        self.uses.record(word, owner=case.type.name if known.others else "")
+        return case
 
     def member(self, word: s.Word | s.Name, role: Role) -> Member | None:
         """The member of the role with this name. Records the use."""

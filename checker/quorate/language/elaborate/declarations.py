@@ -90,7 +90,13 @@ class Declarations:
         for position, value in enumerate(item.values):
             if item.fields and item.fields[position]:
                 self.reject_built_in(value)
-            self.symbols.declare(value, EnumValue(type_, position, value.span))
+            case = EnumValue(type_, position, value.span)
+            if shared := case.beside(self.symbols.names.get(value.text)):
+                self.symbols.names[value.text] = shared
+                for each in (shared, case):
+                    self.symbols.case(s.Word(each.span, value.text), each.type)
+            else:
+                self.symbols.declare(value, case)
 
     def _enter_plain_aliases(self) -> None:
         """Enter the aliases that are only another name, which quorums can use. The others may need constants."""

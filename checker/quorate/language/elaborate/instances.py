@@ -291,9 +291,7 @@ class _Instance:
                 return ir.SetLiteral(type=type_, span=span, items=values)
             case s.SeqDisplay(_, items), t.Seq(_, item):
                 return ir.SeqLiteral(tuple(self._value(i, item) for i in items), type=type_, span=span)
-            case s.Apply(_, word, arguments), t.Record() if (
-                isinstance(case := self.symbols.lookup(word), EnumValue) and case.type == type_
-            ):
+            case s.Apply(_, word, arguments), t.Record() if case := self.symbols.case(word, type_):
                 types = unions.parameters(self.expressions, case, word, len(arguments), span)
                 return unions.construct(self.expressions, case, [*map(self._value, arguments, types)], span)
             case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.declared(
@@ -327,7 +325,7 @@ class _Instance:
                     if position(text, self.prefixes[sort]) is not None:
                         return member
                 case s.Apply(_, word), _ if isinstance(named := self.symbols.lookup(word), TypeName | EnumValue):
-                    if named.type == member:
+                    if named.type == member or self.symbols.case(word, member):
                         return member
         return members.suggested(self.symbols, tree, type_) or type_
 

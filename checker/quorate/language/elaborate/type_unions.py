@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Container
 
 from quorate.language import ir
@@ -33,18 +34,21 @@ def enter_union(ex: Expressions, item: s.TypeItem, enum: t.Enum, unions: Contain
                 message = f"values of `{t.show(other)}` and `{t.show(type_)}` cannot be told apart"
                 ex.report.error("Q0321", message, tree.span, "put one of them in a record, or use an enum with fields")
         members[_case(type_)] = type_
-    _report_element_names(ex, item, members.values())
+    _report_equal_names(ex, item, members.values())
     fields: dict[str, t.Type] = {t.CASE: enum, **{case: t.Option(type_) for case, type_ in members.items()}}
     cases = tuple((member,) for member in members.items())
     ex.symbols.enums[enum.name] = ir.EnumDecl(enum.name, name.span, tuple(members))
     ex.symbols.records[name.text] = ir.UnionDecl(name.text, name.span, tuple(fields.items()), cases, untagged=True)
 
 
-def _report_element_names(ex: Expressions, item: s.TypeItem, members: Collection[t.Type]) -> None:
-    """Report a value of an enum that runs would show like an element of a sort."""
+def _report_equal_names(ex: Expressions, item: s.TypeItem, members: Collection[t.Type]) -> None:
+    """Report a value of an enum that runs would show like one of another member."""
     names = {t.show(member) for member in members}
     enums = (enum for name, enum in ex.symbols.enums.items() if name.removesuffix(f".{t.CASE}") in names)
-    for value in (value for enum in enums for value in enum.values):
+    for value, count in Counter(value for enum in enums for value in enum.values).items():
+        if count > 1:
+            message = f"`{value}` is a value of several members of `{item.name.text}`"
+            ex.report.error("Q0321", message, item.name.span, "rename it in one of the enums")
         for sort, prefix in prefixes(ex.symbols.sort_names()).items():
             if sort in names and position(value, prefix) is not None:
                 message = f"`{value}` is also the name of an element of `{sort}`"

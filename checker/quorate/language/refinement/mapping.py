@@ -176,7 +176,9 @@ class RefinementMapping:
             else:
                 self.symbols.enums[each.name] = each
                 if not (isinstance(decl, ir.UnionDecl) and decl.untagged):
-                    self.copied |= {value: EnumValue(own, i, decl.span) for i, value in enumerate(each.values)}
+                    for position, value in enumerate(each.values):
+                        case = EnumValue(own, position, decl.span)
+                        self.copied[value] = case.beside(self.copied.get(value)) or case
         return own
 
     def _copies(self, decl: ir.EnumDecl | ir.RecordDecl, name: str) -> Iterator[ir.EnumDecl | ir.RecordDecl]:
@@ -227,7 +229,9 @@ class RefinementMapping:
         name = tree.text if isinstance(tree, s.Name) else tree.name.text if isinstance(tree, s.Apply) else ""
         if name not in self.copied or name not in self.own:
             return typed(ex, tree, scope, wanted)
-        with self._declared({name: self.copied[name] if self.copied[name].type == plain(wanted) else self.own[name]}):
+        copy = self.copied[name]
+        is_wanted = copy.of(plain(wanted)) if isinstance(copy, EnumValue) else copy.type == plain(wanted)
+        with self._declared({name: copy if is_wanted else self.own[name]}):
             return typed(ex, tree, scope, wanted)
 
     @contextmanager

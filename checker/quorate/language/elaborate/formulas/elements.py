@@ -39,7 +39,7 @@ def with_elements(sizes: Mapping[str, int]) -> TypingRules:
             case s.Apply(_, word), t.Message(name) as kind if word.text == name:
                 return printed_values.message(ex, tree, scope, kind)
             case ((s.Apply(_, word, arguments) | s.Sent(_, word, arguments)), _) if arguments:
-                bare = printed_values.unlabelled(ex, word, arguments)
+                bare = printed_values.unlabelled(ex, word, arguments, wanted)
                 return typed(ex, replace(tree, arguments=bare), scope, wanted)
         return typed(ex, tree, scope, wanted)
 

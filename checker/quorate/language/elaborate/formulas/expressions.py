@@ -16,6 +16,7 @@ from quorate.language import types as t
 from quorate.language.elaborate.context import (
     MAX_DEPTH,
     Definition,
+    EnumValue,
     Failed,
     NeedsType,
     Note,
@@ -88,6 +89,10 @@ class Expressions:
                 text = missing.instead.text
                 self.report.add("Q0302", message, missing.span, f"write `{text}`", fixes=replacing(missing.span, text))
                 raise Failed from None
+            if isinstance(case := self.symbols.names.get(missing.text), EnumValue):
+                forms = " or ".join(f"`{each.type.name}.{missing.text}`" for each in (case, *case.others))
+                message = f"several enums have `{missing.text}`, and none of them is expected here"
+                self.report.error("Q0302", message, missing.span, f"write {forms}")
             message = f"the type of `{missing.text}` is unknown here"
             self.report.error(
                 "Q0302", message, missing.span, "use it where its type is known, for example in an assignment"

@@ -84,10 +84,8 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
     text, span = tree.text, tree.span
     symbol = ex.symbols.resolve(tree)
     match symbol:
-        case EnumValue(t.Record()):
-            return _case(ex, span, s.Word(span, text), symbol, (), scope)
-        case EnumValue(type_, position):
-            return ir.Const(type=type_, span=span, value=position)
+        case EnumValue():
+            return _case(ex, span, s.Word(span, text), unions.meant(ex, tree, symbol, wanted), (), scope)
         case ir.ConstantDecl():
             return ir.Read(type=value_of(symbol.type), span=span, name=text)
         case ir.VariableDecl():
@@ -162,11 +160,13 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
 
 
 def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-    """A field of a record, message or node, or the next or previous element of an order.
+    """A field of a record, message or node, a case of an enum, or the next or previous element of an order.
 
     An option is unwrapped first.
     """
     word, span = tree.name, tree.span
+    if case := ex.symbols.case(word, named_type_of(ex, tree.operand, scope)):
+        return _case(ex, span, word, case, (), scope)
     neighbour = word.text in ("next", "prev")
     base = ex.infer(tree.operand, scope, plain(wanted)) if neighbour else before_dot(ex, tree.operand, word, scope)
     return _after_dot(ex, span, unwrapped(base), word, scope)
@@ -354,6 +354,8 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
     if word.text in scope.names:
         message = f"`{word.text}` is a bound name, which does not take arguments"
         ex.report.error("Q0304", message, word.span, f"to read a map or sequence, write `{word.text}[…]`")
+    if isinstance(symbol, EnumValue):
+        symbol = unions.meant(ex, word, symbol, wanted)
     match symbol:
         case Definition():
             node = scope.node if symbol.role is not None else None
@@ -413,6 +415,10 @@ def _built_in(ex: Expressions, name: str, scope: Scope) -> collections.Function 
 def _case(
     ex: Expressions, span: Span, word: s.Word, case: EnumValue, arguments: tuple[s.ExprTree, ...], scope: Scope
 ) -> ir.Expr:
+    if isinstance(case.type, t.Enum):
+        if arguments:
+            ex.arity(word.text, (), len(arguments), span)
+        return ir.Const(case.position, type=case.type, span=span)
     types = unions.parameters(ex, case, word, len(arguments), span)
     return unions.construct(ex, case, ex.checks([*zip(arguments, types, strict=True)], scope), span)
 
@@ -430,7 +436,9 @@ def _construct(
 
 
 def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
-    """`n.d(…)`: a definition of a role, evaluated for a node."""
+    """`n.d(…)`: a definition of a role, evaluated for a node. `E.c(…)`: a case of an enum."""
+    if case := ex.symbols.case(tree.name, named_type_of(ex, tree.operand, scope)):
+        return _case(ex, tree.span, tree.name, case, tree.arguments, scope)
     node, word = unwrapped(before_dot(ex, tree.operand, tree.name, scope)), tree.name
     node = members.as_kind(ex.symbols, node, t.Sort | t.Order)
     role = ex.symbols.role_of(node.type)

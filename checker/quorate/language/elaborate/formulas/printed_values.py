@@ -100,10 +100,12 @@ def message(ex: Expressions, tree: s.Apply, scope: Scope, kind: t.Message) -> ir
     return ir.Construct(values, type=kind, span=tree.span)
 
 
-def unlabelled(ex: Expressions, name: s.Word, arguments: Sequence[s.ExprTree]) -> tuple[s.ExprTree, ...]:
+def unlabelled(
+    ex: Expressions, name: s.Word, arguments: Sequence[s.ExprTree], wanted: t.Type | None = None
+) -> tuple[s.ExprTree, ...]:
     """The arguments of a record, case or message without their names, which must be those of its fields in order."""
     bare = list(arguments)
-    for i, (argument, (field, _)) in enumerate(zip(arguments, _fields(ex, name), strict=False)):
+    for i, (argument, (field, _)) in enumerate(zip(arguments, _fields(ex, name, wanted), strict=False)):
         if isinstance(argument, s.Labelled):
             if argument.label.text != field:
                 problem = f"field {i + 1} of `{name.text}` is `{field}`, got `{argument.label.text}`"
@@ -112,12 +114,13 @@ def unlabelled(ex: Expressions, name: s.Word, arguments: Sequence[s.ExprTree]) -
     return tuple(bare)
 
 
-def _fields(ex: Expressions, name: s.Word) -> Sequence[tuple[str, t.Type]]:
+def _fields(ex: Expressions, name: s.Word, wanted: t.Type | None) -> Sequence[tuple[str, t.Type]]:
     match ex.symbols.names.get(name.text):
         case TypeName(t.Record() as record):
             return fields_of(ex, record)
-        case EnumValue(type_, position) if union := unions.declared(ex, type_):
-            return union.cases[position]
+        case EnumValue() as known:
+            case = unions.meant(ex, name, known, wanted)
+            return union.cases[case.position] if (union := unions.declared(ex, case.type)) else ()
         case ir.MessageDecl() as declared:
             return declared.layout
         case _:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, TypeName
+from quorate.language.elaborate.context import Broken, EnumValue, Failed, NeedsType, Scope, TypeName
 from quorate.language.elaborate.formulas import members
 from quorate.language.elaborate.formulas.coercions import lifted, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
@@ -23,6 +23,15 @@ def declared(ex: Expressions, type_: t.Type) -> ir.UnionDecl | None:
     """The declaration of the type, if it is an enum with fields."""
     found = ex.symbols.records.get(type_.name) if isinstance(type_, t.Record) else None
     return found if isinstance(found, ir.UnionDecl) else None
+
+
+def meant(ex: Expressions, word: s.Word | s.Name, known: EnumValue, wanted: t.Type | None) -> EnumValue:
+    """The case that a name means. If several enums have it, the wanted type decides."""
+    if not known.others:
+        return known
+    if (case := ex.symbols.case(word, plain(wanted), *members.of(ex.symbols, plain(wanted)).values())) is None:
+        raise NeedsType(word.text, word.span)
+    return case
 
 
 def parameters(ex: Expressions, case: EnumValue, word: s.Word, given: int, span: Span) -> list[t.Type]:
@@ -90,7 +99,8 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
     if word.text not in cases:
         message, listed = f"`{word.text}` is not a case of `{t.show(type_)}`", ", ".join(f"`{n}`" for n in cases)
         ex.symbols.not_among(word, Alternatives(cases), "Q0201", message, f"use one of {listed}")
-    ex.symbols.uses.record(word)
+    if ex.symbols.case(word, type_) is None:  # the enum is that of an abstract spec
+        ex.symbols.uses.record(word)
     if not isinstance(value.type, t.Option):
         return _is(value, union, cases.index(word.text), span, word)
     present = build.compare(value, "!=", ir.NoneValue(type=value.type, span=span))

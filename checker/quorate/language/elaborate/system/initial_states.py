@@ -60,9 +60,7 @@ def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, sc
                 ex.report.error("Q0306", message, binding.domain.span, hint)
             entry = build.at(value, local(binder, span))
             return build.quantified("forall", (binder,), matches(ex, entry, item, body, inner))
-        case s.Apply(_, word, arguments), t.Record() if (
-            isinstance(case := ex.symbols.lookup(word), EnumValue) and case.type == type_
-        ):
+        case s.Apply(_, word, arguments), t.Record() if case := ex.symbols.case(word, type_):
             types = unions.parameters(ex, case, word, len(arguments), span)
             binders = [ir.Binder("field", each, None, span) for each in types]
             tests = [matches(ex, local(b, span), b.type, a, scope) for b, a in zip(binders, arguments, strict=True)]
