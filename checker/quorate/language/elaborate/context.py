@@ -299,6 +299,8 @@ class Symbols:
     not_values: Mapping[str, str] = field(default_factory=dict)
     # copies of definitions that read other variables, by name; None if the copy would equal the definition
     derived: dict[str, ir.DefinitionDecl | None] = field(default_factory=dict)
+    # the uses of options that a condition has tested for `none`
+    tested: set[Span] = field(default_factory=set)
     uses: NameUses = field(default_factory=NameUses)
     _hints: int = 0
 
@@ -511,6 +513,7 @@ class Scope:
     taken: Callable[[s.Taken, Scope], ir.Expr] | None = None  # elaborates `taken`, where it is a formula
     copies: int = 1
     recursive: OpenDefinition | None = None
+    tested: frozenset[s.ExprTree] = frozenset()  # the options that have a value here
 
     def bind(self, name: str, expr: ir.Expr | None, span: Span) -> Scope:
         return replace(self, names={**self.names, name: BoundName(expr, span)})

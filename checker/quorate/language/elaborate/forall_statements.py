@@ -18,6 +18,7 @@ from quorate.language.elaborate.formulas.coercions import brief
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.iteration import has_order
 from quorate.language.elaborate.formulas.operators import as_set
+from quorate.language.elaborate.formulas.tested_options import assuming
 from quorate.language.elaborate.system import messages
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
@@ -30,10 +31,11 @@ from quorate.source import Span
 def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, scope: Scope, after: bool) -> ir.Assign:
     """One assignment of maps. Each bound name is a key of the target, so no two choices assign the same place."""
     binders, inner = bind_all(ex, tree.bindings, scope)
+    chosen = assuming(inner, tree.where)
     where, target = ex.report.both(
-        lambda: ex.optional(tree.where, inner), lambda: assignment_targets.resolve(ex, line.target, inner, after)
+        lambda: ex.optional(tree.where, inner), lambda: assignment_targets.resolve(ex, line.target, chosen, after)
     )
-    value = ex.check(line.value, target.type, inner)
+    value = ex.check(line.value, target.type, chosen)
     if len(binders) < sum(len(binding.names) for binding in tree.bindings):
         raise Failed
     keys = _keys(ex, binders, target, line.target)
@@ -124,7 +126,7 @@ def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope:
     """The statements of one `send`, each changed to take effect for all choices."""
     names = iteration(ex, tree.bindings, scope)
     where, statements = ex.report.both(
-        lambda: ex.optional(tree.where, names.scope), lambda: messages.send(ex, line, names.scope)
+        lambda: ex.optional(tree.where, names.scope), lambda: messages.send(ex, line, assuming(names.scope, tree.where))
     )
     if scope.role is not None and (line.after_sync or line.message.text in scope.role.waits):
         hint = "to send to many nodes, write `send … to each n in …`"

@@ -31,6 +31,7 @@ from quorate.language.elaborate.formulas.binders import (
     value_parameters,
 )
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.tested_options import after_statement, assuming
 from quorate.language.elaborate.left_out import is_left_out
 from quorate.language.elaborate.role_hints import moving_out
 from quorate.language.elaborate.system import messages
@@ -81,6 +82,7 @@ class Bodies:
                 statements.extend(added)
             except Failed:
                 scope, self.report.abandoned = _after_failure(tree, scope), True
+            scope = after_statement(scope, tree)
         self.expressions.depth -= 1
         return tuple(statements)
 
@@ -190,6 +192,7 @@ class Bodies:
             ends.append(replace(before))
             with self.report.recovering():
                 branches.append(self._branch(condition, body, scope, replace(kind, progress=ends[-1])))
+            scope = assuming(scope, condition, False)
         ends.append(replace(before))
         otherwise = self.body(tree.otherwise, scope, replace(kind, progress=ends[-1]))
         before.guard = next((end.guard for end in ends if end.guard), None)
@@ -200,7 +203,8 @@ class Bodies:
         self, condition: s.ExprTree, body: tuple[s.StatementTree, ...], scope: Scope, kind: BodyKind
     ) -> tuple[ir.Expr, tuple[ir.Statement, ...]]:
         return self.report.both(
-            lambda: self.expressions.boolean(condition, scope), lambda: self.body(body, scope, kind)
+            lambda: self.expressions.boolean(condition, scope),
+            lambda: self.body(body, assuming(scope, condition), kind),
         )
 
     # --- procedures ---------------------------------------------------------------------------------

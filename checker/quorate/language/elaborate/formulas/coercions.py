@@ -43,7 +43,7 @@ def conversion(actual: t.Type, wanted: t.Type, text: str) -> str | None:
     """A hint for the usual conversion from one type to another, if there is one. `text` is the user's expression."""
     match actual, wanted:
         case t.Option(item), _ if fits(item, wanted):
-            return f"it can be none: write `the {text}` where it has a value, even after a test for `none`"
+            return f"it can be none: test `{text} != none` first, or write `the {text}`"
         case t.Option(), t.Bool():
             return f"to test whether it has a value, write `{text} != none`"
         case t.Set() | t.Quorum(), t.Bool():

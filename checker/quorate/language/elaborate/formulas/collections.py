@@ -12,12 +12,13 @@ from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
 from quorate.language.analyses.unbounded import unbounded_in
 from quorate.language.elaborate.context import Intended, NeedsType, Scope
-from quorate.language.elaborate.formulas import maps, members, operators
+from quorate.language.elaborate.formulas import maps, members, operators, tested_options
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
 from quorate.language.elaborate.formulas.coercions import brief, plain, value_of
 from quorate.language.elaborate.formulas.copies import after, shared
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.sequence_bounds import widened
+from quorate.language.elaborate.formulas.tested_options import assuming
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
@@ -88,14 +89,19 @@ def set_of(ex: Expressions, tree: s.SetFilter | s.SetImage, scope: Scope, wanted
     binders, inner = bind_all(ex, tree.bindings, scope)
     context = plain(wanted)
     hint = context.item if isinstance(context, t.Set) else None
-    test, image = ex.report.both(lambda: ex.optional(tree.where, inner), lambda: item_of(ex, tree.item, inner, hint))
+    test, image = ex.report.both(
+        lambda: ex.optional(tree.where, inner), lambda: item_of(ex, tree.item, assuming(inner, tree.where), hint)
+    )
     return ir.SetOf(type=t.Set(image.type), span=tree.span, binders=binders, where=test, item=image)
 
 
 def item_of(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """An item of a set, map or sequence, lifted to an option if one is wanted."""
     expr = ex.infer(tree, scope, wanted)
-    return expr if wanted is None else members.included(ex.symbols, expr, wanted) or expr
+    if wanted is None:
+        return expr
+    value = tested_options.content(ex.symbols, expr)
+    return members.included(ex.symbols, expr, wanted) or members.included(ex.symbols, value, wanted) or expr
 
 
 def map_image(
@@ -168,7 +174,7 @@ def extremum(ex: Expressions, tree: s.Extremum, scope: Scope) -> ir.Expr:
     binder, inner = bind_one(ex, tree.binding, scope, f"`{tree.kind}` binds one name")
     where, key = ex.report.both(
         lambda: ex.optional(tree.where, inner),
-        lambda: local(binder, binder.span) if tree.key is None else ex.value(tree.key, inner),
+        lambda: local(binder, binder.span) if tree.key is None else ex.value(tree.key, assuming(inner, tree.where)),
     )
     if not t.is_ordered(key.type):
         if tree.key is None and not isinstance(key.type, t.Set):
@@ -279,14 +285,14 @@ def _old(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.E
         ex.report.error("Q0407", "`old` is not allowed here", use.span, hint)
     if scope.inside_old:
         ex.report.error("Q0407", "`old` cannot be nested", use.span, "delete the inner `old`")
-    operand = ex.infer(use.arguments[0], replace(scope, inside_old=True), wanted)
+    operand = ex.infer(use.arguments[0], replace(scope, inside_old=True, tested=frozenset()), wanted)
     return ir.Old(type=operand.type, span=use.span, operand=operand)
 
 
 def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     left, right = use.arguments
     first, second = operators.pair(ex, left, right, scope, wanted)
-    first, second = (members.as_kind(ex.symbols, each, members.NUMBERS) for each in (first, second))
+    first, second = (members.as_ordered(ex.symbols, each) for each in (first, second))
     if not t.is_ordered(first.type):
         operators.unordered(ex, first.type, use.span)
     operator: ir.BinaryOperator = ">=" if use.name == "max" else "<="
@@ -295,6 +301,8 @@ def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
         test = ir.Binary(operator, a, b, type=t.Bool(), span=use.span)
         return ir.If(test, freshened(a), freshened(b), type=a.type, span=use.span)
 
+    if all(tested_options.has_value(ex.symbols, each) for each in (first, second)):
+        ex.symbols.tested.add(use.span)
     return shared(first, second, chosen)
 
 

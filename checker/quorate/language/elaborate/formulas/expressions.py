@@ -25,7 +25,7 @@ from quorate.language.elaborate.context import (
     Scope,
     Symbols,
 )
-from quorate.language.elaborate.formulas import members
+from quorate.language.elaborate.formulas import members, tested_options
 from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
 from quorate.language.syntax import tree as s
 from quorate.source import Span, replacing
@@ -53,6 +53,7 @@ class Expressions:
     def converted(self, expr: ir.Expr, wanted: t.Type, *notes: Note) -> ir.Expr:
         """Like `check`, for a typed expression."""
         result = members.converted(self.symbols, expr, wanted)
+        result = result or members.converted(self.symbols, tested_options.content(self.symbols, expr), wanted)
         if result is None:
             hint = conversion(expr.type, wanted, brief(expr.span))
             self.mismatch(expr, t.show(value_of(wanted)), hint, *notes)
@@ -117,6 +118,8 @@ class Expressions:
     def infer(self, tree: s.ExprTree, scope: Scope, wanted: t.Type | None = None) -> ir.Expr:
         """The typed expression. `wanted` is the expected type, which the result may not have."""
         self.reach(tree.span, 1)
+        if scope.tested and tree in scope.tested:
+            self.symbols.tested.add(tree.span)
         self.depth += 1
         try:
             return self._rules(self, tree, scope, members.suggested(self.symbols, tree, wanted))

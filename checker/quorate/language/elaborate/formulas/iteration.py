@@ -12,6 +12,7 @@ from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, 
 from quorate.language.elaborate.formulas.collections import item_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.operators import as_set
+from quorate.language.elaborate.formulas.tested_options import assuming
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import children, free, freshened
@@ -21,7 +22,8 @@ def total(ex: Expressions, tree: s.Sum, scope: Scope) -> ir.Expr:
     """`sum x in D, y in E where P: e`, as one fold for each name."""
     names = iteration(ex, tree.bindings, scope)
     where, term = ex.report.both(
-        lambda: ex.optional(tree.where, names.scope), lambda: ex.check(tree.body, t.Int(), names.scope)
+        lambda: ex.optional(tree.where, names.scope),
+        lambda: ex.check(tree.body, t.Int(), assuming(names.scope, tree.where)),
     )
     where, term = where and names.closed(ex, where), names.closed(ex, term)
     zero = ir.Const(0, type=t.Int(), span=tree.span)
@@ -66,7 +68,8 @@ def sequence_of(ex: Expressions, tree: s.SeqImage, scope: Scope, wanted: t.Type 
     if index is None:
         raise NeedsType("[…]", tree.span)
     where, item = ex.report.both(
-        lambda: ex.optional(tree.where, names.scope), lambda: item_of(ex, tree.item, names.scope, hint)
+        lambda: ex.optional(tree.where, names.scope),
+        lambda: item_of(ex, tree.item, assuming(names.scope, tree.where), hint),
     )
     type_ = t.Seq(index, item.type)
     so_far = ir.Binder("items", type_, None, tree.span)

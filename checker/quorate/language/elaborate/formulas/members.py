@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.ranges import is_some
 from quorate.language.elaborate.context import Symbols, TypeName
+from quorate.language.elaborate.formulas import tested_options
 from quorate.language.elaborate.formulas.coercions import fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.sequence_bounds import resized
 from quorate.language.ir import build
@@ -71,9 +72,15 @@ def content(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
 
 
 def as_kind(symbols: Symbols, value: ir.Expr, kind: UnionType | type) -> ir.Expr:
-    """The value of a union as its only member of this kind. Other values stay as they are."""
+    """The value of a union as its only member of this kind, or that in a tested option. Others stay as they are."""
+    value = tested_options.content(symbols, value)
     case = of_kind(symbols, value.type, kind)
     return value if case is None else content(symbols, value, case)
+
+
+def as_ordered(symbols: Symbols, value: ir.Expr) -> ir.Expr:
+    """The operand of a comparison. Options are ordered themselves."""
+    return value if isinstance(value.type, t.Option) else as_kind(symbols, value, NUMBERS)
 
 
 def included(symbols: Symbols, value: ir.Expr, wanted: t.Type) -> ir.Expr | None:

@@ -10,12 +10,13 @@ from typing import NoReturn, assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Failed, NeedsType, Scope, TypeName
-from quorate.language.elaborate.formulas import members
+from quorate.language.elaborate.formulas import members, tested_options
 from quorate.language.elaborate.formulas.binders import item_type, local
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.positions import items, positions
 from quorate.language.elaborate.formulas.sequence_bounds import alike, resized, widened
+from quorate.language.elaborate.formulas.tested_options import assuming
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
@@ -46,7 +47,8 @@ def operation(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.
     operator, span = tree.operator, tree.span
     match operator:
         case "=>" | "<=>":
-            left, right = ex.checks([(tree.left, t.Bool()), (tree.right, t.Bool())], scope)
+            inner = assuming(scope, tree.left) if operator == "=>" else scope
+            left, right = ex.report.both(lambda: ex.boolean(tree.left, scope), lambda: ex.boolean(tree.right, inner))
             return ir.Binary(type=t.Bool(), span=span, operator=operator, left=left, right=right)
         case "+":
             return _plus(ex, tree, scope, plain(wanted))
@@ -72,7 +74,7 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
     try:
         left = widened(members.as_kind(ex.symbols, ex.infer(tree.left, scope, hint), t.Seq | t.Range), hint)
     except NeedsType:
-        right = ex.infer(tree.right, scope, hint)
+        right = tested_options.content(ex.symbols, ex.infer(tree.right, scope, hint))
         left = ex.check(tree.left, right.type, scope)
     except Failed:
         with suppress(Failed, NeedsType):  # to report its errors as well
@@ -80,7 +82,7 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
         raise
     else:
         if isinstance(left.type, t.Seq):
-            right = ex.complete(lambda: ex.infer(tree.right, scope, left.type))
+            right = tested_options.content(ex.symbols, ex.complete(lambda: ex.infer(tree.right, scope, left.type)))
         else:
             _, right = _integers(ex, lambda: left, tree, scope)
     if not isinstance(left.type, t.Seq):
@@ -155,7 +157,8 @@ def as_set(ex: Expressions, expr: ir.Expr) -> ir.Expr:
 def conditional(ex: Expressions, tree: s.Conditional, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """`if c then a else b`. If one branch is none, the other is lifted to an option."""
     condition, branches = ex.report.both(
-        lambda: ex.boolean(tree.condition, scope), lambda: pair(ex, tree.then, tree.otherwise, scope, wanted)
+        lambda: ex.boolean(tree.condition, scope),
+        lambda: pair(ex, tree.then, tree.otherwise, scope, wanted, tree.condition),
     )
     yes, no = branches
     return ir.If(type=yes.type, span=tree.span, condition=condition, then=yes, otherwise=no, written=tree.span)
@@ -165,41 +168,55 @@ def conditional(ex: Expressions, tree: s.Conditional, scope: Scope, wanted: t.Ty
 
 
 def pair(
-    ex: Expressions, left: s.ExprTree, right: s.ExprTree, scope: Scope, wanted: t.Type | None = None
+    ex: Expressions,
+    left: s.ExprTree,
+    right: s.ExprTree,
+    scope: Scope,
+    wanted: t.Type | None = None,
+    condition: s.ExprTree | None = None,
 ) -> tuple[ir.Expr, ir.Expr]:
-    """Two expressions that must have the same type. Each can give the other its type, or be lifted to an option."""
-    first, second = _operands(ex, left, right, scope, wanted)
+    """Two expressions that must have the same type. Each can give the other its type, or be lifted to an option.
+
+    With a `condition`, they are its branches.
+    """
+    first, second = _operands(ex, left, right, scope, wanted, condition)
     if wanted is not None:
         first, second = (members.included(ex.symbols, each, wanted) or each for each in (first, second))
     elif lifted(first, second.type) is None and lifted(second, first.type) is None:
-        first = ex.infer(left, scope, second.type)  # its items may have to be lifted to options
+        first = ex.infer(left, assuming(scope, condition), second.type)  # its items may have to be lifted to options
     return _unified(ex, first, second)
 
 
 def _operands(
-    ex: Expressions, left: s.ExprTree, right: s.ExprTree, scope: Scope, wanted: t.Type | None
+    ex: Expressions,
+    left: s.ExprTree,
+    right: s.ExprTree,
+    scope: Scope,
+    wanted: t.Type | None,
+    condition: s.ExprTree | None = None,
 ) -> tuple[ir.Expr, ir.Expr]:
     """Both operands, each inferred with the wanted type or that of the other. Raises NeedsType if neither has a
     type.
     """
+    on_left, on_right = assuming(scope, condition), assuming(scope, condition, False)
     first: ir.Expr | None = None
     missing: NeedsType | None = None
     try:
-        first = ex.infer(left, scope, wanted)
+        first = ex.infer(left, on_left, wanted)
     except NeedsType as needs:
         missing = needs
     except Failed:
         with suppress(Failed, NeedsType):  # to report its errors as well
-            ex.infer(right, scope, wanted)
+            ex.infer(right, on_right, wanted)
         raise
     try:
-        second = ex.infer(right, scope, wanted if wanted is not None or first is None else _beside(ex, first))
+        second = ex.infer(right, on_right, wanted if wanted is not None or first is None else _beside(ex, first))
     except NeedsType as needs:
         if first is None:
             raise
-        second = ex.infer(right, scope, _beside(ex, first, needs))
+        second = ex.infer(right, on_right, _beside(ex, first, needs))
     if first is None:
-        first = ex.infer(left, scope, _beside(ex, second, missing))
+        first = ex.infer(left, on_left, _beside(ex, second, missing))
     return first, second
 
 
@@ -286,7 +303,7 @@ def _compare(ex: Expressions, left: s.ExprTree, operator: str, right: s.ExprTree
             return ir.Binary(type=t.Bool(), span=span, operator=operator, left=first, right=second)
         case "<" | "<=" | ">" | ">=":
             first, second = _compared(ex, left, right, scope)
-            first, second = (members.as_kind(ex.symbols, each, members.NUMBERS) for each in (first, second))
+            first, second = (members.as_ordered(ex.symbols, each) for each in (first, second))
             if not t.is_ordered(first.type):
                 unordered(ex, first.type, span, operator)
             return ir.Binary(type=t.Bool(), span=span, operator=operator, left=first, right=second)
@@ -333,6 +350,7 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
         ex.report.error("Q0209", message, right.span, hint)
     try:
         container = ex.infer(right, scope, None if value is None else t.Set(value.type))
+        container = tested_options.content(ex.symbols, container)
     except NeedsType:
         item = ex.value(left, scope)
         container = ex.complete(lambda: ex.infer(right, scope, t.Set(item.type)))

@@ -11,6 +11,7 @@ from quorate.language.elaborate.formulas import collections, iteration, name_res
 from quorate.language.elaborate.formulas.binders import bind_all, range_set
 from quorate.language.elaborate.formulas.coercions import plain
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.tested_options import assuming, in_turn
 from quorate.language.elaborate.system import messages
 from quorate.language.syntax import tree as s
 
@@ -50,7 +51,8 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return operators.operation(ex, tree, scope, wanted)
         case s.Connective(span, operator, items):
             node = ir.And if operator == "and" else ir.Or
-            return node(type=t.Bool(), span=span, items=ex.checks([(i, t.Bool()) for i in items], scope))
+            parts = ex.report.each(lambda part: ex.boolean(*part), [*in_turn(scope, items, operator == "and")])
+            return node(parts, type=t.Bool(), span=span)
         case s.Comparison():
             return operators.comparison(ex, tree, scope)
         case s.Conditional():
@@ -93,5 +95,7 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
 
 def _quantified(ex: Expressions, tree: s.Quantifier, scope: Scope) -> ir.Expr:
     binders, inner = bind_all(ex, tree.bindings, scope)
-    where, body = ex.report.both(lambda: ex.optional(tree.where, inner), lambda: ex.boolean(tree.body, inner))
+    where, body = ex.report.both(
+        lambda: ex.optional(tree.where, inner), lambda: ex.boolean(tree.body, assuming(inner, tree.where))
+    )
     return ir.Quantified(type=t.Bool(), span=tree.span, kind=tree.kind, binders=binders, where=where, body=body)

@@ -15,6 +15,7 @@ from quorate.language.elaborate.context import Failed, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.tested_options import assuming
 from quorate.language.elaborate.system.network import Each, Networking
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
@@ -212,6 +213,7 @@ def send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list[ir.Statem
         what = "`to each` binds only one name, the receiver"
         binder, inner = binders.bind_one(ex, tree.each, scope, what)
         each = Each(binder, ex.optional(tree.where, inner))
+        inner = assuming(inner, tree.where)
     _check_arity(ex, decl, tree.arguments, inner, tree.span)
     pairs = zip(tree.arguments, (type_ for _, type_ in decl.fields), strict=True)
     values, ends = ex.report.both(
