@@ -100,9 +100,9 @@ def _sparse_entries(old: dict[ShownValue, ShownValue], new: dict[ShownValue, Sho
     """Entries that were added, changed and removed."""
     both = [key for key in old if key in new]
     return [
-        *(Change("", f"+ {brief(key)} -> {brief(value)}") for key, value in new.items() if key not in old),
+        *(Change(f"[{brief(key)}]", f"+ {brief(value)}") for key, value in new.items() if key not in old),
         *_entries(tuple((key, old[key]) for key in both), tuple((key, new[key]) for key in both), arrow),
-        *(Change("", f"- {brief(key)} -> {brief(value)}") for key, value in old.items() if key not in new),
+        *(Change(f"[{brief(key)}]", f"- {brief(value)}") for key, value in old.items() if key not in new),
     ]
 
 

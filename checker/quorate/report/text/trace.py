@@ -12,7 +12,7 @@ from itertools import groupby
 
 from quorate.report.arrivals import marks
 from quorate.report.stored_names import interrupted_by, released_by, subject_of
-from quorate.report.text.state_changes import brief, changes
+from quorate.report.text.state_changes import SHORT, brief, changes
 from quorate.report.text.style import Style, flow, printable, wrap
 from quorate.report.text.watches import WatchLine, watch_lines
 from quorate.support.frozen import frozen
@@ -206,7 +206,18 @@ def changed(trace: Trace, n: int, i: int, arrow: str = "→") -> Iterator[str]:
     else:
         found = list(_fields_changed(variable, before, after, trace.steps[n - 1].node, arrow))
     for name, text in found:
-        yield printable(f"{name}: {text}")
+        yield printable(_with_names(f"{name}: {text}", trace.steps[n - 1]))
+
+
+def _with_names(text: str, step: Step) -> str:
+    """The text with its name for each long record that the event of the step shows as an argument."""
+    names = Counter(name for name, _ in step.arguments)
+    records = {brief(v): name for name, v in step.arguments if isinstance(v, RecordValue) and names[name] == 1}
+    for record in sorted(records, key=len, reverse=True):
+        name = records[record]
+        if len(record) > SHORT and any(f"{name}{sign} {record}" in event(step) for sign in (":", " =")):
+            text = re.sub(rf"\b{re.escape(record)}", name, text)
+    return text
 
 
 def _fields_changed(
