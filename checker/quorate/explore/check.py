@@ -115,7 +115,8 @@ def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
         if instance.worlds[0].domains.sizes[name] > 1:
             where = "" if name in in_search else " in the check of liveness"
             why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
-            yield f"symmetry reduction is not used for `{name}`{where}: {why}"
+            remedy = "if any candidate will do, write `pick x in … where …` in the step instead"
+            yield f"symmetry reduction is not used for `{name}`{where}: {why}; {remedy}"
 
 
 # --- liveness ---------------------------------------------------------------------------------------
