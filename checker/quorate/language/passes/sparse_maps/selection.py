@@ -1,4 +1,4 @@
-"""Chooses the maps of a spec that are stored as sets of entries. The choice does not depend on the instance."""
+"""Chooses the maps of a spec that are stored as sets of entries. The choice is the same for all instances."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import inhabited
+from quorate.language.analyses.type_sizes import estimated_size
 from quorate.language.ir import build
 from quorate.language.passes.sparse_maps.rewriting import Rewriting
 from quorate.language.traverse import bottom_up, computed_names, everything, freshened
@@ -74,7 +75,7 @@ def rewrite_expression(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
 def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
     """The erased types of the maps with large keys, each with whether it needs an entry for every key.
 
-    Plain records count as large if the spec has a map with only some of them as keys.
+    Plain records count as large if the spec has a map with only some of them as keys, or if there are very many.
     """
     maps = {part for part in everything(spec) if type(part) is t.Map and isinstance(part.key, _COMPOUND)}
     if not maps:
@@ -87,8 +88,10 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
 
     def is_large(type_: t.Map) -> bool:
         has_record = any(isinstance(part, t.Record) for part in t.types_in(type_.key))
-        is_partial = has_record and type_.key in partial and not is_complete(t.erased(type_))
-        return is_partial or not t.is_flat(type_.key, spec)
+        if not t.is_flat(type_.key, spec):
+            return True
+        is_partial = type_.key in partial or estimated_size(type_.key, spec) > _MANY_KEYS
+        return has_record and is_partial and not is_complete(t.erased(type_))
 
     large = (each for each in maps if is_large(each) and not _may_lack_values(each.key, spec))
     return {t.erased(each): is_complete(t.erased(each)) for each in large}
@@ -100,6 +103,7 @@ def _may_lack_values(key: t.Type, spec: ir.Spec) -> bool:
     return any(inhabited(each, spec, spec.span) for each in values)
 
 
+_MANY_KEYS = 100_000
 _COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)
 
 

@@ -1,0 +1,51 @@
+"""An estimate of the number of values of a type, before an instance is chosen."""
+
+from __future__ import annotations
+
+import math
+import operator
+from collections.abc import Callable
+
+from quorate.language import ir
+from quorate.language import types as t
+
+_OPERATORS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": operator.sub, "*": operator.mul}
+
+
+def estimated_size(type_: t.Type, spec: ir.Spec) -> int:
+    """The size of a type without collections in the largest declared instance. An unknown part counts as one value."""
+    return max(_size(type_, spec, instance) for instance in spec.instances or (None,))
+
+
+def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int:
+    def number(bound: object) -> int | None:
+        match bound:
+            case ir.Const(value):
+                return value
+            case ir.Read(name) if instance:
+                return number(dict(instance.constants).get(name))
+            case ir.SizeOf(of):
+                return _size(of, spec, instance)
+            case ir.Binary(sign, left, right) if sign in _OPERATORS:
+                first, second = number(left), number(right)
+                return None if first is None or second is None else _OPERATORS[sign](first, second)
+            case _:
+                return None
+
+    match type_:
+        case t.Bool():
+            return 2
+        case t.Range(low, high):
+            first, last = number(low), number(high)
+            return 1 if first is None or last is None else max(0, last - first + 1)
+        case t.Sort(name) | t.Order(name) if instance:
+            return dict(instance.sizes).get(name, 1)
+        case t.Enum(name):
+            return next(len(enum.values) for enum in spec.enums if enum.name == name)
+        case t.Option(item):
+            return 1 + _size(item, spec, instance)
+        case t.Record(name):
+            fields = next(record.fields for record in spec.records if record.name == name)
+            return math.prod(_size(field, spec, instance) for _, field in fields)
+        case _:
+            return 1
