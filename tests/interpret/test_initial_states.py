@@ -8,6 +8,7 @@ from textwrap import dedent
 
 import pytest
 from quorate.engines import engine
+from quorate.interpret.initial_steps import Tries
 from quorate.verdict import Conforms, Status
 
 from tests.conform.checking import check
@@ -157,3 +158,29 @@ def test_a_trace_starts_in_an_initial_state(tmp_path: Path, count: int, accepted
         """)
     events = [{"trace": 1, "nodes": {"Node": ["a", "b"]}}, {"node": "a", "action": "on Wake", "set": {"count": count}}]
     assert (check(tmp_path, spec, events).answer is Conforms.YES) is accepted
+
+
+@pytest.mark.parametrize(
+    ("formula", "count"),
+    [
+        ("size({x[i] for i in 1..5}) == 5", 120),
+        ("2 > size({x[i] for i in 1..5})", 5),
+        ("{x[i] for i in 1..5} == 1..5", 120),
+        ("(2..6) subset {x[i] + 1 for i in 1..5}", 120),
+        ("forall v in 1..5: exists i in 1..5: x[i] == v", 120),
+        ("forall i, j in 1..5 where i != j: x[i] != x[j]", 120),
+    ],
+)
+def test_different_values_are_counted_before_a_map_is_complete(formula: str, count: int, monkeypatch) -> None:
+    tries = []
+    monkeypatch.setattr(Tries, "spend", lambda _: tries.append(None))
+    assert len(set(initial(f"state x: Map[1..5, 1..5] = any\ninitially {formula}"))) == count
+    assert len(tries) < 5**5 / 2
+
+
+@pytest.mark.parametrize("sign", ["==", "<", "<=", ">", ">=", "!=", "subset"])
+def test_early_tests_lose_no_initial_state(sign: str) -> None:
+    image, start = "{x[i] for i in 1..3}", "state x: Map[1..3, 1..3] = any\ninitially "
+    for sides in ((image, f"(1..{n})") if sign == "subset" else (f"size({image})", str(n)) for n in range(4)):
+        for formula in (f" {sign} ".join(sides), f" {sign} ".join(reversed(sides))):
+            assert initial(start + formula) == initial(f"{start}not not {formula}")

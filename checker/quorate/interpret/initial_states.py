@@ -19,6 +19,7 @@ from functools import cache
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.initial_images import counted_image, prefix_tests
 from quorate.interpret.initial_sequences import SequenceSearch
 from quorate.interpret.initial_solutions import Solutions
 from quorate.interpret.initial_steps import (
@@ -85,8 +86,16 @@ class InitialPredicate:
         cells = {cell for number in self.unknown.values() for cell in self._cells((number,))}
         conjuncts = [part for formula in spec.initially for part in self.split(formula, {})]
         plan = self._plan(conjuncts, set(), cells)
-        last = itertools.takewhile(self._is_deferrable, reversed(plan[-MOST_DEFERRED:]))
-        return Solutions(plan, start, spec.initially[0].span, len(list(last)))
+        return Solutions(plan, start, spec.initially[0].span, self._deferred(plan))
+
+    def _deferred(self, plan: Sequence[Step]) -> int:
+        """The number of last steps to leave for later. Native code may refuse a test with a partial operation, even one
+        that is defined here. So loops after such a test do without it.
+        """
+        last = [*itertools.takewhile(self._is_deferrable, reversed(plan[-MOST_DEFERRED:]))]
+        total = self.analysis.total
+        plain = [*itertools.takewhile(lambda step: not isinstance(step, Filter) or total(step.conjunct.formula), last)]
+        return len(plain if any(isinstance(step, Enumerate) for step in plain) else last)
 
     def _is_deferrable(self, step: Step) -> bool:
         """Whether the step cannot fail, and is a test or a plain loop for a variable or an entry of a map."""
@@ -100,6 +109,19 @@ class InitialPredicate:
 
     def split(self, formula: ir.Expr, names: Env, calls: frozenset[str] = frozenset()) -> list[Conjunct]:
         """The conjuncts in order of evaluation. `calls` are the definitions that are being unfolded."""
+        return [*self._early_tests(formula, names), *self._split(formula, names, calls)]
+
+    def _early_tests(self, formula: ir.Expr, names: Env) -> list[Conjunct]:
+        """Consequences of the formula that read fewer cells."""
+        image = counted_image(formula, self.is_fixed)
+        if image is None or not self._has_fixed_domains(image.binders) or not self._is_defined(formula, names):
+            return []
+        try:
+            return prefix_tests(image, self._bindings(image.binders, names), self.value(image.count, names))
+        except EvaluationError:  # in a part that the formula does not evaluate
+            return []
+
+    def _split(self, formula: ir.Expr, names: Env, calls: frozenset[str]) -> list[Conjunct]:
         try:
             match formula:
                 case ir.And(items=items):
@@ -137,9 +159,16 @@ class InitialPredicate:
                 case _ if self.is_fixed(expr):
                     self.value(expr, names)
                     return True
-                case ir.Quantified(_, binders, where, body) if self._has_fixed_domains(binders):
+                case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body) if self._has_fixed_domains(
+                    binders
+                ):
                     cases = itertools.product(filter(None, (where, body)), self._bindings(binders, names))
                     return all(itertools.starmap(self._is_defined, cases))
+                case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)) if self._has_fixed_domains(
+                    [name]
+                ):
+                    cases = itertools.product(filter(None, (where, term)), self._bindings([name], names))
+                    return self._is_defined(initial, names) and all(itertools.starmap(self._is_defined, cases))
                 case ir.Call(arguments=arguments) if all(map(self.is_fixed, arguments)):
                     return self._is_defined(*self._unfolded(expr, names))
                 case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
@@ -223,7 +252,10 @@ class InitialPredicate:
     def _plan(self, conjuncts: Sequence[Conjunct], known: set[Place], wanted: set[Place]) -> list[Step]:
         """Steps that satisfy the conjuncts, and give values to the `wanted` cells. `known` grows with each step."""
         steps: list[Step] = []
-        todo = [(each, self.reads(each.formula, each.names), self.analysis.total(each.formula)) for each in conjuncts]
+        todo = [
+            (each, self.reads(each.formula, each.names), self._is_defined(each.formula, each.names))
+            for each in conjuncts
+        ]
         solved: list[tuple[Conjunct, set[Place], list[Step]]] = []
 
         def is_ready(conjunct: Conjunct, reads: set[Place]) -> bool:
@@ -264,7 +296,8 @@ class InitialPredicate:
         if not reads <= known and (alternatives := self._alternatives(conjunct)) is not None:
             plans = [self._plan(self.split(each.formula, each.names), set(known), reads) for each in alternatives]
             return [Solve(lambda values, tries: dict.fromkeys(x for plan in plans for x in run(plan, values, tries)))]
-        return [*self._enumerating(reads - known), Filter(conjunct, self.clause(formula), self.analysis.total(formula))]
+        test = Filter(conjunct, self.clause(formula), self._is_defined(formula, names))
+        return [*self._enumerating(reads - known), test]
 
     def _source(self, conjunct: Conjunct, known: set[Place]) -> _Source | None:
         """The conjunct as the source of the values of a place that is not known yet, if it is one."""
