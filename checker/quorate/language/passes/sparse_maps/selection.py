@@ -75,9 +75,15 @@ def rewrite_expression(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
 def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
     """The erased types of the maps with large keys, each with whether it needs an entry for every key.
 
-    Plain records count as large if the spec has a map with only some of them as keys, or if there are very many.
+    Plain records count as large if the spec has a map with only some of them as keys. So do very many
+    records or numbers.
     """
-    maps = {part for part in everything(spec) if type(part) is t.Map and isinstance(part.key, _COMPOUND)}
+
+    def has_many_keys(type_: t.Map) -> bool:
+        return isinstance(type_.key, t.Record | t.Range | t.Option) and estimated_size(type_.key, spec) > _MANY_KEYS
+
+    maps = {part for part in everything(spec) if type(part) is t.Map}
+    maps = {each for each in maps if isinstance(each.key, _COMPOUND) or has_many_keys(each)}
     if not maps:
         return {}
     partial = {part.type for part in everything(spec) if isinstance(part, ir.Binder) and part.sparse}
@@ -90,8 +96,8 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
         has_record = any(isinstance(part, t.Record) for part in t.types_in(type_.key))
         if not t.is_flat(type_.key, spec):
             return True
-        is_partial = type_.key in partial or estimated_size(type_.key, spec) > _MANY_KEYS
-        return has_record and is_partial and not is_complete(t.erased(type_))
+        is_partial = (has_record and type_.key in partial) or has_many_keys(type_)
+        return is_partial and not is_complete(t.erased(type_))
 
     large = (each for each in maps if is_large(each) and not _may_lack_values(each.key, spec))
     return {t.erased(each): is_complete(t.erased(each)) for each in large}
