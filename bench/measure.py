@@ -43,8 +43,8 @@ class Sample:
     compile: float
 
 
-def run(command: Sequence[str], cwd: Path | None = None) -> Finished:
-    """Run a program until it ends. Raises Failed if it cannot be run or ends with an error."""
+def run(command: Sequence[str], cwd: Path | None = None, codes: Sequence[int] = (0,)) -> Finished:
+    """Run a program until it ends. Raises Failed if it cannot be run or its exit code is not in `codes`."""
     start = time.perf_counter()
     try:
         child = subprocess.Popen(command, cwd=cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
@@ -56,7 +56,7 @@ def run(command: Sequence[str], cwd: Path | None = None) -> Finished:
     _, status, usage = os.wait4(child.pid, 0)
     child.returncode = os.waitstatus_to_exitcode(status)
     wall = time.perf_counter() - start
-    if child.returncode != 0:
+    if child.returncode not in codes:
         raise Failed(f"`{command[0]}` ended with code {child.returncode}: {output.strip()[-200:]}")
     return Finished(output, usage.ru_utime + usage.ru_stime, wall, usage.ru_maxrss * 1024)
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bench import cases, hunt, proofs
+from bench import cases, edits, hunt, proofs
 from bench.__main__ import liveness_configurations
 
 
@@ -44,3 +44,9 @@ def test_a_check_shows_the_bug_of_a_report() -> None:
     bugs = list(hunt.listed_bugs(hunt.ROOT / "bench" / "reports"))
     assert [bug.loaded()[1].name for bug in bugs] == ["bug"] * 7
     assert hunt.one_check(bugs[0], 0, 600) == bugs[0].known
+
+
+@pytest.mark.slow
+def test_the_wait_after_an_edit_is_measured_with_its_answer(tmp_path: Path) -> None:
+    path = edits.ROOT / "tests" / "cases" / "sugar" / "tested_option.spec"
+    assert edits.measured(edits.ROOT, tmp_path, path, "only", None, 600)["states"] == 5
