@@ -6,6 +6,7 @@ import dataclasses
 import os
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from functools import partial
 
 from quorate.language import ir
 from quorate.source import SpecError
@@ -62,6 +63,7 @@ from tests.fuzz.range_specs import ranges_text
 from tests.fuzz.refusals import tables
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
+from tests.fuzz.sugar_specs import sugar_text
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.transit_specs import transit_text
 from tests.fuzz.unbounded_specs import unbounded_text, wide_ranges_agree
@@ -247,6 +249,8 @@ KINDS = {
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
     "choices": (choices_text, CHOICES),
+    "sugar": (sugar_text, CHOICES),
+    "huge-keys": (partial(sugar_text, huge=True), {safety.compiled_code_agrees: 1, safety.proofs_hold: 3}),
     "mappings": (mappings_text, MAPPINGS),
     "maps": (maps_text, MAPS),
     "unions": (unions_text, {safety.compiled_code_agrees: 1, safety.proofs_hold: 3, export.export_agrees: 5}),

@@ -1,0 +1,19 @@
+"""The engines agree on random specs with short forms."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.fuzz.campaign import Campaign
+from tests.fuzz.solvers import solving_here
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.rotating
+@pytest.mark.parametrize("kind", ["sugar", "huge-keys"])
+def test_engines_agree(kind: str) -> None:
+    campaign = Campaign(0)
+    with solving_here():
+        assert campaign.compare(1, kind) is None
+    assert campaign.checked and not campaign.refused
