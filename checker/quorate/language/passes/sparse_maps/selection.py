@@ -109,7 +109,7 @@ def _may_lack_values(key: t.Type, spec: ir.Spec) -> bool:
     return any(inhabited(each, spec, spec.span) for each in values)
 
 
-_MANY_KEYS = 100_000
+_MANY_KEYS = 1_000_000  # more cannot be enumerated; fewer would change the form of these maps in traces
 _COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)
 
 
