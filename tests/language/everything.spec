@@ -247,6 +247,7 @@ enum Place = outside, floor(number: 1..N/2)
 
 define later = [x for x in log[2..] where x is floor] + log[1..N%2]
 define total = sum n in Node where n.up: fold x in log from a = 0: a + x
+define numbers = 1..N
 define leader = choose n in Node where n != first
 define connected = reach n in {first} by neighbours[n]
 define depth(n in 0..N): 0..N = if n == 0 then 0 else 1 + depth(n / 2)

@@ -69,7 +69,7 @@ FORMULAS = {
     "choose x in f(S) | P": "22 | Q0101: the condition of `choose` follows `where`; write",
     "choose x in S: P": "18 : Q0101: the condition of `choose` follows `where`; write",
     "choose x in S where P | Q": "27 | Q0101: `|` is not an operator; write",
-    "exists x in ((1..2)?)?: P": "20 .. Q0311: an option cannot contain another option; write one `?`",
+    "exists x in ((1..2)?)?: P": "24 ? Q0311: an option cannot contain another option; write one `?`",
     "a ? b : c": "7 ? Q0101: `?` is not an operator; write `if c then a else b`",
     "1..3 == a": "6 .. Q0101: a range needs parentheses here; write `(low..high)`",
     "if a then b": "16 Q0101: the line ends too early: expected `else` or an operator after `b`; the syntax is",

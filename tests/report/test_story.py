@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
+import quorate
 from quorate.report.text.style import Style
 from quorate.report.text.trace import DEFAULT_VIEW, View, event, render_trace
 from quorate.report.text.verdicts import report
@@ -137,3 +138,20 @@ def test_repeated_steps_without_effect_are_one_line() -> None:
         "6 spin",
     ]
     assert len([r for r in rows(trace, View(full=True)) if r.endswith("spin")]) == 5
+
+
+def test_a_long_argument_is_printed_once_in_its_step() -> None:
+    spec = quorate.loads("""spec Wire
+record Ask(source: 0..1, target: 0..1, term: 0..1)
+state wire: Map[Ask, 0..1] = [a in {Ask(0, 1, 0)} -> 1]
+state handled: Set[Ask] = {}
+action handle(m in keys(wire))
+    wire[m] := 0
+    handled := {m, Ask(1, 1, 1)}
+invariant Idle
+    handled == {}
+instance only
+""")
+    text = render_trace(spec.check(engine="interpreter").violations[0].trace, Style(200))
+    assert "handle(m: Ask(source: 0, target: 1, term: 0))" in text
+    assert "wire[m]: - 1; handled: + m, + Ask(source: 1, target: 1, term: 1)" in text

@@ -53,6 +53,7 @@ def test_only_the_chosen_sorts_lose_their_symmetry(engine: str) -> None:
     verdict = quorate.loads(election("".join(goals), "o")).check(engine=engine, symmetry=True)
     assert verdict.census.symmetry == ("Value",) and not verdict.failures
     assert sum("symmetry reduction is not used for `Node`: `choose`" in note for note in verdict.notes) == 1
+    assert any("write `pick x in" in note for note in verdict.notes)
 
 
 @pytest.mark.slow

@@ -62,7 +62,8 @@ def _claims(formula: ir.Expr) -> list[Image]:
 
 def prefix_tests(image: Image, choices: Sequence[Env], count: int) -> list[Conjunct]:
     """The tests of the first items. `choices` has the values of all names for each item, which must be defined."""
-    span, names, items, tests = image.item.span, dict(*choices[:1]), list[ir.Expr](), list[Conjunct]()
+    span, items, tests = image.item.span, list[ir.Expr](), list[Conjunct]()
+    names: Env = choices[0] if choices else {}
     for choice in choices if len(choices) <= MOST_ITEMS else ():
         copies = {binder.uid: ir.Binder(binder.name, binder.type, None, span) for binder in image.binders}
         names = names | {copy.uid: choice[uid] for uid, copy in copies.items()}

@@ -1,8 +1,8 @@
 # An implied `the` is undefined if a procedure has cleared the option since its test.
 #
 # command: check
-# status Error: violated
-# steps Error: 1
+# status Undefined: violated
+# says Undefined: `x` is none
 # command: prove
 # assurance: not proved
 spec Cleared
