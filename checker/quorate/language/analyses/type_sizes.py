@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import operator
 from collections.abc import Callable
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -38,8 +39,8 @@ def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int
         case t.Range(low, high):
             first, last = number(low), number(high)
             return 1 if first is None or last is None else max(0, last - first + 1)
-        case t.Sort(name) | t.Order(name) if instance:
-            return dict(instance.sizes).get(name, 1)
+        case t.Sort(name) | t.Order(name):
+            return dict(instance.sizes).get(name, 1) if instance else 1
         case t.Enum(name):
             return next(len(enum.values) for enum in spec.enums if enum.name == name)
         case t.Option(item):
@@ -47,5 +48,7 @@ def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int
         case t.Record(name):
             fields = next(record.fields for record in spec.records if record.name == name)
             return math.prod(_size(field, spec, instance) for _, field in fields)
-        case _:
+        case t.Int() | t.Quorum() | t.Message() | t.Map() | t.Set() | t.Seq() | t.Bag() | t.Queue():
             return 1
+        case _:
+            assert_never(type_)
