@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bench import cases, edits, hunt, proofs
+from bench import cases, hunt, proofs, waits
 from bench.__main__ import liveness_configurations
 
 
@@ -48,5 +48,5 @@ def test_a_check_shows_the_bug_of_a_report() -> None:
 
 @pytest.mark.slow
 def test_the_wait_after_an_edit_is_measured_with_its_answer(tmp_path: Path) -> None:
-    path = edits.ROOT / "tests" / "cases" / "sugar" / "tested_option.spec"
-    assert edits.measured(edits.ROOT, tmp_path, path, "only", None, 600)["states"] == 5
+    path = waits.ROOT / "tests" / "cases" / "sugar" / "tested_option.spec"
+    assert waits.measured(waits.ROOT, tmp_path, path, "only", None, 600)["states"] == 5

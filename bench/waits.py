@@ -1,4 +1,4 @@
-"""`python -m bench.edits PATH…`: the wait after an edit, for specs or directories of specs.
+"""`python -m bench.waits PATH…`: the wait after an edit, for specs or directories of specs.
 
 Each run has one thread, and a cache with the compiled runtime but nothing about its spec. Runs alternate with those of
 the baseline. Times are CPU seconds, and include the C compiler.
@@ -75,7 +75,7 @@ def measured(checkout: Path, warm: Path, path: Path, instance: str, states: int 
         start = python(checkout, shutil.copytree(warm, Path(scratch) / "cache"))
         if states is None:
             return answer(start, path, instance, seconds)
-        program = f"from bench.edits import search; search({str(path)!r}, {instance!r}, {states}, {seconds})"
+        program = f"from bench.waits import search; search({str(path)!r}, {instance!r}, {states}, {seconds})"
         return dict(json.loads(run([*start, "-c", program], ROOT).output.splitlines()[-1]))
 
 
