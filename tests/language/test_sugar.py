@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+import quorate
 from quorate.language.load import load, load_source
 from quorate.lsp.rename import applied, rename
 from quorate.lsp.workspace import Workspace
@@ -43,7 +44,7 @@ def step(lines: str) -> str:
         "pick b in Bool where m[b] != none; y := @m[b]",
         "forall b in Bool where m[b] != none: m[b] := @m[b] + 1",
         "y := sum b in Bool where m[b] != none: @m[b]",
-        "s := {@m[b] for b in Bool where m[b] != none}",
+        "s := {@m[b] + 1 for b in Bool where m[b] != none}",
         "require t != none and 1 in @t and size(@t) > 0 and forall i in @t: i > 0",
         "require q != none and length(@q) > 0; y := (@q)[1]; q := [1] + @q",
     ],
@@ -53,7 +54,16 @@ def test_the_is_implied_after_a_test(lines: str) -> None:
     assert implied == written
 
 
-@pytest.mark.parametrize("line", ["require 1 == x", "require x < 2", "require x in s", "m[true] := max(x, 1)"])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "require {i for i in s} == {x for i in s}",
+        "require 1 == x",
+        "require x < 2",
+        "require x in s",
+        "m[true] := max(x, 1)",
+    ],
+)
 def test_a_tested_option_stays_one_where_it_fits(line: str) -> None:
     assert body(spec(step(f"require x != none; {line}")), "a")[1:] == body(spec(step(line)), "a")
 
@@ -82,6 +92,11 @@ def test_a_tested_option_stays_one_where_it_fits(line: str) -> None:
 def test_what_is_not_clear_stays_an_error(lines: str, error: str) -> None:
     (found,) = problems(step(lines))
     assert error in found
+
+
+def test_one_huge_instance_leaves_the_maps_of_a_small_one() -> None:
+    text = "spec Table\nconstant N: Int\nstate m: Map[0..N, Bool] = []\ninstance small\n    N = 2\n"
+    assert spec(text + "instance huge\n    N = 2000000\n").variables[0].type == spec(text).variables[0].type
 
 
 def test_a_mapping_can_name_a_case_of_two_abstract_enums() -> None:
@@ -123,3 +138,9 @@ def test_traces_are_checked(case: str, constants: dict, event: dict, right: dict
     loaded, header = load(str(CASES / "sugar" / f"{case}.spec")).spec, {"trace": 1, "constants": constants}
     answers = [check(tmp_path, loaded, [header, {**event, "set": values}]).answer for values in (right, wrong)]
     assert answers == [Conforms.YES, Conforms.NO]
+
+
+def test_a_formula_with_very_many_cases_is_not_tried_for_each() -> None:
+    text = "spec Many\nstate m: Map[1..3, 0..1] = any\ninstance only\n    allow deadlock\ninitially\n"
+    text += "    m[2] == 9 => (forall i in 0..2999, j in 0..2999: m[1] < i + j)\n"
+    assert quorate.loads(text).check(engine="interpreter").census.states == 8

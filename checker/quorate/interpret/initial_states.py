@@ -51,6 +51,9 @@ LONGEST = 64
 MOST_DEFERRED = 200
 """The most steps that are left for later. Each is a part of the compiled program."""
 
+MOST_CASES = 2_000
+"""The most values of bound names that are tried to show that a test is defined, so that it can be made early."""
+
 _SCALARS = (ty.Bool, ty.Range, ty.Sort, ty.Order, ty.Enum, ty.Quorum)
 
 
@@ -117,7 +120,7 @@ class InitialPredicate:
         if image is None or not self._has_fixed_domains(image.binders) or not self._is_defined(formula, names):
             return []
         try:
-            return prefix_tests(image, self._bindings(image.binders, names), self.value(image.count, names))
+            return prefix_tests(image, [*self._bindings(image.binders, names)], self.value(image.count, names))
         except EvaluationError:  # in a part that the formula does not evaluate
             return []
 
@@ -142,16 +145,27 @@ class InitialPredicate:
     def _alternatives(self, conjunct: Conjunct) -> list[Conjunct] | None:
         """The parts of a disjunction, if they can be solved separately."""
         match conjunct.formula:
-            case ir.Or(items=items) if self._is_defined(conjunct.formula, conjunct.names):
+            case ir.Or(items=items) if self._is_defined(conjunct.formula, conjunct.names, MOST_VALUES):
                 return [Conjunct(item, conjunct.names) for item in items]
             case ir.Quantified("exists", binders, where, body) if self._has_fixed_domains(binders):
-                if self._is_defined(conjunct.formula, conjunct.names):
+                if self._is_defined(conjunct.formula, conjunct.names, MOST_VALUES):
                     body = body if where is None else ir.And((where, body), type=body.type, span=body.span)
                     return [Conjunct(body, inner) for inner in self._bindings(binders, conjunct.names)]
         return None
 
-    def _is_defined(self, expr: ir.Expr, names: Env) -> bool:
-        """Whether the expression is defined for all unknown values. Its parts that read none are evaluated."""
+    def _is_defined(self, expr: ir.Expr, names: Env, most: int = MOST_CASES) -> bool:
+        """Whether the expression is seen to be defined for all unknown values, in at `most` so many cases.
+
+        Its parts that read no unknown value are evaluated.
+        """
+
+        def for_each(binders: Sequence[ir.Binder], *parts: ir.Expr | None) -> bool:
+            if not self._has_fixed_domains(binders):
+                return False
+            cases = [*itertools.islice(self._bindings(binders, names), most + 1)]
+            pairs = itertools.product(filter(None, parts), cases)
+            return len(cases) <= most and all(self._is_defined(x, case, most // len(cases)) for x, case in pairs)
+
         if self.analysis.total(expr) or self.place(expr, names) is not None:
             return True
         with suppress(EvaluationError):
@@ -159,20 +173,14 @@ class InitialPredicate:
                 case _ if self.is_fixed(expr):
                     self.value(expr, names)
                     return True
-                case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body) if self._has_fixed_domains(
-                    binders
-                ):
-                    cases = itertools.product(filter(None, (where, body)), self._bindings(binders, names))
-                    return all(itertools.starmap(self._is_defined, cases))
-                case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)) if self._has_fixed_domains(
-                    [name]
-                ):
-                    cases = itertools.product(filter(None, (where, term)), self._bindings([name], names))
-                    return self._is_defined(initial, names) and all(itertools.starmap(self._is_defined, cases))
+                case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
+                    return for_each(binders, where, body)
+                case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)):
+                    return self._is_defined(initial, names, most) and for_each([name], where, term)
                 case ir.Call(arguments=arguments) if all(map(self.is_fixed, arguments)):
-                    return self._is_defined(*self._unfolded(expr, names))
+                    return self._is_defined(*self._unfolded(expr, names), most)
                 case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
-                    return all(self._is_defined(part, names) for part in children(expr))
+                    return all(self._is_defined(part, names, most) for part in children(expr))
         return False
 
     def _unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]:
@@ -190,11 +198,12 @@ class InitialPredicate:
     def value(self, expr: ir.Expr, names: Env) -> Value:
         return self.clause(expr)(self.start, dict(names))
 
-    def _bindings(self, binders: Sequence[ir.Binder], names: Env) -> list[Env]:
-        found = [names]
-        for b in binders:
-            found = [{**each, b.uid: value} for each in found for value in self.choices(b)(self.start, dict(each))]
-        return found
+    def _bindings(self, binders: Sequence[ir.Binder], names: Env) -> Iterator[Env]:
+        if not binders:
+            yield names
+            return
+        for value in self.choices(binders[0])(self.start, dict(names)):
+            yield from self._bindings(binders[1:], {**names, binders[0].uid: value})
 
     # --- places -------------------------------------------------------------------------------------
 

@@ -14,8 +14,8 @@ _OPERATORS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": oper
 
 
 def estimated_size(type_: t.Type, spec: ir.Spec) -> int:
-    """The size of a type without collections in the largest declared instance. An unknown part counts as one value."""
-    return max(_size(type_, spec, instance) for instance in spec.instances or (None,))
+    """The size of a type without collections in the smallest declared instance. An unknown part has one value."""
+    return min(_size(type_, spec, instance) for instance in spec.instances or (None,))
 
 
 def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int:

@@ -98,10 +98,7 @@ def set_of(ex: Expressions, tree: s.SetFilter | s.SetImage, scope: Scope, wanted
 def item_of(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """An item of a set, map or sequence, lifted to an option if one is wanted."""
     expr = ex.infer(tree, scope, wanted)
-    if wanted is None:
-        return expr
-    value = tested_options.content(ex.symbols, expr)
-    return members.included(ex.symbols, expr, wanted) or members.included(ex.symbols, value, wanted) or expr
+    return expr if wanted is None else members.included(ex.symbols, expr, wanted) or expr
 
 
 def map_image(
