@@ -292,13 +292,20 @@ class ProcedureDecl(Declared):
     body: tuple[Statement, ...]
 
 
+MapOperation: TypeAlias = Literal["has", "at", "with", "key"]
+
+
 @frozen
 class DefinitionDecl(Declared):
-    """A named expression; the binders of the parameters have no domain."""
+    """A named expression; the binders of the parameters have no domain.
+
+    `operation`: it was generated for this operation of sparse maps. The body still has the whole meaning.
+    """
 
     parameters: tuple[Binder, ...]
     type: Type
     body: Expr
+    operation: MapOperation | None = field(default=None, compare=False, repr=False, metadata=POSITION)
 
 
 @frozen

@@ -56,11 +56,15 @@ class Operations:
 
     def key(self, key: ir.Expr, type_: t.Type, span: Span) -> ir.Expr:
         """The key, which is undefined at `span` if it is outside of the type. `at` and `with_at` need such a key."""
-        if not self._within(key, type_):
-            return key
+        found = self.tested(key, type_, span)
+        return key if found is None else ir.FieldOf(build.unwrapped(found), "key", type=t.erased(type_), span=span)
+
+    def tested(self, key: ir.Expr, type_: t.Type, span: Span) -> ir.Expr | None:
+        """An option that is `none` if the key is outside of the type. None if the type has no ranges."""
         entry = t.Entry(key=type_, value=t.Bool(), complete=True)  # a wrapper, because options are not nested
-        found = self._call("key", partial(self._if_key, entry), entry, span, key=key)
-        return ir.FieldOf(build.unwrapped(found), "key", type=t.erased(type_), span=span)
+        if ("key", entry) not in self.definitions and not self._within(key, type_):
+            return None
+        return self._call("key", partial(self._if_key, entry), entry, span, key=key)
 
     def _if_key(self, entry: t.Entry, key: ir.Expr) -> ir.Expr:
         option, span = t.Option(entry), key.span
@@ -68,13 +72,15 @@ class Operations:
         fits = build.all_of(self._within(key, entry.key))
         return ir.If(fits, some, ir.NoneValue(type=option, span=span), type=option, span=span)
 
-    def _call(self, name: str, body: Callable[..., ir.Expr], entry: t.Entry, span: Span, **given: ir.Expr) -> ir.Expr:
+    def _call(
+        self, name: ir.MapOperation, body: Callable[..., ir.Expr], entry: t.Entry, span: Span, **given: ir.Expr
+    ) -> ir.Expr:
         if (name, entry) not in self.definitions:
             types: dict[str, t.Type] = {"entries": t.Set(entry), "key": t.erased(entry.key), "value": entry.value}
             parameters = tuple(ir.Binder(each, types[each], None, span) for each in given)
             value = body(*map(build.use, parameters))
             unique = f"map {name} {len(self.definitions) + 1}"
-            self.definitions[name, entry] = ir.DefinitionDecl(unique, span, parameters, value.type, value)
+            self.definitions[name, entry] = ir.DefinitionDecl(unique, span, parameters, value.type, value, name)
         definition = self.definitions[name, entry]
         return ir.Call(definition.name, tuple(given.values()), type=definition.type, span=span)
 

@@ -16,7 +16,7 @@ from quorate.language import types as t
 from quorate.language.analyses.defaults import is_default
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.analyses.ranges import inhabited, within
+from quorate.language.analyses.ranges import inhabited, is_some, within
 from quorate.language.ir import build
 from quorate.language.passes.sparse_maps.operations import Operations
 from quorate.language.traverse import children, everything, free, freshened
@@ -195,8 +195,8 @@ class Rewriting:
     def _of_type(self, items: ir.Expr, type_: t.Type) -> ir.Expr:
         """The items whose integers are in the ranges of the type."""
         each = ir.Binder("key", t.erased(type_), items, items.span)
-        tests = self._within(build.use(each), type_)
-        return build.where(each, build.all_of(tests)) if tests else items
+        tested = self.operations.tested(build.use(each), type_, items.span)
+        return items if tested is None else build.where(each, is_some(tested))
 
     def _is_lookup(self, expr: ir.Expr, key: ir.Binder) -> bool:
         match expr:

@@ -17,6 +17,7 @@ from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.integers import limits, signed
 from quorate.native.compiler.lower.membership import contains
+from quorate.native.compiler.lower.sparse_maps import note_entry
 from quorate.native.compiler.lower.values import (
     Lowered,
     add_item,
@@ -100,10 +101,13 @@ def elements(lower: Lowering, domain: ir.Expr, binder: ir.Binder) -> tuple[list[
     match domain:
         case ir.SetOf(binders=(inner,), where=where, item=ir.Local(uid=uid)) if uid == inner.uid and lower.total(where):
             return all_choices(lower, [inner], where), lower.names[uid]
-        case ir.SetOf((ir.Binder(type=ty.Entry()) as entry,), None, ir.FieldOf(_, "key") as key):
+        case ir.SetOf(
+            (ir.Binder(type=ty.Entry(), domain=ir.Node() as entries) as entry,), None, ir.FieldOf(_, "key") as key
+        ):
             openings = choices(lower, entry)  # no two entries have the same key
             let, value = named(lower.value(key), binder.name)
             if value.is_wide == lower.names[entry.uid].is_wide:  # or the codes of the keys would not be in order
+                note_entry(lower, entries, value, lower.names[entry.uid])
                 return [*openings, *let], value
             return items(lower.set_value(domain), binder.name)
         case ir.Binary(operator="minus" | "intersect" as operator, left=left, right=right) if lower.total(right):
