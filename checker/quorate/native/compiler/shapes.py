@@ -255,11 +255,6 @@ def length_bits(shape: Sequence | List) -> int:
     return most.bit_length()
 
 
-def is_sparse_map(shape: Shape) -> bool:
-    """Whether the shape is that of a set of `ir.Entry`."""
-    return isinstance(shape, Collection) and isinstance(shape.item, Tuple) and shape.item.type.name == ty.Entry.name
-
-
 def is_dense(shape: Shape) -> bool:
     """Whether every code below `codes` represents a value."""
     match shape:

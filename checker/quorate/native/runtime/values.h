@@ -75,7 +75,14 @@ SHARED void copy_long_row(uint64_t *to, unsigned at, const uint64_t *from, unsig
 {
     unsigned i = -at % 64; /* up to the first whole word */
     store(to, at, i, load(from, start, i));
-    for (; i + 64 <= width; i += 64) to[(at + i) / 64] = load(from, start + i, 64);
+    uint64_t *out = to + (at + i) / 64;
+    const uint64_t *in = from + (start + i) / 64;
+    size_t words = (width - i) / 64, shift = (start + i) % 64;
+    if (shift == 0)
+        memmove(out, in, 8 * words);
+    else
+        for (size_t k = 0; k < words; k++) out[k] = in[k] >> shift | in[k + 1] << (64 - shift);
+    i += 64 * (unsigned)words;
     store(to, at + i, width - i, load(from, start + i, width - i));
 }
 
@@ -154,8 +161,20 @@ HOT int compare_rows(const uint64_t *a, unsigned at, const uint64_t *b, unsigned
 
 /* --- lists: the length in `head` bits, then items of `width` bits each; unused bits are zero ------------- */
 
-/* The first position in a sorted list whose item is not less than the given one. */
-HOT unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+SHARED unsigned word_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, uint64_t item)
+{
+    unsigned low = 0, high = (unsigned)load(w, at, head);
+    while (low < high) {
+        unsigned middle = (low + high) / 2;
+        if (load(w, at + head + middle * width, width) < item)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+SHARED unsigned row_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
 {
     unsigned low = 0, high = (unsigned)load(w, at, head);
     while (low < high) {
@@ -168,13 +187,19 @@ HOT unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned w
     return low;
 }
 
+/* The first position in a sorted list whose item is not less than the given one. */
+HOT unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+{
+    return width <= 64 ? word_seek(w, at, head, width, load(item, start, width)) : row_seek(w, at, head, width, item, start);
+}
+
 HOT bool list_at(const uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned position, const uint64_t *item,
                  unsigned start)
 {
     return position < load(w, at, head) && same_row(w, at + head + position * width, item, start, width);
 }
 
-HOT bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+SHARED bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
 {
     return list_at(w, at, head, width, list_seek(w, at, head, width, item, start), item, start);
 }
@@ -202,25 +227,38 @@ SHARED void list_remove(uint64_t *w, unsigned at, unsigned head, unsigned width,
     store(w, at, head, count - 1);
 }
 
-/* Add an item to a set (unless it is there), to a bag, or to the end of a queue; false if the list is full. */
+/* `set_put` for items of one word, whose comparison needs no loop. */
+SHARED bool word_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, uint64_t item)
+{
+    unsigned count = (unsigned)load(w, at, head), end = at + head + count * width;
+    if (count < capacity && (count == 0 || load(w, end - width, width) < item)) {
+        store(w, end, width, item);
+        store(w, at, head, count + 1);
+        return true;
+    }
+    unsigned position = word_seek(w, at, head, width, item);
+    return (position < count && load(w, at + head + position * width, width) == item)
+           || list_insert(w, at, head, width, capacity, position, (const uint64_t[]){item}, 0);
+}
+
+SHARED bool row_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item,
+                    unsigned start)
+{
+    unsigned position = (unsigned)load(w, at, head);
+    if (position > 0 && compare_rows(w, at + head + (position - 1) * width, item, start, width) >= 0) {
+        position = row_seek(w, at, head, width, item, start);
+        if (list_at(w, at, head, width, position, item, start)) return true;
+    }
+    return list_insert(w, at, head, width, capacity, position, item, start);
+}
+
+/* Add an item to a set (unless it is there), to a bag, or to the end of a queue; false if the list is full.
+ * Most sets are built in order, so their end is tried first. */
 HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
                  const uint64_t *item, unsigned start)
 {
-    unsigned position = list_seek(w, at, head, width, item, start);
-    return list_at(w, at, head, width, position, item, start)
-           || list_insert(w, at, head, width, capacity, position, item, start);
-}
-
-/* Like `set_put`, for the entries of a map. A model has many such calls, and most of them add the greatest item. */
-static __attribute__((noinline, unused)) bool entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width,
-                                                        unsigned capacity, const uint64_t *item, unsigned start)
-{
-    unsigned count = (unsigned)load(w, at, head), end = at + head + count * width;
-    if (count >= capacity || (count > 0 && compare_rows(w, end - width, item, start, width) >= 0))
-        return set_put(w, at, head, width, capacity, item, start);
-    copy_row(w, end, item, start, width);
-    store(w, at, head, count + 1);
-    return true;
+    return width <= 64 ? word_put(w, at, head, width, capacity, load(item, start, width))
+                       : row_put(w, at, head, width, capacity, item, start);
 }
 
 HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
@@ -236,7 +274,7 @@ HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsi
 }
 
 /* Remove one occurrence of an item, if there is one. */
-HOT void list_drop(uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+SHARED void list_drop(uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
 {
     unsigned position = list_seek(w, at, head, width, item, start);
     if (list_at(w, at, head, width, position, item, start)) list_remove(w, at, head, width, position);

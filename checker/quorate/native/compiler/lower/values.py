@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from collections.abc import Sequence as Several
+from itertools import accumulate
 from math import prod
 
 from quorate.language import types as ty
@@ -231,10 +232,15 @@ def construct(shape: sh.Tuple, fields: Several[Lowered]) -> Lowered:
         return Lowered(shape, code)
 
     def fill(row: c.Name) -> c.Body:
-        ends = [sum(sh.bits(field.shape) for field in fields[:i]) for i in range(len(fields))]
-        return tuple(put(row, at, field) for at, field in zip(ends, fields, strict=True))
+        starts = accumulate((sh.bits(field.shape) for field in fields), initial=0)
+        return tuple(put(row, at, field) for at, field in zip(starts, fields, strict=False) if not _is_none(field))
 
     return built(shape, shape.type.name, fill)
+
+
+def _is_none(value: Lowered) -> bool:
+    """Whether the value is the constant `none`, as are most fields of an enum with many cases."""
+    return isinstance(value.shape, sh.Optional) and value == zero(value.shape)
 
 
 def some(value: Lowered, shape: sh.Optional) -> Lowered:
@@ -249,7 +255,6 @@ def add_item(to: c.Term, at: c.Term | int, shape: sh.List, item: Lowered, full: 
     if isinstance(shape, sh.Collection) and shape.capacity is None:
         return c.Put(to, item.code + at, 1, c.TRUE, blank=True)
     function = {sh.Collection: "set_put", sh.Multiset: "bag_put", sh.Line: "queue_put"}[type(shape)]
-    function = "entry_put" if sh.is_sparse_map(shape) else function
     assert shape.capacity is not None
     row = to if at == 0 else c.Part(to, c.term(at))
     return c.When(c.negated(on_list(function, row, shape, shape.capacity, item.row)), full)
