@@ -17,6 +17,7 @@ from quorate.language.analyses.defaults import is_default
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.ranges import inhabited, is_some, within
+from quorate.language.canonical import canonical_form
 from quorate.language.ir import build
 from quorate.language.passes.sparse_maps.operations import Operations
 from quorate.language.traverse import children, everything, free, freshened
@@ -170,7 +171,7 @@ class Rewriting:
     def _has_total_operands(self, expr: ir.Expr, key: ir.Binder) -> bool:
         """Whether the parts without the key, of which candidates are made, are always defined."""
         if key.uid not in free(expr):
-            return self._analysis.total(expr)
+            return self._analysis.total(self._keys_of(expr) or expr)
         return all(self._has_total_operands(part, key) for part in children(expr))
 
     def _not_false(self, condition: ir.Expr, key: ir.Binder) -> list[ir.Expr] | None:
@@ -219,4 +220,4 @@ def _both(first: list[ir.Expr] | None, second: list[ir.Expr] | None) -> list[ir.
 
 
 def _union(sets: Sequence[ir.Expr]) -> ir.Expr:
-    return reduce(partial(build.set_operation, "union"), sets)
+    return reduce(partial(build.set_operation, "union"), {canonical_form(each): each for each in sets}.values())

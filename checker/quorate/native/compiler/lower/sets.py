@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from itertools import takewhile
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import reduce
+from itertools import chain, takewhile
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.choices import all_choices, exists, nested
+from quorate.native.compiler.lower.choices import Opening, all_choices, exists, nested
 from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.membership import has_item
 from quorate.native.compiler.lower.values import (
@@ -28,6 +32,11 @@ from quorate.native.compiler.lower.values import (
 
 def set_of(lower: Lowering, expr: ir.SetOf) -> Lowered:
     """The value of a set comprehension."""
+    match expr:
+        case ir.SetOf((ir.Binder(type=ty.Entry(), domain=ir.SetOf((_,), None) as entries),)) if not (
+            lower.unrolling or passed_orders(lower.encoding.analysis.spec, expr)
+        ):
+            return _of_new_entries(lower, expr, entries)
     openings = all_choices(lower, expr.binders, expr.where)
     item = lower.value(expr.item)
     shape = lower.encoding.shapes.set_of(item.shape)
@@ -36,6 +45,36 @@ def set_of(lower: Lowering, expr: ir.SetOf) -> Lowered:
         case [c.Loop(name, source), *tests] if item.code is name and not sh.is_wide(shape):
             return after(lets, Lowered(shape, c.Filter(name, source, exists(tests, c.TRUE), not lower.total(expr))))
     return built(shape, "set", lambda row: nested(openings, (add_item(row, 0, shape, item),)))
+
+
+def _of_new_entries(lower: Lowering, expr: ir.SetOf, entries: ir.SetOf) -> Lowered:
+    """A comprehension over the entries of a new sparse map. Neither these nor the union of their keys are built.
+
+    The order of the keys does not matter, because all failures are alike: none is the end of an order.
+    """
+    (key,), (entry,) = entries.binders, expr.binders
+    match key.domain:
+        case ir.Binary("union", changed, old):
+            keys = [replace(key, domain=old), replace(key, domain=changed)]
+        case _:
+            keys = [key]
+    parts = []
+    for each in keys:
+        loops = all_choices(lower, [each], None)
+        let, lower.names[entry.uid] = named(lower.value(entries.item), "entry")
+        parts.append(([*loops, *let, *all_choices(lower, (), expr.where)], lower.value(expr.item)))
+    return _collected(lower, parts)
+
+
+def _collected(lower: Lowering, parts: Sequence[tuple[Sequence[Opening], Lowered]]) -> Lowered:
+    """The set of the items that several loops give."""
+    shape = lower.encoding.shapes.set_of(reduce(sh.join, (item.shape for _, item in parts)))
+
+    def fill(row: c.Name) -> c.Body:
+        loops = (nested(openings, (add_item(row, 0, shape, convert(item, shape.item)),)) for openings, item in parts)
+        return tuple(chain(*loops))
+
+    return built(shape, "map", fill)
 
 
 def materialized(lower: Lowering, expr: ir.BagItems | ir.Heads | ir.Interval | ir.Subsets) -> Lowered:
@@ -82,12 +121,7 @@ def _with_entry(lower: Lowering, others: ir.SetOf, stored: ir.Expr, entry: ir.Ex
     """The update of a sparse map in one pass: the other entries, and the new one if it is `stored`."""
     openings = all_choices(lower, others.binders, others.where)
     old, test, new = lower.value(others.item), lower.condition(stored), lower.value(entry)
-    shape = lower.encoding.shapes.set_of(sh.join(old.shape, new.shape))
-
-    def add(row: c.Name, item: Lowered) -> c.Body:
-        return (add_item(row, 0, shape, convert(item, shape.item)),)
-
-    return built(shape, "map", lambda row: (*nested(openings, add(row, old)), c.When(test, add(row, new))))
+    return _collected(lower, [(openings, old), ([c.When(test, ())], new)])
 
 
 def _combined_lists(operator: str, shape: sh.Collection, a: Lowered, b: Lowered) -> Lowered:
