@@ -91,6 +91,8 @@ class _Update:
             case ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.Enqueue() | ir.Dequeue(), _:
                 changed = change(self.lower, self.state, place.at, place.shape, expr)
                 return (*self.change(place, before(expr)), *changed)
+            case ir.If(type=ir.Set(ir.Entry())), _:  # as a whole, since a test of its ranges may have computed it
+                return (self.put(place, self.lower.fitted(self.lower.value(expr), place.shape)),)
             case ir.If(condition=condition, then=then, otherwise=otherwise), _:
                 return (
                     c.When(self.lower.condition(condition), self.change(place, then), self.change(place, otherwise)),
