@@ -330,6 +330,12 @@ class Search:
             raise IndexError(number)
         return bytes(words)[: self._shape.state_bytes]
 
+    def used_bits(self) -> int:
+        """The bits that are set in some stored state before the last level. They do not depend on the threads."""
+        used, scratch = (_words(bytes(self._shape.state_bytes)) for _ in range(2))
+        self._c.search_used_bits(self._search, used, scratch)
+        return int.from_bytes(bytes(used), "little")
+
     def spread(self, numbers: range, masks: Sequence[bytes], sketches: int) -> None:
         """Add the states with these numbers to the sketches at an address, after the search; see spread.h."""
         first, end, joined = ctypes.c_uint64(numbers.start), ctypes.c_uint64(numbers.stop), _words(b"".join(masks))

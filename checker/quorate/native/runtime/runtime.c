@@ -376,6 +376,12 @@ bool search_state(const Search *search, uint64_t number, uint64_t *state)
     return true;
 }
 
+void search_used_bits(const Search *search, uint64_t *used, uint64_t *state)
+{
+    for (uint64_t number = 0; number < search->level_start && search_state(search, number, state); number++)
+        for (size_t i = 0; i < search->kernel.state_words; i++) used[i] |= state[i];
+}
+
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t capacity)
 {
     Pursuit pursuit = {.all = out, .capacity = capacity};

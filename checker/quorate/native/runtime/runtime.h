@@ -83,6 +83,9 @@ const uint64_t *search_samples(const Search *search);
 bool search_has(const Search *search, const uint64_t *state); /* after the search: whether it has stored the state */
 /* After the search: write the stored state with a number. Returns false if there is none, or only its hash is stored. */
 bool search_state(const Search *search, uint64_t number, uint64_t *state);
+/* After a search: set each bit of `used` that a state before its last level has. `state` is room for one state. */
+void search_used_bits(const Search *search, uint64_t *used, uint64_t *state);
+
 /* Write the canonical states after the steps from any state into `out`, at most `capacity`. Returns the number of all.
  * Steps to the same state may be missing. The search must be one that never runs. */
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t capacity);
