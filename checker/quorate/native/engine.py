@@ -21,10 +21,11 @@ from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import Optimiser, Work, build, compiler_notes, kept
+from quorate.native.capacities import Capacities
 from quorate.native.comparison import StoredStates, compare
 from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
-from quorate.native.kernels import TooManyItems, capacities, compiling
+from quorate.native.kernels import compiling
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.spread import stored_spread
 from quorate.native.symmetric_runs import unfold
@@ -90,10 +91,11 @@ def explore(
     unused = ("hash compaction is not used: the instance has a view",) if problem.view and options.hash_compact else ()
     if problem.view is not None:  # with more threads, chance would decide which state of a view comes first
         options = replace(options, threads=1, hash_compact=False)
-    for capacity in capacities():
+    capacities = Capacities()
+    while True:
         try:
             with compiling():
-                program = generate(problem, capacity, symmetry)
+                program = generate(problem, capacities.most, symmetry, shorter=capacities.shorter)
                 work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
                 library, better = libraries(work, options.budget)
         except STOPS as stop:
@@ -104,7 +106,7 @@ def explore(
             unreduced = program.unreduced if options.symmetry else ()
             notes = (*answer.notes, *unreduced, *unused, *program.unoptimised, *compiler_notes())
             return replace(answer, seconds=clock.seconds, notes=notes, up_to_symmetry=symmetry)
-    raise TooManyItems
+        capacities = capacities.grown(program.layout, watch.used_bits)
 
 
 def libraries(work: Work, budget: Budget = UNLIMITED) -> tuple[Library, Work | None]:
@@ -128,6 +130,8 @@ class SearchWatch:
     may_optimise: Callable[[Progress], bool] | None = None
     paused: float = 0.0
     """The seconds in which the search has waited for `progress`."""
+    used_bits: int = 0
+    """`Search.used_bits`, if a list was full. A search on disk does not set it, since a checkpoint has one capacity."""
 
     def _now(self, search: Search) -> Progress:
         counts = search.counts()
@@ -208,6 +212,7 @@ def _search(
             except STOPS as stop:
                 search.stopped = cause_of(stop)
         if outcome is SearchEnd.CAPACITY:
+            watch.used_bits = search.used_bits()
             return nothing(problem, End(search.stopped)) if search.stopped else None
         answer = answer_of(problem, program, library, search, End(search.stopped) if search.stopped else outcome.end)
         if problem.marked is not None:

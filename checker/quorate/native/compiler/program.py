@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound, EndOf
@@ -70,15 +70,22 @@ def optimised(function: c.Function) -> c.Function:
 
 
 def generate(
-    problem: Problem, capacity: int, symmetric: bool, *, fairness: bool = False, walks: bool = False
+    problem: Problem,
+    capacity: int,
+    symmetric: bool,
+    *,
+    fairness: bool = False,
+    walks: bool = False,
+    shorter: Mapping[str, int] | None = None,
 ) -> Program:
     """The program for a problem. Its lists have this `capacity`. With `fairness`, it can also search for fair runs, and
     evaluates the goals only for them. With `walks`, it is a model for a kernel that takes one step at a time.
+    `shorter`: the variables whose lists have a lower capacity.
 
     Raises Unsupported if only the interpreter can solve the problem, and SpecError if an initial value is undefined.
     """
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
-    encoding = encoding_of(problem.interpreter.instance, capacity)
+    encoding = encoding_of(problem.interpreter.instance, capacity, shorter)
     compared, view = encoding, None if problem.view is None else compiled_view(encoding, problem.view)
     if view is not None:
         compared = replace(encoding, layout=view.layout)

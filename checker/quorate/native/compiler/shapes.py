@@ -320,6 +320,13 @@ class Shapes:
         return listed
 
 
+def shortened(shape: Shape, capacity: int) -> Shape:
+    """The shape of a list, or of a map of lists, with another capacity."""
+    if isinstance(shape, Mapping):
+        return replace(shape, value=shortened(shape.value, capacity))
+    return replace(shape, capacity=capacity) if isinstance(shape, List) and shape.capacity else shape
+
+
 # --- common shapes ----------------------------------------------------------------------------------
 
 

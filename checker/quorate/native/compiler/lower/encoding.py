@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import cached_property
 
 from quorate.interpret.domains import Domains, Value
@@ -122,8 +122,8 @@ class Encoding:
                 return self.shapes.of(type_)
 
 
-def encoding_of(instance: Instance, capacity: int) -> Encoding:
-    """The encoding of an instance. Its lists have this `capacity`.
+def encoding_of(instance: Instance, capacity: int, shorter: Mapping[str, int] | None = None) -> Encoding:
+    """The encoding of an instance. Its lists have this `capacity`, except those of the variables in `shorter`.
 
     Raises Unsupported if the ranges of integers depend on constants that the instance leaves open, or if a state is
     too large.
@@ -138,8 +138,8 @@ def encoding_of(instance: Instance, capacity: int) -> Encoding:
             raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.without_default(part)):
             raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
-    shapes = sh.Shapes(domains, capacity)
-    placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
+    shapes, own = sh.Shapes(domains, capacity), shorter or {}
+    placed = [(v.name, sh.shortened(shapes.of(v.type), own.get(v.name, capacity))) for v in instance.spec.variables]
     if len(instance.worlds) > 1:
         placed.append((WORLD, sh.Integer(0, len(instance.worlds) - 1)))
     if sum(sh.bits(shape) for _, shape in placed) > 8 * MOST_STATE_BYTES:

@@ -1,0 +1,62 @@
+"""The capacities of lists for the next program, after a list was full.
+
+They are a guess from the states so far. A wrong guess costs only another start, because a full list ends any search.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import field
+
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.state_packing import Layout
+from quorate.native.kernels import FIRST_CAPACITY, MOST_CAPACITY, TooManyItems
+from quorate.support.frozen import frozen
+
+_RESERVE = 4  # a list gets room for this many times its items
+
+
+@frozen
+class Capacities:
+    """The lists of the variables in `shorter` have their own capacity. All others, also computed ones, have `most`."""
+
+    most: int = FIRST_CAPACITY
+    shorter: Mapping[str, int] = field(default_factory=dict)
+
+    def grown(self, layout: Layout, used: int) -> Capacities:
+        """The next capacities. `used` has each bit that is set in some packed state. Raises TooManyItems.
+
+        If no list was more than half full, the cause is unknown, and all lists get the same capacity.
+        """
+        lengths = {f.name: found for f in layout.fields if (found := [*_lengths(f.shape, used >> f.at)])}
+        now = {name: self.shorter.get(name, self.most) for name in lengths}
+        crowded = {now[name] for name in lengths if 2 * max(lengths[name]) > now[name]}
+        wanted = {name: _with_reserve(each) for name, each in lengths.items()}
+        if self.most < MOST_CAPACITY and (self.most in crowded or not self.shorter):
+            most = 2 * self.most
+        elif self.shorter:
+            most, wanted = self.most, {name: max(now[name], wanted[name]) for name in lengths}
+        else:
+            raise TooManyItems
+        is_explained = any(capacity < most for capacity in crowded)
+        return Capacities(most, {name: own for name, own in wanted.items() if is_explained and own < most})
+
+
+def _with_reserve(lengths: list[int]) -> int:
+    """A power of two for the lists of one variable. Together they have room for at least `FIRST_CAPACITY` items."""
+    items = max(_RESERVE * max(1, *lengths), FIRST_CAPACITY // len(lengths))
+    return 1 << (items - 1).bit_length()
+
+
+def _lengths(shape: sh.Shape, used: int) -> Iterator[int]:
+    """About the greatest length of each list that `shapes.shortened` changes."""
+    match shape:
+        case sh.Mapping(key, value) if sh.is_wide(value):
+            for i in range(sh.size(key)):
+                yield from _lengths(value, used >> i * sh.bits(value))
+        case sh.Collection(_, int()) | sh.Multiset() | sh.Line():
+            items, length = divmod(used & (1 << sh.bits(shape)) - 1, 1 << sh.length_bits(shape))
+            last = -(-items.bit_length() // max(1, sh.bits(shape.item)))
+            yield max(last, 1 << length.bit_length() >> 1)  # the code of an item can be zero
+        case _:
+            pass
