@@ -1,4 +1,7 @@
-"""Translation of a problem to a model in C, as model.h describes it."""
+"""Translation of a problem to a model in C, as model.h describes it.
+
+The text is the key of the compiled library in the cache, so it must not mention positions in the spec.
+"""
 
 from __future__ import annotations
 

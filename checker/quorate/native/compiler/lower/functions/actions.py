@@ -54,7 +54,7 @@ def action_function(
     elif (body := steps.of(spec, action)) and fairness:
         body = (_group(number, 0), *body)
     names = ", ".join(binder.name for binder in action.parameters)
-    comment = f"{action.kind} {action.qualified}({names}), line {action.span.line}"
+    comment = f"{action.kind} {action.qualified}({names})"
     return c.Function(c.identifier("step", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body, comment)
 
 

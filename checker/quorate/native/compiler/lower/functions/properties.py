@@ -43,7 +43,7 @@ def goal_function(encoding: Encoding, number: int, goal: Goal, local: Local | No
     else:
         conditions = list(map(partial(_violated, lower), local.nodes, local.conditions))
     clauses = tuple(c.When(condition, missed) for condition in conditions)
-    comment = f"{goal.kind} {goal.name}, line {goal.span.line}"
+    comment = f"{goal.kind} {goal.name}"
     body: c.Body = clauses if goal.is_violation else (*clauses, found)
     node = () if local is None else (NODE,)
     return c.Function(c.identifier("goal", number, goal.name), "void", (THE_WORKER, *node, *parameters), body, comment)
