@@ -5,9 +5,9 @@ All functions take values with a shape. They do not read expressions of the spec
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from collections.abc import Sequence as Several
-from itertools import accumulate
+from itertools import accumulate, groupby
 from math import prod
 
 from quorate.language import types as ty
@@ -346,8 +346,26 @@ def convert(value: Lowered, place: sh.Shape) -> Lowered:
             return after(evaluated(value.term), zero(place))
         case sh.Integer(), sh.Integer():
             return Lowered(place, value.term)
+        case sh.Tuple(), sh.Tuple() if value.is_wide and sh.is_wide(place):
+            let, value = named(value, "whole")
+            return after(let, built(place, place.type.name, lambda row: [*_converted_fields(row, value, place)]))
         case _:
             return mapped(value, place, convert)
+
+
+def _converted_fields(row: c.Name, value: Lowered, place: sh.Tuple) -> Iterator[c.Put]:
+    """Assign the fields of a wide record. Adjacent fields that keep their shape are copied at once."""
+    assert isinstance(value.shape, sh.Tuple)
+    before, start, at = dict(value.shape.fields), 0, 0
+    for is_same, fields in groupby(place.fields, lambda field: before[field[0]] == field[1]):
+        if is_same:
+            width = sum(sh.bits(part) for _, part in fields)
+            yield c.Put(row, c.Constant(at), width, c.Part(value.term, c.Constant(start)), blank=True)
+            start, at = start + width, at + width
+            continue
+        for name, part in fields:
+            yield put(row, at, convert(value.field(name), part))
+            start, at = start + sh.bits(before[name]), at + sh.bits(part)
 
 
 def mapped(
