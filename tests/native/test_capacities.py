@@ -1,0 +1,69 @@
+"""After a list was full, only the lists that need it get longer."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from quorate.native import engine
+from quorate.native.capacities import Capacities
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.program import Program, generate
+from quorate.native.compiler.state_packing import lay_out
+from quorate.native.kernels import MOST_CAPACITY, TooManyItems
+
+from tests.explore.exploring import first, spec_of
+from tests.native.agreeing import both
+
+SETS = """
+state archive: Set[0..99999] = {}
+state inbox: Map[1..4, Set[0..99999]] = []
+action file
+    require size(archive) < 20
+    archive := archive union inbox[2] union {size(archive)}
+    inbox[2] := if size(archive) < 20 then {0} else LAST
+invariant Known
+    inbox[2] subset archive and inbox[1] == {}
+instance only
+    allow deadlock
+"""
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(("last", "further"), [("{1}", []), pytest.param("archive", [{}], marks=pytest.mark.slow)])
+def test_short_lists_stay_short_until_one_is_full(
+    last: str, further: list[dict[str, int]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tried = []
+
+    def recorded(*arguments: Any, shorter: dict[str, int]) -> Program:
+        tried.append(shorter)
+        return generate(*arguments, shorter=shorter)
+
+    monkeypatch.setattr(engine, "generate", recorded)
+    spec = spec_of(SETS.replace("LAST", last))
+    interpreted, compiled = both(spec, first(spec))
+    assert interpreted == compiled and compiled.states == 21
+    assert tried[:2] == [{}, {"inbox": 4}] and tried[2:][-1:] == further
+
+
+def grown(now: Capacities, **lengths: int) -> Capacities:
+    """The next capacities for bags with these numbers of the item whose code is zero."""
+    layout = lay_out((name, sh.Multiset(sh.BOOL, now.shorter.get(name, now.most))) for name in lengths)
+    return now.grown(layout, int.from_bytes(layout.encode(((False, n),) for n in lengths.values()), "little"))
+
+
+def test_a_short_list_grows_alone() -> None:
+    assert grown(Capacities(256, {"a": 16, "b": 16}), a=16, b=1, c=100) == Capacities(256, {"a": 64, "b": 16})
+
+
+def test_all_lists_grow_if_the_cause_is_unknown() -> None:
+    assert grown(Capacities(32, {"a": 16}), a=1, b=1) == Capacities(32)
+    assert grown(Capacities(32), a=1, b=1) == Capacities(64)
+
+
+def test_each_list_gets_the_greatest_capacity_before_the_search_gives_up() -> None:
+    last = grown(Capacities(MOST_CAPACITY, {"a": 16}), a=1, b=MOST_CAPACITY)
+    assert last == Capacities(MOST_CAPACITY)
+    with pytest.raises(TooManyItems):
+        grown(last, a=1, b=MOST_CAPACITY)
