@@ -36,9 +36,9 @@ def test_short_lists_stay_short_until_one_is_full(
 ) -> None:
     tried = []
 
-    def recorded(*arguments: Any, shorter: dict[str, int]) -> Program:
-        tried.append(shorter)
-        return generate(*arguments, shorter=shorter)
+    def recorded(*arguments: Any) -> Program:
+        tried.append(dict(arguments[-1]))
+        return generate(*arguments)
 
     monkeypatch.setattr(engine, "generate", recorded)
     spec = spec_of(SETS.replace("LAST", last))

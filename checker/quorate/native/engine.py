@@ -95,7 +95,7 @@ def explore(
     while True:
         try:
             with compiling():
-                program = generate(problem, capacities.most, symmetry, shorter=capacities.shorter)
+                program = generate(problem, capacities.most, symmetry, (*capacities.shorter.items(),))
                 work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
                 library, better = libraries(work, options.budget)
         except STOPS as stop:

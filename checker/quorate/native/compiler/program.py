@@ -5,7 +5,7 @@ The text is the key of the compiled library in the cache, so it must not mention
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound, EndOf
@@ -76,14 +76,14 @@ def generate(
     problem: Problem,
     capacity: int,
     symmetric: bool,
+    shorter: Sequence[tuple[str, int]] = (),
     *,
     fairness: bool = False,
     walks: bool = False,
-    shorter: Mapping[str, int] | None = None,
 ) -> Program:
     """The program for a problem. Its lists have this `capacity`. With `fairness`, it can also search for fair runs, and
     evaluates the goals only for them. With `walks`, it is a model for a kernel that takes one step at a time.
-    `shorter`: the variables whose lists have a lower capacity.
+    `shorter`: the variables whose lists have a lower capacity, each with that capacity.
 
     Raises Unsupported if only the interpreter can solve the problem, and SpecError if an initial value is undefined.
     """

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from functools import cached_property
 
 from quorate.interpret.domains import Domains, Value
@@ -122,7 +122,7 @@ class Encoding:
                 return self.shapes.of(type_)
 
 
-def encoding_of(instance: Instance, capacity: int, shorter: Mapping[str, int] | None = None) -> Encoding:
+def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, int]] = ()) -> Encoding:
     """The encoding of an instance. Its lists have this `capacity`, except those of the variables in `shorter`.
 
     Raises Unsupported if the ranges of integers depend on constants that the instance leaves open, or if a state is
@@ -138,7 +138,7 @@ def encoding_of(instance: Instance, capacity: int, shorter: Mapping[str, int] | 
             raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.without_default(part)):
             raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
-    shapes, own = sh.Shapes(domains, capacity), shorter or {}
+    shapes, own = sh.Shapes(domains, capacity), dict(shorter)
     placed = [(v.name, sh.shortened(shapes.of(v.type), own.get(v.name, capacity))) for v in instance.spec.variables]
     if len(instance.worlds) > 1:
         placed.append((WORLD, sh.Integer(0, len(instance.worlds) - 1)))
