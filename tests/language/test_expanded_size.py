@@ -1,8 +1,10 @@
-"""Short specs that are very large after expansion are refused, and no engine has to expand them."""
+"""Short specs that are too costly to evaluate are refused. Those that are too large to expand are only marked."""
 
 from __future__ import annotations
 
 import pytest
+from quorate.language.control_paths import paths
+from quorate.source import SpecError
 
 from tests.language.typed import diagnostics, spec
 
@@ -28,9 +30,7 @@ BRANCHES = ("action a\n", "    if n == 0\n        b := not b\n")
 
 # Each of these made every engine hang, even with `--timeout`.
 @pytest.mark.parametrize(
-    "way",
-    [DEFINITIONS, ARGUMENTS, PROCEDURES, RECORDS, LETS, ASSIGNMENTS, BRANCHES],
-    ids=["definitions", "arguments", "procedures", "records", "lets", "assignments", "branches"],
+    "way", [DEFINITIONS, ARGUMENTS, PROCEDURES, RECORDS], ids=["definitions", "arguments", "procedures", "records"]
 )
 @pytest.mark.slow
 def test_exponential_growth_is_reported_once(way: tuple[str, str]) -> None:
@@ -39,14 +39,23 @@ def test_exponential_growth_is_reported_once(way: tuple[str, str]) -> None:
     assert found == "Q0417"
 
 
+@pytest.mark.parametrize("way", [LETS, ASSIGNMENTS, BRANCHES], ids=["lets", "assignments", "branches"])
+def test_a_step_that_is_cheap_to_evaluate_is_refused_only_where_it_is_expanded(way: tuple[str, str]) -> None:
+    assert not spec(HEAD + doubling(8, *way)).oversized
+    large = spec(HEAD + doubling(40, *way))
+    with pytest.raises(SpecError) as error:
+        paths(large, large.actions[0])
+    assert [d.code for d in error.value.diagnostics] == ["Q0417"]
+
+
 def test_only_the_first_declaration_that_is_too_large_is_reported() -> None:
     found = diagnostics(HEAD + doubling(20, *DEFINITIONS) + "invariant P\n    d20\n")
-    assert [d.message for d in found] == ["`d14` expands to more than 50,000 operations"]
+    assert [d.message for d in found] == ["one evaluation of `d14` can take more than 50,000 operations"]
 
 
 def test_a_clause_that_nests_calls_is_reported_at_its_place() -> None:
     clause = "twice(" * 40 + "n" + ")" * 40 + " == n"
-    (found,) = diagnostics(f"{HEAD}define twice(x in Int) = x + x\ninvariant P\n    {clause}\n")
+    (found,) = spec(f"{HEAD}define twice(x in Int) = x + x\ninvariant P\n    {clause}\n").oversized
     assert found.span is not None and found.span.text == clause
 
 

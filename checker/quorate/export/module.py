@@ -18,6 +18,7 @@ from quorate.export.terms import AND, Row, Tla, after, call, indented, infix, ju
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.expanded_size import require_expandable
 from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.ir import build
 from quorate.language.passes.constraints import on_states, on_steps, or_unchanged
@@ -33,6 +34,7 @@ class Module:
     """
 
     def __init__(self, spec: ir.Spec, names: Names, instances: Sequence[Instance], deadlock: bool) -> None:
+        require_expandable(spec)
         self.spec, self.names, self.deadlock = spec, names, deadlock
         self.open, self.constraints = instances[0].open, on_states(instances[0].decl.constraints)
         self.step_constraints = on_steps(instances[0].decl.constraints)

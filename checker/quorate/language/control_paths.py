@@ -143,8 +143,12 @@ class Path:
 
 
 def paths(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
-    """All paths of an action, in order of its branches, without those that have a constant false condition."""
+    """All paths of an action, in order of its branches, without those that have a constant false condition.
+
+    Raises SpecError if the action is too large to expand.
+    """
     lowering = _Lowering(spec, action)
+    lowering.analysis.expansion.require(action)
     body = lowering.run(action.body, _Progress({}, {}, (), (), ()))
     done = [end for at in body for end in lowering.run(action.ghost_updates, replace(at, is_ghost=True))]
     return tuple(

@@ -8,6 +8,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Literal
 
+from quorate.language.analyses.evaluation_size import too_costly
 from quorate.language.analyses.expanded_size import too_large
 from quorate.language.elaborate.spec import elaborate, elaborate_expressions
 from quorate.language.ir import Entries, Expr, OfSize, Refinement, Spec
@@ -74,11 +75,12 @@ def load_composed(
     )
     syntax_errors = [each for each in problems if each.severity is Severity.ERROR]
     spec, errors = elaborate(file, network, uses, abstracts)
-    errors += too_large(spec) if spec is not None else ()
+    errors += too_costly(spec) if spec is not None else ()
     if spec is None or syntax_errors or errors or unloaded:
         found = sorted({*syntax_errors, *errors}, key=lambda diagnostic: diagnostic.order)
         assert found or unloaded, "a part of the spec was left out without an error"
         raise SpecError((*unloaded, *(_with_extension(diagnostic, file) for diagnostic in found)))
+    spec = replace(spec, oversized=too_large(spec))
     remarks = (*problems, *two_readings(file), *warnings(spec), *not_inherited(spec, abstracts))
     return Loaded(spec, tuple(warning for warning in remarks if _is_in(warning, file.source)))
 

@@ -13,6 +13,7 @@ from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.interpret.runs import Run
+from quorate.language.analyses import expanded_size
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps
@@ -67,6 +68,8 @@ def explore(
         raise Unavailable("it does not know the depth of states, so `--depth` does not work")
     if problem.starts or problem.target is not None:
         raise Unavailable("it cannot be steered")
+    if obstacle := expanded_size.obstacle(problem.interpreter.spec):
+        raise Unavailable(obstacle)
     if options.symmetry is False:
         reductions &= ~Reductions.SYMMETRY
     clock, declared = Stopwatch(), replace(problem, deadlock=False)

@@ -9,11 +9,16 @@ from quorate.language import types as ty
 
 
 def statements(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
-    """All statements of a body, also in branches and procedures."""
-    for statement in traverse.statements(body):
-        yield statement
-        if isinstance(statement, ir.Invoke):
-            yield from statements(spec, next(p.body for p in spec.procedures if p.name == statement.procedure))
+    """All statements of a body, also in branches. Those of a procedure follow its first call."""
+    uncalled = {each.name: each.body for each in spec.procedures}
+
+    def of(block: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
+        for statement in traverse.statements(block):
+            yield statement
+            if isinstance(statement, ir.Invoke):
+                yield from of(uncalled.pop(statement.procedure, ()))
+
+    return of(body)
 
 
 def later_assertions(action: ir.ActionDecl) -> list[ir.Let]:

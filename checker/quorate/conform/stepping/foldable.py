@@ -15,6 +15,7 @@ from quorate.conform.stepping.action_bodies import deciding
 from quorate.conform.stepping.trace_values import sorts_in
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses import expanded_size
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -86,6 +87,9 @@ class Foldable:
 
     def _of_steps(self) -> _Reasons:
         spec, analysis = self._spec, Analysis(self._spec)
+        if obstacle := expanded_size.obstacle(spec):
+            yield self.growing, obstacle
+            return
         roots = [v.initial for v in spec.variables if v.initial is not None]
         roots += spec.initially
         roots += [clause for each in spec.properties for clause in each.clauses]

@@ -1,7 +1,7 @@
-"""Limits on the size of a spec after expansion of definitions, procedures, `let`, assigned values and records.
+"""The size of a spec after expansion of definitions, procedures, `let`, assigned values and branches.
 
-A definition that uses another one twice doubles its size, so a short spec can expand to more operations than an engine
-can evaluate. The first declaration that is too large is reported.
+A definition that uses another one twice doubles its size, so a short spec can be too large for code that expands it.
+Searches do not expand it, and have only the limits of `evaluation_size`.
 """
 
 from __future__ import annotations
@@ -11,10 +11,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import TypeAlias, assert_never
 
 from quorate.language import ir
-from quorate.language import types as t
 from quorate.language.analyses.liveness import formulas
 from quorate.language.traverse import children
-from quorate.source import Diagnostic, Span
+from quorate.source import Diagnostic, Span, SpecError
 
 MOST_OPERATIONS = 50_000
 """For a definition, a clause or a step after expansion. The largest step in `specs/` has 2,400."""
@@ -25,11 +24,8 @@ MOST_IN_FORMULAS = 1_000_000
 MOST_PATHS = 5_000
 """Paths through the branches of a step."""
 
-MOST_FIELDS = 10_000
-"""For a record, including the fields of records in it."""
-
-MOST_SETS = 5
-"""Nesting depth of sets. With one more level, the number of values of a type is too large to compute."""
+MOST_ANALYSED = 5_000
+"""Operations of an expression that is expanded only to make a search faster."""
 
 Uses: TypeAlias = Counter[int | str]
 """The number of uses of each bound name (by uid) and variable in an expression. Other operations count as uses of
@@ -49,70 +45,78 @@ def too_large(spec: ir.Spec, *, in_formulas: bool = False) -> tuple[Diagnostic, 
     return tuple(sizes.problems)
 
 
+def require_expandable(spec: ir.Spec) -> None:
+    """Raise SpecError if a declaration is too large to expand."""
+    if spec.oversized:
+        raise SpecError(spec.oversized)
+
+
+def obstacle(spec: ir.Spec) -> str | None:
+    """One clause about the first declaration that is too large to expand, or None."""
+    return spec.oversized[0].message if spec.oversized else None
+
+
+def conditions(spec: ir.Spec) -> Iterator[tuple[str, ir.Expr]]:
+    """The formulas of all properties, each with the words for it in an error."""
+    yield from ((f"this clause of `{each.name}`", clause) for each in spec.properties for clause in each.clauses)
+    yield from (("this formula", formula) for formula in formulas(spec))
+
+
 class _TooLarge(Exception):
     pass
 
 
-class _Sizes:
-    """Computes the size of each declaration. One that is too large is reported, and counts as small in others."""
+class Expansion:
+    """Computes the sizes of the expressions and steps of a spec, without expanding them."""
 
-    def __init__(self, spec: ir.Spec, in_formulas: bool) -> None:
+    def __init__(self, spec: ir.Spec, in_formulas: bool = False) -> None:
         self.spec, self.in_formulas = spec, in_formulas
         self.most = MOST_IN_FORMULAS if in_formulas else MOST_OPERATIONS
-        self.problems: list[Diagnostic] = []
         self.declared = {d.name: d for d in spec.definitions}
         self.procedures = {p.name: p for p in spec.procedures}
-        self.records = {r.name: r for r in spec.records}
-        self.definitions: dict[str, Uses] = {}
-        self.expressions: dict[int, Uses] = {}  # by identity
-        self.refused: set[str] = set()  # procedures
-        self.fields: dict[str, int] = {}
-        self.nested: dict[str, int] = {}  # nesting depth of sets, by record
+        self.expressions: dict[int, tuple[ir.Expr, Uses]] = {}  # by identity
+        self.refused: set[str] = set()
 
-    def measure(self) -> None:
-        for record in self.spec.records:
-            self.record(record.name)
-        stored: list[ir.VariableDecl | ir.ConstantDecl] = [*self.spec.variables, *self.spec.constants]
-        for decl in stored:
-            if self.sets(decl.type) > MOST_SETS:
-                self.report_nesting(decl.span)
-        for definition in self.spec.definitions:
-            self.definition(definition.name)
-        for procedure in self.spec.procedures:
-            self.measure_body(procedure.name, procedure.body, procedure.span)
-        for action in self.spec.actions:
-            self.measure_body(action.qualified, (*action.body, *action.ghost_updates), action.span)
-        for property_ in self.spec.properties:
-            for clause in property_.clauses:
-                if self.uses(clause).total() > self.most:
-                    self.report(f"this clause of `{property_.name}`", clause.span)
-        for formula in formulas(self.spec):
-            if self.uses(formula).total() > self.most:
-                self.report("this formula", formula.span)
+    def size(self, expr: ir.Expr) -> int:
+        """The number of operations after the expansion of definitions."""
+        return self.uses(expr).total()
 
-    def report(self, what: str, span: Span) -> None:
-        message = f"{what} expands to more than {self.most:,} operations{' in a proof' * self.in_formulas}"
-        hint = "definitions and names that use others more than once grow exponentially: use each only once"
-        self.problems.append(Diagnostic("Q0417", message, span, hint))
+    def is_small(self, expr: ir.Expr) -> bool:
+        """Whether it pays to expand an expression for an optimisation."""
+        return self.size(expr) <= MOST_ANALYSED
+
+    def allows(self, part: ir.Expr | ir.ActionDecl | ir.ProcedureDecl) -> bool:
+        """Whether a part may be expanded. If the loaded spec may, so may all that passes have made of it."""
+        return not self.spec.oversized or (
+            self.size(part) <= self.most if isinstance(part, ir.Node) else self.fits(part)
+        )
+
+    def require(self, part: ir.Expr | ir.ActionDecl | ir.ProcedureDecl) -> None:
+        """Raise SpecError if a part may not be expanded."""
+        if not self.allows(part):
+            raise SpecError(self.spec.oversized)
+
+    def fits(
+        self, step: ir.ActionDecl | ir.ProcedureDecl, operations: int = MOST_OPERATIONS, paths: int = MOST_PATHS
+    ) -> bool:
+        """Whether a body, and each value in it, expands to at most this size."""
+        ghost_updates = step.ghost_updates if isinstance(step, ir.ActionDecl) else ()
+        values: dict[int | str, int] = {}
+        try:
+            size, ways = self.block((*step.body, *ghost_updates), values)
+        except _TooLarge:
+            return False
+        return max([size, *values.values()]) <= operations and ways <= paths
 
     # --- expressions
 
     def definition(self, name: str) -> Uses:
-        """The uses in a definition. One that is too large is reported, and counts as a single operation."""
-        if name not in self.definitions:
-            found = self.declared[name]
-            uses = self.uses(found.body)
-            if uses.total() > self.most:
-                self.report(f"`{name}`", found.span)
-                uses = _ONE
-            self.definitions[name] = uses
-        return self.definitions[name]
+        return self.uses(self.declared[name].body)
 
     def uses(self, expr: ir.Expr) -> Uses:
-        found = self.expressions.get(id(expr))
-        if found is None:
-            found = self.expressions[id(expr)] = self._uses(expr)
-        return found
+        if id(expr) not in self.expressions:
+            self.expressions[id(expr)] = expr, self._uses(expr)
+        return self.expressions[id(expr)][1]
 
     def _uses(self, expr: ir.Expr) -> Uses:
         match expr:
@@ -125,8 +129,6 @@ class _Sizes:
             case ir.LetIn(binder, value, body) if self.in_formulas and binder.uid in self.uses(body):
                 return self.expanded(self.uses(body), [(binder, value)])
             case _:
-                if isinstance(expr, ir.SetLiteral | ir.SetOf) and self.sets(expr.type) == MOST_SETS + 1:
-                    self.report_nesting(expr.span)
                 uses = _ONE.copy()
                 for part in children(expr):
                     uses.update(self.uses(part))
@@ -154,19 +156,6 @@ class _Sizes:
         return self.uses(expr).total()
 
     # --- statements
-
-    def measure_body(self, name: str, statements: tuple[ir.Statement, ...], span: Span) -> None:
-        try:
-            _, paths = self.block(statements, {})
-        except _TooLarge:
-            self.refused.add(name)
-            self.report(f"`{name}`", span)
-            return
-        if paths > MOST_PATHS:
-            self.refused.add(name)
-            message = f"`{name}` has more than {MOST_PATHS:,} paths through its branches"
-            hint = "use conditional expressions instead of `if` statements: `x := if … then … else x`"
-            self.problems.append(Diagnostic("Q0417", message, span, hint))
 
     def block(self, statements: Iterable[ir.Statement], known: dict[int | str, int]) -> tuple[int, int]:
         """The number of operations and of paths in the statements. Adds the names and variables that they set to
@@ -204,38 +193,46 @@ class _Sizes:
             case _:
                 assert_never(statement)
 
-    # --- types
 
-    def sets(self, type_: t.Type) -> int:
-        """The nesting depth of sets in a type, including those in records."""
-        if isinstance(type_, t.Record):
-            name = type_.name
-            if name not in self.nested:
-                self.nested[name] = max((self.sets(item) for _, item in self.records[name].fields), default=0)
-            return self.nested[name]
-        return isinstance(type_, t.Set) + max(map(self.sets, t.component_types(type_)), default=0)
+class _Sizes(Expansion):
+    """Computes the size of each declaration. One that is too large is reported, and counts as small in others."""
 
-    def report_nesting(self, span: Span) -> None:
-        message = f"sets are nested more than {MOST_SETS} deep"
-        self.problems.append(Diagnostic("Q0417", message, span, "use one set of records instead of inner sets"))
+    def __init__(self, spec: ir.Spec, in_formulas: bool) -> None:
+        super().__init__(spec, in_formulas)
+        self.problems: list[Diagnostic] = []
 
-    def record(self, name: str) -> int:
-        """The number of fields that are not records themselves."""
-        if name not in self.fields:
-            found = self.records[name]
-            count = sum(self.record(part) if part else 1 for _, type_ in found.fields for part in _records(type_))
-            if count > MOST_FIELDS:
-                message = f"`{name}` has more than {MOST_FIELDS:,} fields, including those of records in it"
-                self.problems.append(Diagnostic("Q0417", message, found.span, "delete fields that can be computed"))
-                count = 1
-            self.fields[name] = count
-        return self.fields[name]
+    def measure(self) -> None:
+        for definition in self.spec.definitions:
+            self.definition(definition.name)
+        for procedure in self.spec.procedures:
+            self.measure_body(procedure.name, procedure.body, procedure.span)
+        for action in self.spec.actions:
+            self.measure_body(action.qualified, (*action.body, *action.ghost_updates), action.span)
+        for what, formula in conditions(self.spec):
+            if self.size(formula) > self.most:
+                self.report(what, formula.span)
 
+    def report(self, what: str, span: Span) -> None:
+        message = f"{what} expands to more than {self.most:,} operations{' in a proof' * self.in_formulas}"
+        hint = "definitions and names that use others more than once grow exponentially: use each only once"
+        self.problems.append(Diagnostic("Q0417", message, span, hint))
 
-def _records(type_: t.Type) -> Iterator[str]:
-    """The names of the records in a type, and an empty string for each other part."""
-    parts = (type_.item,) if isinstance(type_, t.Seq) else t.component_types(type_)
-    if not parts:
-        yield type_.name if isinstance(type_, t.Record) else ""
-    for part in parts:
-        yield from _records(part)
+    def definition(self, name: str) -> Uses:
+        uses = super().definition(name)
+        if name not in self.refused and uses.total() > self.most:
+            self.refused.add(name)
+            self.report(f"`{name}`", self.declared[name].span)
+        return _ONE if name in self.refused else uses
+
+    def measure_body(self, name: str, statements: tuple[ir.Statement, ...], span: Span) -> None:
+        try:
+            _, paths = self.block(statements, {})
+        except _TooLarge:
+            self.refused.add(name)
+            self.report(f"`{name}`", span)
+            return
+        if paths > MOST_PATHS:
+            self.refused.add(name)
+            message = f"`{name}` has more than {MOST_PATHS:,} paths through its branches"
+            hint = "use conditional expressions instead of `if` statements: `x := if … then … else x`"
+            self.problems.append(Diagnostic("Q0417", message, span, hint))

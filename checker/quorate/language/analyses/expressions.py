@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.expanded_size import Expansion
 from quorate.language.constructs import groups
 from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, children, free, freshened, reached, substitute, subterms
@@ -72,6 +73,10 @@ class Analysis(Totality):
         self._reads: dict[str, frozenset[str]] = {}
         super().__init__(self.body_of, partial(has_range, spec=spec))
 
+    @cached_property
+    def expansion(self) -> Expansion:
+        return Expansion(self.spec)
+
     def body_of(self, definition: str) -> ir.Expr:
         return self.definitions[definition].body
 
@@ -92,7 +97,11 @@ class Analysis(Totality):
         return self._reads[name]
 
     def unfolded(self, call: ir.Call) -> ir.Expr:
-        """The body of the definition with these arguments, and new uids for bound names."""
+        """The body of the definition with these arguments, and new uids for bound names.
+
+        Raises SpecError if the call is too large to expand.
+        """
+        self.expansion.require(call)
         definition = self.definitions[call.name]
         values = {b.uid: argument for b, argument in zip(definition.parameters, call.arguments, strict=True)}
         return substitute(freshened(definition.body), values)

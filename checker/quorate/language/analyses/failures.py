@@ -72,6 +72,8 @@ class Ranges:
         self._inhabited = [part for type_ in known for part in _always_there(type_, spec)]
         self._binders: dict[int, ir.Binder] = {}
         self._values: dict[int, list[ir.Expr]] = {}  # all that a `let` or a call can give to a name
+        self._fitting: dict[tuple[int, t.Type], bool] = {}
+        self._places: dict[int, t.Type | None] = {}
         parameters = {procedure.name: procedure.parameters for procedure in spec.procedures}
         for part in everything((spec.actions, spec.procedures, spec.variables)):
             if isinstance(part, ir.Binder):
@@ -93,7 +95,9 @@ class Ranges:
             case _, t.Range(low_bound, high_bound) if expr in (low_bound, high_bound) and type_ in self._inhabited:
                 return True
             case ir.Local(uid=uid), _ if uid in self._values:
-                return all(self.fits(value, type_) for value in self._values[uid])
+                if (uid, type_) not in self._fitting:
+                    self._fitting[uid, type_] = all(self.fits(value, type_) for value in self._values[uid])
+                return self._fitting[uid, type_]
             case ir.Old(operand) | ir.LetIn(body=operand) | ir.Binary("minus" | "intersect", operand), _:
                 return self.fits(operand, type_)
             case ir.If(_, first, second) | ir.Binary("union", first, second), _:
@@ -119,8 +123,10 @@ class Ranges:
             case ir.Read(name):
                 return self._types[name]
             case ir.Local(uid=uid) if uid in self._values:
-                first, *others = map(self._declared, self._values[uid])
-                return first if all(other == first for other in others) else None
+                if uid not in self._places:
+                    first, *others = map(self._declared, self._values[uid])
+                    self._places[uid] = first if all(other == first for other in others) else None
+                return self._places[uid]
             case ir.Local(uid=uid) if uid in self._binders:
                 binder = self._binders[uid]
                 return binder.type if binder.domain is None else _item(self._declared(binder.domain))

@@ -48,7 +48,7 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
         initially=tuple(formula for formula in initially if formula not in of_ghosts),
     )
     found: dict[str, tuple[object, ...]] = {}
-    for kind in (f.name for f in fields(spec) if f.name not in _FOR_PROOFS | _IF_USED | _BY_EFFECT):
+    for kind in (f.name for f in fields(spec) if f.compare and f.name not in _FOR_PROOFS | _IF_USED | _BY_EFFECT):
         value = getattr(protocol, kind)
         for part in value if isinstance(value, tuple) else (value,):
             name = f"`{getattr(part, 'qualified', part.name) if isinstance(part, ir.Declared) else kind}`"

@@ -25,6 +25,7 @@ class Preconditions(ABC):
 
     def __init__(self, analysis: Analysis) -> None:
         self.analysis = analysis
+        self._failing: dict[str, bool] = {}
 
     @abstractmethod
     def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
@@ -36,10 +37,12 @@ class Preconditions(ABC):
 
     def may_fail(self, expr: ir.Expr) -> bool:
         """Whether an operation needs a condition, in the expression or in a definition that it uses."""
-        return any(
-            self.needs(e) or (isinstance(e, ir.Call) and self.may_fail(self.analysis.definitions[e.name].body))
-            for e in subterms(expr)
-        )
+        return any(self.needs(e) or (isinstance(e, ir.Call) and self._may_fail_in(e.name)) for e in subterms(expr))
+
+    def _may_fail_in(self, definition: str) -> bool:
+        if definition not in self._failing:
+            self._failing[definition] = self.may_fail(self.analysis.body_of(definition))
+        return self._failing[definition]
 
     def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         """Conditions that are all true if no operation fails in the evaluation of the expression."""

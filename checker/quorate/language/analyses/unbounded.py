@@ -149,7 +149,10 @@ class _Uses:
                     for block in (*(block for _, block in branches), otherwise):
                         yield from self.of_body(action, block, body[i + 1 :] + later)
                 case ir.Invoke(name):
-                    yield from self.of_body(action, self.procedures[name], body[i + 1 :] + later)
+                    rest = body[i + 1 :] + later
+                    if (call := (name, action.prevents_deadlock and can_disable(self.spec, rest))) not in self.seen:
+                        self.seen.add(call)
+                        yield from self.of_body(action, self.procedures[name], rest)
 
     def of_value(self, x: ir.Expr, sign: int) -> Iterator[Diagnostic]:
         """The errors in an expression. With the `sign` 1, a search reports it only if it is false; with -1, if true.

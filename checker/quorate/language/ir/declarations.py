@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias, get_args
 from quorate.language.ir.expressions import Binder, Expr, Type
 from quorate.language.ir.origins import HasOrigin, Origin
 from quorate.language.ir.statements import Let, Pick, Require, Statement
-from quorate.source import POSITION, Source, Span
+from quorate.source import POSITION, Diagnostic, Source, Span
 from quorate.support.frozen import frozen
 
 
@@ -683,6 +683,8 @@ class Spec(Declared):
     initially: tuple[Expr, ...] = ()
     folded: tuple[str, ...] = ()  # definitions whose bodies a `Proof` must ask for
     other_networks: tuple[Network, ...] = ()  # for some kinds; `network` is the default
+    oversized: tuple[Diagnostic, ...] = field(default=(), compare=False, repr=False, metadata=POSITION)
+    """Where the loaded spec is too large to expand. These are errors only for code that expands it."""
 
     @property
     def networks(self) -> tuple[Network, ...]:

@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
 from quorate.language.passes.step_tests import if_changed
-from quorate.language.traverse import reached, statements, subterms
+from quorate.language.traverse import reached, subterms
 from quorate.source import Span
 
 LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions": ("partition",)}
@@ -120,13 +120,11 @@ def _count(variable: ir.VariableDecl, span: Span) -> ir.Expr:
 def _adds(body: Iterable[ir.Statement], spec: ir.Spec) -> set[str]:
     """The network variables to which the body may add messages."""
     found: set[str] = set()
-    for statement in statements(body):
+    for statement in reached(spec, [*body]):
         match statement:
             case ir.Send(variable):
                 found.add(variable)
             case ir.Assign(variable, value):
                 if any(isinstance(e, ir.BagWith | ir.BagWithAll | ir.Enqueue) for e in subterms(value)):
                     found.add(variable)
-            case ir.Invoke(name, _):
-                found |= _adds(next(p.body for p in spec.procedures if p.name == name), spec)
     return found

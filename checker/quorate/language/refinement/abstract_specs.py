@@ -8,6 +8,7 @@ from os.path import abspath
 from pathlib import Path
 
 from quorate.language import ir
+from quorate.language.analyses.expanded_size import require_expandable
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import Reader, base_file
 from quorate.source import Diagnostic, Severity, Source, SpecError
@@ -46,7 +47,8 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
         messages = (f"`{word.text}` cannot be refined: {each.message}" for each in error.diagnostics)
         raise SpecError([Diagnostic("Q0460", message, word.span, hint) for message in messages]) from None
     try:
-        return load(source)
+        require_expandable(abstract := load(source))
+        return abstract
     except RecursionError:
         if len(refining) > 1:
             raise

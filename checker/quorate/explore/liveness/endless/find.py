@@ -22,6 +22,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses import expanded_size
 from quorate.language.analyses.endless import counted_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -51,6 +52,8 @@ class EndlessRuns:
     def __init__(self, instance: Interpreter, unlimited: ir.Spec, without_end: frozenset[str], budget: Budget) -> None:
         self.instance, self.bounds, self.budget = instance, bounds_of(instance.instance, unlimited, without_end), budget
         self.obstacle = ALLOWED.obstacle(unlimited, instance.instance.decl) if self.bounds.names else None
+        if self.bounds.orders and (size := expanded_size.obstacle(unlimited)):
+            self.obstacle = f"{ALLOWED.name} is not possible: {size}"
 
     @cached_property
     def system(self) -> System:

@@ -12,6 +12,7 @@ from typing import cast
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.changes import changes, system_state
+from quorate.language.analyses.expanded_size import Expansion
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import Path, paths
 from quorate.language.elaborate.context import Failed, Scope
@@ -72,6 +73,9 @@ class TakenFormulas:
         for match in matches:
             assert match.action is not None
             action = replace(actions[match.action], ghost_updates=())
+            if not Expansion(spec).fits(action):
+                message = f"`{action.qualified}` is too large to expand for this `taken`"
+                self.ex.report.error("Q0417", message, tree.span, "describe the step with `old(…)`")
             for path in paths(spec, action):
                 if system_state(spec, path.writes):
                     yield self._of_path(spec, path, match, changes(spec, path.writes, path.span))
