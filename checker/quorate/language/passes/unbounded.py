@@ -168,6 +168,8 @@ class _Room(Preconditions):
     def to_update(self, updates: Body, later: _Conditions = ()) -> _Conditions:
         """The conditions of ghost updates, and the `later` ones, in terms of the state before the updates."""
         for update in reversed(updates):
+            if later:
+                self.analysis.expansion.require(build.all_of(later))
             match update:
                 case ir.Assign(name, value):
                     later = tuple(_assigned(self.analysis.inlined(each), name, value) for each in later)
@@ -347,5 +349,6 @@ class _Cuts:
 
     def _inlined(self, call: ir.Invoke) -> Body:
         called = next(each for each in self.spec.procedures if each.name == call.procedure)
+        self.room.analysis.expansion.require(called)
         given = map(partial(ir.Let, span=call.span), called.parameters, call.arguments)
         return renamed_body((*given, *self._block(called.body)), {})
