@@ -108,7 +108,7 @@ class SequenceSearch:
             match expr:
                 case ir.Length(operand) if self._is_sequence(operand, names):
                     return ir.Const(length, type=expr.type, span=expr.span)
-                case ir.Call(_, arguments) if all(map(analysis.total, arguments)):
+                case ir.Call(_, arguments) if all(map(analysis.total, arguments)) and analysis.expansion.allows(expr):
                     return bottom_up(analysis.unfolded(expr), change)
                 case _:
                     return expr

@@ -178,7 +178,7 @@ class InitialPredicate:
                 case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)):
                     return self._is_defined(initial, names, most) and for_each([name], where, term)
                 case ir.Call(arguments=arguments) if all(map(self.is_fixed, arguments)):
-                    return self._is_defined(*self._unfolded(expr, names), most)
+                    return self.analysis.expansion.allows(expr) and self._is_defined(*self._unfolded(expr, names), most)
                 case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
                     return all(self._is_defined(part, names, most) for part in children(expr))
         return False
