@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cache, partial
 from math import inf, prod
 from typing import TYPE_CHECKING, assert_never
 
@@ -203,10 +203,14 @@ def work(problem: Problem) -> int:
     bodies = {d.name: d.body for d in spec.definitions}
     domains = problem.interpreter.instance.worlds[0].domains
 
+    @cache
+    def of_definition(name: str) -> int:
+        return operations(bodies[name])
+
     def operations(expr: ir.Expr) -> int:
         inner = sum(map(operations, children(expr)))
         if isinstance(expr, ir.Call):
-            inner += operations(bodies[expr.name])
+            inner += of_definition(expr.name)
         return max(1, inner) * prod(
             min(domains.size(b.type), MANY) for b in binders(expr) if b not in computed_names(expr)
         )
