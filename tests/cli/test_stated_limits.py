@@ -13,7 +13,8 @@ from quorate.native.fair_runs import MOST_FAIR_STEPS
 LIMITS = [
     ("Q0105", "language.syntax.logical_lines", "MAX_NESTING MAX_LEXEMES"),
     ("Q0108", "language.syntax.logical_lines", "MAX_DIGITS"),
-    ("Q0417", "language.analyses.expanded_size", "MOST_OPERATIONS MOST_PATHS MOST_FIELDS MOST_SETS"),
+    ("Q0417", "language.analyses.expanded_size", "MOST_OPERATIONS MOST_PATHS"),
+    ("Q0417", "language.analyses.evaluation_size", "MOST_FIELDS MOST_SETS"),
     ("Q0417", "language.elaborate.formulas.expressions", "MAX_COPIES MAX_DEPTH"),
     ("Q0430", "language.elaborate.system.interruptions", "MOST_SYNCS"),
     ("Q0508", "interpret.instance", "MOST_ELEMENTS MOST_QUORUMS"),
@@ -32,6 +33,7 @@ LIMITS = [
     ("limits", "native.compiler.lower.choices", "MOST_CHOICES"),
     ("limits", "native.compiler.lower.encoding", "MOST_STATE_BYTES"),
     ("limits", "native.compiler.lower.iteration", "MOST_GROWTH MOST_LEVELS MOST_CALLS"),
+    ("limits", "native.compiler.lower.subroutines", "MOST_FUNCTIONS"),
     ("limits", "native.compiler.lower.functions.actions", "MOST_GROUPS"),
     ("limits", "native.compiler.lower.functions.initial_states", "MOST_LOOPS MOST_BYTES"),
     ("limits", "reduction.native.library", "MOST_NODES"),

@@ -38,6 +38,7 @@ from tests.fuzz.checks import (
     sparse_maps,
     steering,
     temporal,
+    unexpanded,
     validation,
     variants,
     views,
@@ -100,6 +101,8 @@ SAFETY: Mapping[Check, int] = {
     interruption.cuts_prove_nothing: 11,
     inference.repairs_hold: 19,
     instantiation.instances_prove_nothing_false: 7,
+    unexpanded.unexpanded_code_agrees: 2,
+    unexpanded.unexpanded_hunts_agree: 13,
 }
 LIVENESS: Mapping[Check, int] = {
     liveness.rankings_hold: 1,
@@ -111,6 +114,7 @@ LIVENESS: Mapping[Check, int] = {
     renaming.names_for_solvers: 3,
     renaming.names_for_c: 13,
     interruption.cuts_prove_nothing: 3,
+    unexpanded.unexpanded_fair_runs_agree: 7,
 }
 LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1, validation.formulas_agree: 3}
@@ -128,6 +132,7 @@ TEMPORAL: Mapping[Check, int] = {
     hunting.hunts_agree: 5,
     export.export_agrees: 3,
     reduction.reductions_agree: 17,
+    unexpanded.unexpanded_code_agrees: 7,
 }
 HINTS: Mapping[Check, int] = {
     guidance.hints_prove_nothing_false: 1,
@@ -156,6 +161,7 @@ PARTIAL: Mapping[Check, int] = {
     safety.induction_agrees: 3,
     safety.compiled_code_agrees: 7,
     export.export_agrees: 5,
+    unexpanded.unexpanded_code_agrees: 5,
 }
 MAPPINGS: Mapping[Check, int] = {
     refinement.mappings_agree: 1,
@@ -179,6 +185,9 @@ COMBINED: Mapping[Check, int] = {
     liveness.rankings_hold: 1,
     liveness.larger_bounds_agree: 1,
     meaning.findings_match_definitions: 1,
+    unexpanded.unexpanded_code_agrees: 3,
+    unexpanded.unexpanded_hunts_agree: 7,
+    unexpanded.unexpanded_fair_runs_agree: 5,
 }
 MUTATED: Mapping[Check, int] = {
     **COMBINED,
@@ -207,6 +216,7 @@ MAPS: Mapping[Check, int] = {
     safety.proofs_hold: 3,
     export.export_agrees: 5,
     hunting.hunts_agree: 7,
+    unexpanded.unexpanded_code_agrees: 4,
 }
 TWO_STATES: Mapping[Check, int] = {
     meaning.taken_matches_steps: 1,
@@ -226,6 +236,7 @@ UNBOUNDED: Mapping[Check, int] = {
     safety.compiled_code_agrees: 7,
     reduction.reductions_agree: 11,
     inference.repairs_hold: 13,
+    unexpanded.unexpanded_code_agrees: 11,
 }
 
 KINDS = {

@@ -1,6 +1,7 @@
 """The coverage of random specs agrees with an interpreter that logs the value of each condition in the real steps."""
 
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from quorate.checking import check_instance
@@ -16,6 +17,7 @@ from quorate.language.passes.branches import marked
 from quorate.source import Source, SpecError
 
 from tests.fuzz.campaign import KINDS
+from tests.native.agreeing import nothing_expanded
 
 LOG = "log"
 
@@ -108,4 +110,13 @@ def test_coverage_agrees_with_a_log_of_conditions():
         for number in range(5):
             engine = "native" if number == 1 and has_compiler() else "interpreter"
             branches += compare(KINDS[family][0](1, number), engine)
+    assert {each.taken for each in branches} == {True, False}
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_branches_that_are_not_expanded_have_the_same_coverage():
+    with nothing_expanded():
+        branches = compare((Path(__file__).parents[1] / "native/little/calls.spec").read_text(), "native")
+        branches += compare(KINDS["steps"][0](1, 1), "native")
     assert {each.taken for each in branches} == {True, False}

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import Any
+from unittest.mock import patch
 
 from quorate.explore.answer import ERROR, Answer, End
 from quorate.explore.interpreted.reference import explore as interpreted
@@ -12,6 +15,8 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.passes.pipelines import for_instance
+from quorate.native.compiler.lower import context
+from quorate.native.compiler.lower.functions import actions
 from quorate.native.engine import explore as compiled
 
 
@@ -49,6 +54,13 @@ def summarise(question: Problem, answer: Answer) -> Summary:
         tuple(sorted((each.subject, len(each.run)) for each in found)),
         frozenset(each.subject for each in answer.found) & probes,
     )
+
+
+@contextmanager
+def nothing_expanded() -> Iterator[None]:
+    """Compile all actions and definitions like large ones."""
+    with patch.object(actions, "FEW_PATHS", 0), patch.object(context, "MOST_INLINED", 0):
+        yield
 
 
 def question_of(spec: Spec, decl: InstanceDecl, options: Options) -> Problem:

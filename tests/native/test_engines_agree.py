@@ -22,7 +22,7 @@ from quorate.native.engine import explore
 from quorate.source import Source
 
 from tests.catalogue import BUGS, SPECS, instance, names, sample, spec_of
-from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
+from tests.native.agreeing import assert_symmetry_changes_nothing, nothing_expanded, question_of, summarise
 from tests.pages import BLOCKS, read
 
 LITTLE = sorted((Path(__file__).parent / "little").glob("*.spec"))
@@ -92,6 +92,19 @@ def agree(spec: Spec, name: str, **options: object) -> None:
 def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, stop_at_first=False)
     agree(spec_of(source), name, depth=3)
+
+
+@pytest.mark.parametrize(
+    ("source", "name"),
+    [
+        *instances(map(read_source, LITTLE), quick=lambda *_: False),
+        *sample(24, instances(map(read_source, COMPARED), quick=lambda *_: False)),
+    ],
+)
+@pytest.mark.rotating
+def test_branches_and_calls_that_are_not_expanded(source: Source, name: str) -> None:
+    with nothing_expanded():
+        agree(spec_of(source), name, stop_at_first=False)
 
 
 @pytest.mark.parametrize(

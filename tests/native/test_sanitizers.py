@@ -20,7 +20,7 @@ compiler = shutil.which("gcc")
 EXPLORE = """
 import ctypes, os, sys
 from pathlib import Path
-from tests.native.agreeing import question_of
+from tests.native.agreeing import nothing_expanded, question_of
 from quorate.native import engine
 from quorate.explore.problem import Options
 from quorate.language.load import load
@@ -33,6 +33,9 @@ for path in sys.argv[1:]:
     for decl in spec.instances:
         options = Options(threads=2, depth=4 if spec.name == "Sets" else None)  # it has millions of states
         engine.explore(question_of(spec, decl, options), options)
+        if spec.name == "Calls":
+            with nothing_expanded():
+                engine.explore(question_of(spec, decl, options), options)
 print("clean")
 """
 

@@ -95,7 +95,7 @@ class Touch:
 def _stays(analysis: Analysis, goal: Goal) -> bool:
     """Whether a step property is certainly true if the step changes nothing that the property reads."""
     for clause in goal.clauses:
-        if not analysis.total(clause):
+        if not analysis.total(clause) or not analysis.expansion.is_small(clause):
             return False
         still = bottom_up(analysis.inlined(clause), _without_old)
         if not _evident(still, frozenset()):

@@ -22,6 +22,9 @@ of its first bit)."""
 
 STATE, IMAGE, WORKER = "const State *", "State *", "Worker *"
 
+OUTPUT = "uint64_t *"
+"""The type of a parameter for a whole variable that is a row, and that the function changes."""
+
 
 class Node:
     """A term or statement. Python's operators build terms; integers become constants."""
@@ -381,7 +384,7 @@ def _is_truth_value(term: Term) -> bool:
 
 def is_row(of: Term) -> bool:
     """Whether a term is passed as the position of its first bit."""
-    return type_of(of) in (ROW, STATE, IMAGE)
+    return type_of(of) in (ROW, OUTPUT, STATE, IMAGE)
 
 
 def is_short(term: Term) -> bool:

@@ -63,7 +63,7 @@ def local_form(analysis: Analysis, goal: Goal) -> Local | None:
 
 def _local_clause(analysis: Analysis, clause: ir.Expr) -> tuple[ir.Binder, ir.Expr, frozenset[str]] | None:
     """The binder of the node, its condition, and the variables of which it also reads other parts, if possible none."""
-    if not isinstance(clause, ir.Quantified) or clause.kind != "forall":
+    if not isinstance(clause, ir.Quantified) or clause.kind != "forall" or not analysis.expansion.is_small(clause):
         return None
     whole, reads, found = analysis.inlined(clause), analysis.reads(clause), []
     for binder in clause.binders:
@@ -116,7 +116,7 @@ def _is_sender(analysis: Analysis, messages: ty.Type, fields: Sequence[ir.Expr |
 
 def written_at(analysis: Analysis, path: Path, node: int) -> frozenset[str]:
     """The variables of which the path changes only the part that belongs to a node."""
-    return frozenset(u.variable for u in path.updates if _changes_part(analysis, u.value, u.variable, node))
+    return path.writes - {u.variable for u in path.updates if not _changes_part(analysis, u.value, u.variable, node)}
 
 
 def _changes_part(analysis: Analysis, value: ir.Expr, variable: str, node: int) -> bool:

@@ -24,10 +24,15 @@ def program_text(
     footprints: Sequence[GoalFootprint] = (),
     parts: Sequence[int] = (),
     last_nodes: Sequence[Bound] = (),
+    subroutines: Sequence[c.Function] = (),
 ) -> tuple[str, tuple[Bound, ...]]:
-    """The text of a program, and the bounds that its steps can reach."""
+    """The text of a program, and the bounds that its steps can reach. Every function can call the `subroutines`."""
     printer = _Printer()
-    lines = [line for function in functions for line in printer.function(function)]
+    lines = [f"{_Writer(printer, {}).head(function)};" for function in subroutines]
+    for function in functions:
+        lines += printer.function(function, {name: name.name_hint for name in function.parameters})
+    for function in subroutines:
+        lines += printer.function(function, {})
     macros = {**macros, "BOUNDS": len(printer.bounds), **({"SORTS": len(sorts)} if sorts else {})}
     if bits := sum(1 << i for i, bound in enumerate(printer.bounds) if bound in last_nodes):
         macros["LAST_NODES"] = bits
@@ -92,16 +97,13 @@ class _Printer:
     tables: dict[c.Table, str] = field(default_factory=dict)
     bounds: list[Bound] = field(default_factory=list)
 
-    def function(self, function: c.Function) -> Iterator[str]:
-        """The lines of a function."""
-        parameters = ", ".join(
-            f"{p.type}{'' if p.type.endswith('*') else ' '}{p.name_hint}" for p in function.parameters
-        )
+    def function(self, function: c.Function, names: dict[c.Name, str]) -> Iterator[str]:
+        """The lines of a function. Parameters that are not in `names` get new identifiers."""
+        writer = _Writer(self, names)
         if function.comment:
             yield f"// {function.comment}"
-        yield f"static inline {function.type} {function.name}({parameters})"
+        yield writer.head(function)
         yield "{"
-        writer = _Writer(self, {name: name.name_hint for name in function.parameters})
         yield from _indented(writer.inside(lambda: writer.body(function.body)))
         yield "}"
         yield ""
@@ -195,6 +197,19 @@ class _Writer:
         self.names[name] = self.fresh(name.name_hint)
         return self.names[name]
 
+    def head(self, function: c.Function) -> str:
+        """The signature of the function. It declares the parameters."""
+        return f"static inline {function.type} {function.name}({', '.join(map(self.parameter, function.parameters))})"
+
+    def parameter(self, name: c.Name) -> str:
+        if name.type == c.OUTPUT:
+            self.rows[name] = self.fresh(name.name_hint), "0"
+            return f"{c.OUTPUT}{self.rows[name][0]}, unsigned {self.fresh('zero')} UNUSED"
+        if name.type != c.ROW:
+            return f"{name.type}{'' if name.type.endswith('*') else ' '}{self.names.get(name) or self.declare(name)}"
+        words, start = self.rows[name] = self.fresh(name.name_hint), self.fresh(f"{name.name_hint} at")
+        return f"{c.ROW}{words}, unsigned {start}"
+
     def inside(self, write: Callable[[], object]) -> list[str]:
         """The lines that `write` produces. They are returned instead of added to the function."""
         outside, self.lines = self.lines, []
@@ -235,7 +250,7 @@ class _Writer:
                     self.lines.append(f"copy_row({row}, 0, {source}, {width});")
             case c.Next(name, start):
                 state = self.fresh(name.name_hint)
-                if c.type_of(start) == c.STATE:
+                if c.type_of(start) in (c.STATE, c.IMAGE):
                     self.lines.append(f"State {state} = *{self.text(start)};")
                 else:
                     source = self.arguments(start)

@@ -19,10 +19,12 @@ from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
 from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, action_function
 from quorate.native.compiler.lower.functions.branches import branch_findings, branch_functions
-from quorate.native.compiler.lower.functions.constraints import beyond_functions
+from quorate.native.compiler.lower.functions.constraints import cut_step_functions
 from quorate.native.compiler.lower.functions.initial_states import initial_function
 from quorate.native.compiler.lower.functions.properties import NODE, goal_function, terminal_function
+from quorate.native.compiler.lower.functions.reports import BEYOND
 from quorate.native.compiler.lower.functions.views import compiled_view
+from quorate.native.compiler.lower.subroutines import Subroutines
 from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
 from quorate.native.compiler.nodes import Nodes, nodes_of
 from quorate.native.compiler.optimise.folding import fold
@@ -89,6 +91,7 @@ def generate(
     """
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     encoding = encoding_of(problem.interpreter.instance, capacity, shorter)
+    encoding = replace(encoding, subroutines=(subroutines := Subroutines()))
     compared, view = encoding, None if problem.view is None else compiled_view(encoding, problem.view)
     if view is not None:
         compared = replace(encoding, layout=view.layout)
@@ -120,7 +123,8 @@ def generate(
     prints = footprints.footprints(encoding, touch, () if unknown else lasting)
     parts = symmetry.memoised_parts(compared, sorts)
     last_nodes = [*map(EndOf, node_orders(spec))]
-    text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes)
+    called = [*map(optimised, subroutines.functions.values())]
+    text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes, called)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
     unreduced = tuple(why_unreduced(compared, problem.evaluated, sorts)) if symmetric and not fairness else ()
@@ -136,8 +140,10 @@ def _functions(
     """The functions that model.h always requires. Each comes after the functions that it calls."""
     spec = problem.interpreter.spec
     yield initial_function(encoding, problem.interpreter)
+    if checks_cuts := not fairness and problem.interpreter.beyond is not None:
+        yield from cut_step_functions(encoding, problem, touch)
     steps = [
-        action_function(encoding, number, action, touch, fairness=fairness, nodes=nodes)
+        action_function(encoding, number, action, touch, fairness=fairness, nodes=nodes, checks_cuts=checks_cuts)
         for number, action in enumerate(spec.actions)
     ]
     yield from steps
@@ -148,7 +154,7 @@ def _functions(
     yield from (branches := list(branch_functions(encoding, problem, touch)))
     yield _each("expand_faults", [*(steps[i] for i in faults), *branches])
     if nodes is not None:
-        calls = (c.When(c.operation("==", ACTION, i), (_call(step, STATE_BEFORE),)) for i, step in enumerate(steps))
+        calls = (c.When(c.operation("==", ACTION, i), (_take(step, c.FALSE),)) for i, step in enumerate(steps))
         yield c.Function("expand_action", "void", (THE_WORKER, ACTION, STATE_BEFORE), tuple(calls))
         tests = (c.When(c.operation("==", ACTION, i), (c.Return(c.TRUE),)) for i in faults)
         yield c.Function("is_fault", "bool", (ACTION,), (*tests, c.Return(c.FALSE)))
@@ -156,19 +162,23 @@ def _functions(
         goal_function(encoding, number, goal, touch.local.get(number)) for number, goal in enumerate(problem.goals)
     ]
     yield from goals
-    yield from beyond_functions(encoding, problem, touch, needed=not fairness)
+    yield _each("check_beyond", [step for step in steps if BEYOND in step.parameters], beyond=c.TRUE)
     yield _checks("check_state", goals, touch, (STATE_BEFORE,))
     yield _checks("check_step", goals, touch, (STATE_BEFORE, ACTION, STATE_AFTER))
     terminals = [p for p in spec.properties if p.kind == "terminal"]
     yield terminal_function(encoding, terminals, problem.deadlock)
 
 
-def _each(name: str, steps: Sequence[c.Function]) -> c.Function:
+def _each(name: str, steps: Sequence[c.Function], beyond: c.Term = c.FALSE) -> c.Function:
     """The function that calls all of these with a state."""
-    return c.Function(name, "void", (THE_WORKER, STATE_BEFORE), tuple(_call(step, STATE_BEFORE) for step in steps))
+    return c.Function(name, "void", (THE_WORKER, STATE_BEFORE), tuple(_take(step, beyond) for step in steps))
 
 
-def _call(function: c.Function, *arguments: c.Name) -> c.Do:
+def _take(steps: c.Function, beyond: c.Term) -> c.Do:
+    return _call(steps, STATE_BEFORE, *([beyond] if BEYOND in steps.parameters else []))
+
+
+def _call(function: c.Function, *arguments: c.Term) -> c.Do:
     return c.Do(c.operation(function.name, THE_WORKER, *arguments))
 
 

@@ -120,7 +120,8 @@ static inline void expand_faults(Worker *w, const State *s);
 static inline bool terminal(Worker *w, const State *s);
 static inline void check_state(Worker *w, uint64_t touched, const State *s); /* calls `found` */
 static inline void check_step(Worker *w, uint64_t touched, const State *s, uint32_t action, const State *next);
-/* Check the steps that a constraint cuts, and their new states. Calls `found_step`, also for invariants, and `undefined`. */
+/* Check the steps that a constraint cuts, and their new states. Calls `found_step`, also for invariants, and `undefined`.
+ * A model without WALKS can do this in `expand` instead. */
 static inline void check_beyond(Worker *w, const State *s);
 
 /* --- functions of the kernel --------------------------------------------------------------------------------------- */

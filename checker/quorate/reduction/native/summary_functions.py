@@ -8,8 +8,9 @@ from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import choices, nested
-from quorate.native.compiler.lower.context import Escape, Lowering
+from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.properties import goal_function
 from quorate.native.compiler.lower.values import STATE_AFTER, STATE_BEFORE, THE_WORKER, named

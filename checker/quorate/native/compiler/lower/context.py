@@ -3,25 +3,22 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
-from dataclasses import field
+from collections.abc import Iterator
+from dataclasses import field, replace
+from typing import Self
 
 from quorate.bounds import Bound
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.values import Lowered, after, convert, fits, named, of_code, zero
 from quorate.native.compiler.shapes import Finite, Shape, is_wide
 from quorate.support.frozen import frozen
 
-
-@frozen
-class Escape:
-    """The code to run when an operation is undefined, and when a bound of the instance disables the step."""
-
-    undefined: c.Body
-    cut: Callable[[Bound], c.Body]
+MOST_INLINED = 300
+"""Operations of an expanded call. A larger one stays a call."""
 
 
 @frozen
@@ -54,6 +51,11 @@ class Lowering(ABC):
     def value(self, expr: ir.Expr) -> Lowered:
         """The value of an expression."""
 
+    def uncut(self) -> Self:
+        """The context for ghost updates and bounds, in which passing the end of an order is undefined."""
+        undefined = self.escape.undefined
+        return replace(self, escape=Escape(undefined, lambda bound: undefined))
+
     def condition(self, expr: ir.Expr) -> c.Term:
         """The term of a boolean expression."""
         return self.value(expr).term
@@ -67,6 +69,10 @@ class Lowering(ABC):
     def total(self, *exprs: ir.Expr | None) -> bool:
         """Whether the expressions are defined in all states."""
         return self.encoding.analysis.total(*exprs)
+
+    def is_inlined(self, call: ir.Call) -> bool:
+        """Whether the body of the definition takes the place of a call."""
+        return self.encoding.subroutines is None or self.encoding.analysis.expansion.size(call) <= MOST_INLINED
 
     def may_fail(self, expr: ir.Expr) -> bool:
         """Whether the expression has a partial operation that no test in it protects."""

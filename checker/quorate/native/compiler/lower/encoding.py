@@ -14,6 +14,7 @@ from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.language.traverse import everything
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.subroutines import Subroutines
 from quorate.native.compiler.lower.values import Lowered, lookup
 from quorate.native.compiler.shapes import Sequence as SequenceShape
 from quorate.native.compiler.state_packing import Layout, encode, lay_out
@@ -35,6 +36,7 @@ class Encoding:
     shapes: sh.Shapes
     layout: Layout
     analysis: Analysis
+    subroutines: Subroutines | None = None  # without them, all calls and branches are expanded
 
     @cached_property
     def protection(self) -> Protection:

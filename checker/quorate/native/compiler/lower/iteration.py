@@ -25,6 +25,7 @@ from quorate.native.compiler.lower.values import (
     convert,
     each_item,
     named,
+    variable,
     zero,
 )
 
@@ -38,10 +39,6 @@ MOST_LEVELS, MOST_CALLS = 16, 256
 def _declared(name: c.Name, value: Lowered) -> c.Declare:
     """A variable that starts as a copy of the value."""
     return c.Declare(name, value.term, max(1, sh.bits(value.shape)) if value.is_wide else 0)
-
-
-def _variable(name_hint: str, shape: sh.Shape) -> c.Name:
-    return c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
 
 
 # --- folds ------------------------------------------------------------------------------------------
@@ -78,7 +75,7 @@ def _accumulation(lower: Lowering, expr: ir.Fold, initial: sh.Shape, rounds: int
     """
     accumulator, shape = expr.binders[1], sh.join(initial, lower.encoding.least_shape(expr.type))
     for done in itertools.count():
-        before = _variable(accumulator.name, shape)
+        before = variable(accumulator.name, shape)
         lower.names[accumulator.uid] = Lowered(shape, before)
         body = lower.value(expr.body)
         if done == rounds or sh.join(shape, body.shape) == shape:
@@ -86,7 +83,7 @@ def _accumulation(lower: Lowering, expr: ir.Fold, initial: sh.Shape, rounds: int
         if done == MOST_GROWTH:
             raise sh.Unsupported(f"the value of a `{expr.kind}` grows more than {MOST_GROWTH:,} times")
         shape = sh.join(shape, body.shape)
-    result = _variable(expr.kind, shape)
+    result = variable(expr.kind, shape)
     step = _selected(lower, expr, assigned(result, convert(body, shape)))
     return Lowered(shape, result), (_declared(before, Lowered(shape, result)), step)
 
@@ -121,7 +118,7 @@ def closure(lower: Lowering, expr: ir.Closure, *, skipping: bool = False) -> Low
     start = lower.value(expr.binder.domain)
     shape = _reached(lower, expr, sh.join(start.shape, lower.encoding.least_shape(expr.type)))
     let, start = named(convert(start, shape), "start")
-    found, new, level = (_variable(name_hint, shape) for name_hint in ("reached", "new", "level"))
+    found, new, level = (variable(name_hint, shape) for name_hint in ("reached", "new", "level"))
     openings, lower.names[expr.binder.uid] = items(Lowered(shape, level), expr.binder.name)
 
     def visit(item: Lowered) -> c.Body:
@@ -140,7 +137,7 @@ def _reached(lower: Lowering, expr: ir.Closure, shape: sh.Shape) -> sh.Collectio
     """A shape of sets that also has the successors of their elements."""
     for _ in range(MOST_GROWTH):
         assert isinstance(shape, sh.Collection)
-        lower.names[expr.binder.uid] = Lowered(shape.item, _variable("item", shape.item))
+        lower.names[expr.binder.uid] = Lowered(shape.item, variable("item", shape.item))
         larger = sh.join(shape, lower.value(expr.successors).shape)
         if larger == shape:
             return shape

@@ -213,6 +213,8 @@ class _Plan:
 def _opened(lower: Lowering, guard: ir.Expr) -> ir.Expr:
     """The guard, with the body of the definition if it is a call with simple arguments."""
     while isinstance(guard, ir.Call) and all(isinstance(a, ir.Local | ir.Const) for a in guard.arguments):
+        if not lower.is_inlined(guard):
+            break
         guard = lower.encoding.analysis.unfolded(guard)
     return guard
 

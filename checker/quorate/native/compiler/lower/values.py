@@ -164,6 +164,11 @@ def name_type(term: c.Term) -> str:
     return c.ROW if c.is_row(term) else c.type_of(term)
 
 
+def variable(name_hint: str, shape: sh.Shape) -> c.Name:
+    """A new name for values of a shape."""
+    return c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
+
+
 def after(body: Several[c.Statement], value: Lowered) -> Lowered:
     """A value that is computed after some statements."""
     return Lowered(value.shape, c.Block(tuple(body), value.term)) if body else value

@@ -4,19 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import takewhile
 from typing import assert_never
 
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language.analyses.liveness import fair_leaders
+from quorate.language.ir import build
+from quorate.language.passes.constraints import constraints_of
+from quorate.language.traverse import reached
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import MOST_NODES, NODE_AT, Touch
 from quorate.native.compiler.lower.choices import all_choices, choices, nested
-from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.gates import Gates
 from quorate.native.compiler.lower.functions.guards import Fork, fork, schedule, without_defined
+from quorate.native.compiler.lower.functions.reports import BEYOND, Reports
+from quorate.native.compiler.lower.functions.statements import Execution
 from quorate.native.compiler.lower.functions.updates import assign
 from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER, Lowered, fits, named
 from quorate.native.compiler.nodes import Nodes
@@ -25,6 +31,12 @@ from quorate.support.frozen import frozen
 
 FEW_WORDS = 8
 """Up to this many words of a state are compared one by one."""
+
+FEW_PATHS, FEW_OPERATIONS = 8, 1_000
+"""Up to this size, an action is expanded into its control paths, which need no copies of the state."""
+
+MOST_STACK_BYTES = 2 << 20
+"""For the copies of a state in one step."""
 
 DEADLOCK, ERROR, FIRST_GOAL = 0, 1, 2
 """Numbers of findings in a generated program: deadlock, undefined operation, then the goals in order."""
@@ -38,37 +50,32 @@ def action_function(
     *,
     fairness: bool = False,
     nodes: Nodes | None = None,
+    checks_cuts: bool = False,
 ) -> c.Function:
     """The function that takes all steps of an action from a state. With `fairness`, it first gives the runtime the
-    fairness group of each step. With `nodes`, it has the gates for walks."""
-    escape = Escape(_left("undefined", ERROR, number), lambda bound: _left("cut", c.Bound(bound)))
+    fairness group of each step. With `nodes`, it has the gates for walks. With `checks_cuts`, it checks the steps that
+    constraints cut. Gates skip most steps, so a function with both has the parameter BEYOND."""
+    parameters = [THE_WORKER, STATE_BEFORE]
+    reports = Reports(frozenset(test.bound for test in constraints_of(action) if checks_cuts))
+    if reports.constraints and nodes is not None:
+        parameters.append(BEYOND)
+        reports = replace(reports, takes=c.negated(BEYOND), checks=BEYOND)
+    escape = Escape((c.Do(c.operation("undefined", THE_WORKER, ERROR, number)), c.Leave()), reports.cut)
     spec = encoding.analysis.spec
     counters = frozenset(v.name for v in spec.variables if v.kind == "limit")
-    gates = None if nodes is None else Gates(nodes, action, counters)
-    steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, gates)
-    if fairness and action.fairness is not None and (found := cp.paths(spec, action)):
+    gates = None if nodes is None else Gates(nodes, action, counters, reports.takes)
+    steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, reports, gates)
+    steps, found = steps.divided(action)
+    if fairness and action.fairness is not None and found:
         leader = fair_leaders(spec)[number]
         if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
             raise Unsupported("the steps of a fair choice have parameters with different ranges")
         body = steps.in_groups(action.parameters, action, leader, fork(found))
-    elif (body := steps.of(spec, action)) and fairness:
+    elif (body := steps.of(action, found)) and fairness:
         body = (_group(number, 0), *body)
     names = ", ".join(binder.name for binder in action.parameters)
     comment = f"{action.kind} {action.qualified}({names})"
-    return c.Function(c.identifier("step", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body, comment)
-
-
-def leaving_function(encoding: Encoding, number: int, action: ir.ActionDecl, touch: Touch, check: str) -> c.Function:
-    """The function that passes each step of an action of `constraints.beyond` to the function `check`."""
-    escape = Escape(_left("undefined", ERROR, number), lambda bound: (c.Leave(),))
-    steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, check=check)
-    body = steps.of(encoding.analysis.spec, action)
-    return c.Function(c.identifier("leave", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body)
-
-
-def _left(function: str, *arguments: c.Term | int) -> c.Body:
-    """Report why a step is disabled, and continue with the next choice."""
-    return c.Do(c.operation(function, THE_WORKER, *arguments)), c.Leave()
+    return c.Function(c.identifier("step", number, action.qualified), "void", (*parameters,), body, comment)
 
 
 def _group(action: int, group: c.Term | int) -> c.Do:
@@ -104,18 +111,31 @@ def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
 
 @frozen
 class ActionSteps:
-    """The steps of one action. They go to the kernel, or else to the function `check`."""
+    """The steps of one action. `tail` has the statements that follow its paths, if it is not expanded."""
 
     lower: ExpressionLowering
     number: int
     touch: Touch
+    reports: Reports
     gates: Gates | None = None
-    check: str | None = None
+    tail: ir.ActionDecl | None = None
+    flags: tuple[str, ...] = ()
     postponed: cp.Guard | None = None
 
-    def of(self, spec: ir.Spec, action: ir.ActionDecl) -> c.Body:
-        """The statements that take all steps of an action of this spec."""
-        if not (found := cp.paths(spec, action)):
+    def divided(self, action: ir.ActionDecl) -> tuple[ActionSteps, tuple[cp.Path, ...]]:
+        """The paths of an action, and the steps that end them. A large action has one path, with its first guards."""
+        encoding = self.lower.encoding
+        if _is_expanded(encoding, action):
+            return self, cp.paths(encoding.analysis.spec, action)
+        first = takewhile(lambda each: isinstance(each, ir.Require), action.body)
+        guards = [cp.Guard(each.condition, each.span) for each in first if isinstance(each, ir.Require)]
+        names = (cp.Define(each, build.use(each), each.span) for each in action.parameters)  # for `without_defined`
+        path = cp.Path(action.qualified, action.parameters, (*guards, *names), (), "", action.span)
+        return replace(self, tail=replace(action, body=action.body[len(guards) :])), (path,)
+
+    def of(self, action: ir.ActionDecl, found: tuple[cp.Path, ...]) -> c.Body:
+        """The statements that take all steps of an action with these paths."""
+        if not found:
             return ()
         parameters, found = without_defined(action.parameters, found, self.lower.encoding.analysis)
         empty = [b.domain is not None or codes(self.lower.encoding.shapes.of(b.type)) == 0 for b in parameters]
@@ -123,7 +143,7 @@ class ActionSteps:
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
         analysis, last = self.lower.encoding.analysis, None
-        if self.gates is not None and isinstance(tree.end, cp.Path):
+        if self.gates is not None and self.tail is None and isinstance(tree.end, cp.Path):
             last = self.gates.postponed(tree.items, analysis)
         slots = schedule(parameters, tree.items if last is None else tree.items[:-1], analysis, empty)
         return replace(self, postponed=last).choose(list(parameters), slots, tree)
@@ -152,9 +172,9 @@ class ActionSteps:
 
     def choose(self, parameters: Sequence[ir.Binder], slots: Sequence[Sequence[cp.Item]], tree: Fork) -> c.Body:
         """Statements for the items of the first slot, then a loop for the next choice with the other slots."""
-        first = [statement for item in slots[0] for statement in self.item(item)]
+        first, steps = self.items(slots[0])
         if len(slots) == 1:
-            return (*first, *self.rest(tree))
+            return (*first, *steps.rest(tree))
         match slots[1]:
             case [cp.Choose(binder, where), *items]:
                 left, inner = [], [items, *slots[2:]]
@@ -164,36 +184,42 @@ class ActionSteps:
         test = () if where is None else (c.leave_unless(self.lower.condition(where)),)
         gates = None if self.gates is None else self.gates.after(self.lower.names[binder.uid])
         admission = () if gates is None else gates.admission()
-        rest = replace(self, gates=gates).choose(left, inner, tree)
+        rest = replace(steps, gates=gates).choose(left, inner, tree)
         return (*first, *nested(openings, (c.Attempt((*admission, *test, *rest)),)))
 
     def under(self, is_ghost: bool) -> ExpressionLowering:
         """The lowering for an item. In ghost updates and bounds, the end of an order is an error."""
-        undefined = self.lower.escape.undefined
-        return replace(self.lower, escape=Escape(undefined, lambda bound: undefined)) if is_ghost else self.lower
+        return self.lower.uncut() if is_ghost else self.lower
 
-    def item(self, item: cp.Item) -> Sequence[c.Statement]:
-        """The statements for an item of a path that is not a choice."""
+    def items(self, items: Iterable[cp.Item]) -> tuple[c.Body, ActionSteps]:
+        """The statements for items of a path that are not choices, and the steps after them."""
+        body, reports = list[c.Statement](), self.reports
+        for item in items:
+            if isinstance(item, cp.Bound):
+                test, reports = reports.within(self.lower, item.condition, item.bound)
+                body += test
+            else:
+                assert not isinstance(item, cp.Choose)
+                body += self.item(item)
+        return tuple(body), replace(self, reports=reports)
+
+    def item(self, item: cp.Guard | cp.Define | cp.Check) -> Sequence[c.Statement]:
         match item:
             case cp.Guard(condition, is_ghost=is_ghost):
                 return (c.leave_unless(self.under(is_ghost).condition(condition)),)
-            case cp.Bound(condition, bound):
-                return (self.lower.cut_unless(self.under(is_ghost=True).condition(condition), bound),)
             case cp.Define(binder, value, is_ghost=is_ghost):
                 return self.under(is_ghost).define(binder.uid, value, binder.name)
             case cp.Check(variable, value, is_ghost=is_ghost):
                 lower = self.under(is_ghost)
                 let, new = named(lower.value(value), variable)
                 return (*let, lower.fail_unless(fits(new, lower.encoding.layout.by_name[variable].shape)))
-            case cp.Choose():
-                raise AssertionError("`choose` handles choices")
             case _:
                 assert_never(item)
 
     def rest(self, tree: Fork) -> c.Body:
         """The code that follows the common prefix of the paths: their branches, or the step of the only path."""
         if isinstance(tree.end, cp.Path):
-            return self.step(tree.end)
+            return self.step(tree.end) if self.tail is None else self.executed(self.tail)
         match [way.items[:1] for way in tree.end]:
             case [(cp.Guard(condition, is_ghost=is_ghost),), (cp.Guard(ir.Not(opposite)),)] if condition == opposite:
                 yes, no = (self.way(Fork(way.items[1:], way.end)) for way in tree.end)
@@ -205,32 +231,43 @@ class ActionSteps:
         """One of several branches. Leaving it does not skip the others."""
         return (c.Attempt(self.function_body((), (), tree)),)
 
+    def executed(self, tail: ir.ActionDecl) -> c.Body:
+        """Statements that execute the rest of an action from top to bottom, and report its steps."""
+        encoding = self.lower.encoding
+        assert encoding.subroutines is not None
+        start = Execution(self.lower, encoding.subroutines, self.reports, self.gates, self.flags)
+        return start.action(tail, lambda end: self.ended(_all_effects(encoding.analysis.spec, tail), end))
+
+    def ended(self, effects: cp.Path, end: Execution) -> c.Body:
+        """Statements that report a step that was executed."""
+        offer = () if end.gates is None else end.gates.offer(effects, ())
+        return (*offer, end.reports.step(self.number, end.next, self.emit(effects, end.next)))
+
     def step(self, path: cp.Path) -> c.Body:
         """Statements that compute the state after the step and report it."""
-        still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
         tests = () if self.postponed is None else self.item(self.postponed)
         offer = () if self.gates is None else self.gates.offer(path, tests)
-        if not path.updates and not path.limits and self.check is None:
-            return (*offer, still)
-        layout, state, after = self.lower.encoding.layout, self.lower.state, c.Name("n", c.STATE)
-        computed = self.next_state(path, after)
-        if self.check is not None:
-            return (*computed, c.Do(c.operation(self.check, THE_WORKER, state, self.number, after)))
-        emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
-        changed = _differ(state, after, layout.words_of(path.writes))
-        return (*offer, *computed, c.When(changed, (emit,), (still,)))
+        if not path.updates and not path.limits:
+            return (*offer, self.reports.step(self.number, STATE_BEFORE, self.emit(path, STATE_BEFORE)))
+        computed, steps = self.next_state(path, after := c.Name("n", c.STATE))
+        return (*offer, *computed, steps.reports.step(self.number, after, self.emit(path, after)))
 
-    def next_state(self, path: cp.Path, after: c.Name) -> c.Body:
-        """Statements that compute the state after the step, and leave if it fails or passes a bound."""
+    def emit(self, path: cp.Path, after: c.Name) -> c.When:
+        still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
+        emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
+        changed = _differ(STATE_BEFORE, after, self.lower.encoding.layout.words_of(path.writes))
+        return c.When(changed, (emit,), (still,))
+
+    def next_state(self, path: cp.Path, after: c.Name) -> tuple[c.Body, ActionSteps]:
+        """Statements that compute the state after the step and test its bounds, and the steps after them."""
         layout = self.lower.encoding.layout
         updates = [
             statement
             for update in path.updates
             for statement in assign(self.under(update.is_ghost), after, layout.by_name[update.variable], update.value)
         ]
-        then = replace(self.lower, state=after)
-        limits = [then.cut_unless(then.condition(limit.condition), limit.bound) for limit in path.limits]
-        return (c.Next(after, self.lower.state), *updates, *limits)
+        limits, steps = replace(self, lower=replace(self.lower, state=after)).items(path.limits)
+        return (c.Next(after, self.lower.state), *updates, *limits), steps
 
     def touched(self, path: cp.Path) -> c.Term:
         """The properties that the step can affect, with the node that takes it (see `affected_properties`)."""
@@ -239,6 +276,27 @@ class ActionSteps:
         if value is None or size(value.shape) > MOST_NODES:
             return touched
         return touched | (value.code + 1 << NODE_AT)
+
+
+def _is_expanded(encoding: Encoding, action: ir.ActionDecl) -> bool:
+    """Whether the code for an action comes from its control paths. Raises Unsupported if neither way is possible."""
+    analysis = encoding.analysis
+    if encoding.subroutines is None or analysis.expansion.fits(action, FEW_OPERATIONS, FEW_PATHS):
+        return True
+    copies = sum(isinstance(part, ir.Statement) for part in reached(analysis.spec, action))
+    if copies * encoding.layout.state_bytes <= MOST_STACK_BYTES:
+        return False
+    if not analysis.expansion.allows(action):
+        raise Unsupported(f"`{action.qualified}` has too many statements for states of this size")
+    return True
+
+
+def _all_effects(spec: ir.Spec, action: ir.ActionDecl) -> cp.Path:
+    """The values and assignments of all branches as one path. It can be analysed, but not evaluated."""
+    parts = [*reached(spec, (action.body, action.ghost_updates))]
+    values = tuple(cp.Define(each.binder, each.value, each.span) for each in parts if isinstance(each, ir.Let))
+    updates = tuple(cp.Update(each.variable, each.value, each.span) for each in parts if isinstance(each, ir.Assign))
+    return cp.Path(action.qualified, action.parameters, values, updates, "", action.span)
 
 
 def _differ(state: c.Name, after: c.Name, words: Sequence[int]) -> c.Term:

@@ -8,12 +8,15 @@ from dataclasses import replace
 from quorate.explore.problem import Problem
 from quorate.language import control_paths as cp
 from quorate.language import ir
+from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import Touch
-from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, ActionSteps
+from quorate.native.compiler.lower.functions.reports import Reports
+from quorate.native.compiler.lower.functions.statements import Execution
 from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER
 from quorate.support.frozen import frozen
 
@@ -29,11 +32,14 @@ def branch_functions(encoding: Encoding, problem: Problem, touch: Touch) -> Iter
     if (marked := problem.marked) is None:
         return
     silent = Escape((c.Leave(),), lambda bound: (c.Leave(),))
+    encoding = replace(encoding, analysis=Analysis(marked.spec))
+    flags = tuple(each.name for each in marked.spec.variables if each.name not in encoding.layout.by_name)
     for number, action in enumerate(marked.spec.actions):
         findings = tuple((flag, branch_findings(problem)[i]) for flag, i in marked.flags(action).items())
         if findings:
-            steps = _MarkedSteps(ExpressionLowering(encoding, silent, STATE_BEFORE), number, touch, findings=findings)
-            body = (_if_wanted(finding for _, finding in findings), *steps.of(marked.spec, action))
+            lower = ExpressionLowering(encoding, silent, STATE_BEFORE)
+            steps, paths = _MarkedSteps(lower, number, touch, Reports(), flags=flags, findings=findings).divided(action)
+            body = (_if_wanted(finding for _, finding in findings), *steps.of(action, paths))
             yield c.Function(c.identifier("cover", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body)
 
 
@@ -47,8 +53,12 @@ class _MarkedSteps(ActionSteps):
 
     findings: tuple[tuple[str, int], ...] = ()
 
+    def ended(self, effects: cp.Path, end: Execution) -> c.Body:
+        marks = ((c.Bits(end.marks, c.Constant(self.flags.index(flag)), 1), i) for flag, i in self.findings)
+        return tuple(_report(is_taken, finding, end.next) for is_taken, finding in marks)
+
     def step(self, path: cp.Path) -> c.Body:
-        findings, state, after = dict(self.findings), self.lower.state, c.Name("n", c.STATE)
+        findings, after = dict(self.findings), c.Name("n", c.STATE)
         flags = {
             findings[each.variable]: each.value
             for each in path.updates
@@ -57,8 +67,9 @@ class _MarkedSteps(ActionSteps):
         if not flags:
             return ()
         real = replace(path, updates=tuple(each for each in path.updates if each.variable not in findings))
-        reports = (
-            c.When(self.lower.condition(value), (c.Do(c.operation("found_step", THE_WORKER, i, state, 0, after)),))
-            for i, value in flags.items()
-        )
-        return (_if_wanted(flags), *self.next_state(real, after), *reports)
+        reports = (_report(self.lower.condition(value), finding, after) for finding, value in flags.items())
+        return (_if_wanted(flags), *self.next_state(real, after)[0], *reports)
+
+
+def _report(is_taken: c.Term, finding: int, after: c.Name) -> c.When:
+    return c.When(is_taken, (c.Do(c.operation("found_step", THE_WORKER, finding, STATE_BEFORE, 0, after)),))

@@ -25,20 +25,32 @@ def is_disruptive(action: ir.ActionDecl) -> bool:
 
 @frozen
 class Gates:
-    """The gates of an action. `counters` are the variables that count faults, `made` the choices so far."""
+    """The gates of an action. `counters` are the variables that count faults.
+
+    `key` and `party` stand for the choices so far, and `last` has the nodes of the last one. Unless `active` is true,
+    all steps pass.
+    """
 
     nodes: Nodes
     action: ir.ActionDecl
     counters: frozenset[str]
-    made: tuple[Lowered, ...] = ()
+    active: c.Term
+    key: c.Term = c.ZERO
+    party: c.Term = c.ZERO
+    last: tuple[c.Term, ...] = ()
 
     def after(self, choice: Lowered) -> Gates:
         """The gates within the loop of another choice."""
-        return replace(self, made=(*self.made, choice))
+        code = c.operation("hash_row", choice.term, sh.bits(choice.shape)) if choice.is_wide else choice.code
+        party, nodes = self.party, tuple(self._involved(choice))
+        for node in nodes:
+            party = party * (self.nodes.count + 1) + node + 1
+        return replace(self, key=c.operation("mix", self.key, code), party=party, last=nodes)
 
     def admission(self) -> c.Body:
         """Statements that skip the last choice if it involves a node that does not take part."""
-        return tuple(c.leave_unless(c.operation("admits", THE_WORKER, node)) for node in self._involved(self.made[-1]))
+        tests = tuple(c.leave_unless(c.operation("admits", THE_WORKER, node)) for node in self.last)
+        return (c.When(self.active, tests),)
 
     def postponed(self, items: Sequence[cp.Item], analysis: Analysis) -> cp.Guard | None:
         """The last item of a path, if it can wait for the offer. Lies are many, and few of them were sent before."""
@@ -50,19 +62,11 @@ class Gates:
 
     def offer(self, path: cp.Path, tests: Sequence[c.Statement]) -> c.Body:
         """Statements that name the step along a path, and skip it unless the kernel wants it and the tests pass."""
-        key: c.Term = c.ZERO
-        party: c.Term = c.ZERO
-        for choice in self.made:
-            code = c.operation("hash_row", choice.term, sh.bits(choice.shape)) if choice.is_wide else choice.code
-            key = c.operation("mix", key, code)
-            for node in self._involved(choice):
-                party = party * (self.nodes.count + 1) + node + 1
-        offered = c.Do(c.operation("offer", THE_WORKER, key, party, int(self._is_costly(path))))
+        offered = c.Do(c.operation("offer", THE_WORKER, self.key, self.party, int(self._is_costly(path))))
         return (
-            offered,
-            c.leave_unless(c.operation("accepts", THE_WORKER)),
+            c.When(self.active, (offered, c.leave_unless(c.operation("accepts", THE_WORKER)))),
             *tests,
-            c.Do(c.operation("begin_step", THE_WORKER)),
+            c.When(self.active, (c.Do(c.operation("begin_step", THE_WORKER)),)),
         )
 
     def _is_costly(self, path: cp.Path) -> bool:

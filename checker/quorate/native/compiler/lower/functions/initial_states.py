@@ -13,8 +13,8 @@ from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import Opening, all_values, nested
-from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.values import OVERFLOW, THE_WORKER, lookup, put
 from quorate.native.compiler.state_packing import TooLong, encode

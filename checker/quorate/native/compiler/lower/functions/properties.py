@@ -9,8 +9,8 @@ from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.local_properties import Local
-from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.actions import ERROR, FIRST_GOAL
 from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER, Lowered

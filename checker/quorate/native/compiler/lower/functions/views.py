@@ -7,8 +7,8 @@ from dataclasses import replace
 from quorate.language.passes.views import AppliedView
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import MOST_STATE_BYTES, WORLD, Encoding
+from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.values import THE_WORKER, Lowered, evaluated, put
 from quorate.native.compiler.state_packing import Layout, lay_out
