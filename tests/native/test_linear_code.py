@@ -118,6 +118,13 @@ def test_errors_and_cuts_in_calls_are_those_of_the_interpreter() -> None:
         assert native == reference and (native.bounds or native.runs)
 
 
+def test_calls_are_expanded_if_their_common_range_is_too_wide() -> None:
+    scaled = growth(f"define f(x in Int) = 1000 * x\n{WORK}" + each(9, "    load[0] := f(f({j})) % 4\n"))
+    expanded = size(scaled)
+    with nothing_expanded():
+        assert size(scaled) == expanded
+
+
 @pytest.mark.parametrize("form", [ifs, definitions])
 def test_engines_that_expand_refuse_them(form: Callable[[int], str]) -> None:
     large = growth(form(24))

@@ -42,6 +42,8 @@ action mix(far in Bool)
     elif level > 0
         pick by in 0..level
         move(turned(by))
+    elif level < -3
+        seen := {}
     advance()
     if start != level
         wide := with_level(known)

@@ -89,9 +89,20 @@ def generate(
 
     Raises Unsupported if only the interpreter can solve the problem, and SpecError if an initial value is undefined.
     """
-    spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     encoding = encoding_of(problem.interpreter.instance, capacity, shorter)
-    encoding = replace(encoding, subroutines=(subroutines := Subroutines()))
+    try:
+        return _program(problem, replace(encoding, subroutines=Subroutines()), capacity, symmetric, fairness, walks)
+    except Unsupported:
+        if problem.interpreter.spec.oversized:
+            raise
+    # Expanded calls have narrower ranges of integers, since each has its own.
+    return _program(problem, encoding, capacity, symmetric, fairness, walks)
+
+
+def _program(
+    problem: Problem, encoding: Encoding, capacity: int, symmetric: bool, fairness: bool, walks: bool
+) -> Program:
+    spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     compared, view = encoding, None if problem.view is None else compiled_view(encoding, problem.view)
     if view is not None:
         compared = replace(encoding, layout=view.layout)
@@ -123,7 +134,7 @@ def generate(
     prints = footprints.footprints(encoding, touch, () if unknown else lasting)
     parts = symmetry.memoised_parts(compared, sorts)
     last_nodes = [*map(EndOf, node_orders(spec))]
-    called = [*map(optimised, subroutines.functions.values())]
+    called = [*map(optimised, encoding.subroutines.functions.values())] if encoding.subroutines else []
     text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes, called)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
