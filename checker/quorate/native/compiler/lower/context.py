@@ -72,7 +72,7 @@ class Lowering(ABC):
 
     def is_inlined(self, call: ir.Call) -> bool:
         """Whether the body of the definition takes the place of a call."""
-        return self.encoding.subroutines is None or self.encoding.analysis.expansion.size(call) <= MOST_INLINED
+        return self.encoding.subroutines is None or self.encoding.sizes.size(call) <= MOST_INLINED
 
     def may_fail(self, expr: ir.Expr) -> bool:
         """Whether the expression has a partial operation that no test in it protects."""

@@ -8,6 +8,7 @@ from functools import cached_property
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance
 from quorate.language import types as ty
+from quorate.language.analyses.expanded_size import Expansion, Uses
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.protection import Protection
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
@@ -27,6 +28,14 @@ MOST_STATE_BYTES = 512 << 10
 """Compiled code has several states on the stack of a thread, which usually has 8 MiB."""
 
 
+class _LoweredSizes(Expansion):
+    """Sizes in which the test of a key is one operation, since `sparse_maps` does not expand its definition."""
+
+    def definition(self, name: str) -> Uses:
+        declared = self.declared[name]
+        return Uses([declared.parameters[0].uid]) if declared.operation == "key" else super().definition(name)
+
+
 @frozen
 class Encoding:
     """An instance, and the representation of its values and states in C."""
@@ -41,6 +50,10 @@ class Encoding:
     @cached_property
     def protection(self) -> Protection:
         return Protection(self.analysis)
+
+    @cached_property
+    def sizes(self) -> Expansion:
+        return _LoweredSizes(self.analysis.spec)
 
     def shape_of(self, type_: ty.Type) -> sh.Shape | None:
         """The shape of a type, or None if it contains integers without bounds."""

@@ -241,16 +241,19 @@ class ActionSteps:
     def ended(self, effects: cp.Path, end: Execution) -> c.Body:
         """Statements that report a step that was executed."""
         offer = () if end.gates is None else end.gates.offer(effects, ())
-        return (*offer, end.reports.step(self.number, end.next, self.emit(effects, end.next)))
+        return (*offer, end.reports.step(self.number, self.touch.by(effects), end.next, self.emit(effects, end.next)))
 
     def step(self, path: cp.Path) -> c.Body:
         """Statements that compute the state after the step and report it."""
         tests = () if self.postponed is None else self.item(self.postponed)
         offer = () if self.gates is None else self.gates.offer(path, tests)
         if not path.updates and not path.limits:
-            return (*offer, self.reports.step(self.number, STATE_BEFORE, self.emit(path, STATE_BEFORE)))
+            return (
+                *offer,
+                self.reports.step(self.number, self.touch.by(path), STATE_BEFORE, self.emit(path, STATE_BEFORE)),
+            )
         computed, steps = self.next_state(path, after := c.Name("n", c.STATE))
-        return (*offer, *computed, steps.reports.step(self.number, after, self.emit(path, after)))
+        return (*offer, *computed, steps.reports.step(self.number, self.touch.by(path), after, self.emit(path, after)))
 
     def emit(self, path: cp.Path, after: c.Name) -> c.When:
         still = c.Do(c.operation("emit_still", THE_WORKER, self.number))

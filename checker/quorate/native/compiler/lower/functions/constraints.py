@@ -22,10 +22,12 @@ def cut_step_functions(encoding: Encoding, problem: Problem, touch: Touch) -> It
 
     The new state of a cut step is not stored, so an invariant is checked like a step property.
     """
-    checks = []
+    checks, touched = [], c.Name("touched", c.WORD)
     for number, goal in enumerate(problem.goals):
         if goal.is_violation:
             yield (function := goal_function(encoding, number, replace(goal, name=f"{goal.name} cut", kind="step")))
             wanted = c.TRUE if number in touch.partial else c.operation("wanted", THE_WORKER, FIRST_GOAL + number)
-            checks.append(c.When(wanted, (c.Do(c.operation(function.name, *_STEP)),)))
-    yield c.Function(CHECK_CUT_STEP, "void", _STEP, tuple(checks))
+            checks.append(
+                c.When(c.both(touched & touch.bit(number), wanted), (c.Do(c.operation(function.name, *_STEP)),))
+            )
+    yield c.Function(CHECK_CUT_STEP, "void", (THE_WORKER, touched, *_STEP[1:]), tuple(checks))

@@ -50,7 +50,7 @@ class Reports:
         cut = c.When(outside, (self._count(bound), c.leave_unless(self.checks)))
         return (test, cut), replace(self, outside=outside)
 
-    def step(self, action: int, after: c.Name, emit: c.Statement) -> c.When:
-        """The statement that ends a step to the state `after`."""
-        check = c.Do(c.operation(CHECK_CUT_STEP, THE_WORKER, STATE_BEFORE, action, after))
+    def step(self, action: int, touched: int, after: c.Name, emit: c.Statement) -> c.When:
+        """The statement that ends a step to the state `after`. `touched`: the goals that it can affect."""
+        check = c.Do(c.operation(CHECK_CUT_STEP, THE_WORKER, touched, STATE_BEFORE, action, after))
         return c.When(self.outside, (check,), (c.When(self.takes, (emit,)),))
