@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
-from functools import cache, partial
-from math import inf, prod
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import partial
+from math import inf
 from typing import TYPE_CHECKING, assert_never
 
 from quorate.explore.answer import Answer, End, TooManyStates
@@ -18,24 +20,27 @@ from quorate.explore.liveness.state_space import state_space
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.language.passes.fair_loss import needs_losses
-from quorate.language.traverse import binders, children, computed_names
 from quorate.source import Diagnostic, SpecError
-from quorate.support.budget import UNLIMITED
+from quorate.support.budget import UNLIMITED, Stopwatch
+from quorate.support.work import Meter, TooCostly
 
 if TYPE_CHECKING:
     from quorate.native.disk.storage import Storage
 
 SMALL = 1_000
-"""The interpreter explores state spaces of up to this many states, since it finishes before a compiler would."""
+"""The interpreter explores state spaces of up to this many states. They are counted without symmetry reduction."""
 
-MOST_TRIAL_OPERATIONS = 10_000_000
-"""The number of operations, about one second of work, that the interpreter may spend on properties before the search
-starts again in compiled code."""
+TRIAL_WORK = 200_000
+"""The work of the interpreter, a few hundredths of a second, after which the search starts again in the evaluator."""
 
-MANY = 100
-"""The most choices that `work` counts for a bound name. Larger domains are those of messages, few of which are sent."""
+WORK_BEFORE_COMPILER = 3_000_000
+"""The same if the options need generated code."""
+
+_BY_INTERPRETER = "the interpreter, which is about 100 times slower than compiled code"
+_BY_EVALUATOR = "the evaluator, which uses one thread and is slower than generated code"
 
 
 def engine(name: ir.EngineChoice) -> Engine:
@@ -65,25 +70,29 @@ def engine(name: ir.EngineChoice) -> Engine:
 class Automatic:
     """The policy of `auto`. It follows the `engine` line of an instance. Without one:
 
-    1. The interpreter begins, since it finishes a small search before a compiler would. It does not if an earlier
-       search of the instance, as in a steered series, has `compiled` it.
-    2. The plain search in compiled code follows.
-    3. If there is no compiled code, the interpreter does the whole search.
+    1. The interpreter begins, since it needs no compiler. It stops after little work.
+    2. The evaluator searches for about as long as it would take to compile the spec.
+    3. Generated code follows. It begins if an earlier search, as in a steered series, has `compiled` the instance.
+    4. If no code can be generated, the first of the `fallbacks` that is available does the whole search.
 
     No choice depends on time, so each is reproducible. `quorate.portfolio` lets other engines take turns with it.
     """
 
     compiled: Interpreter | None = None
-    fallback: Engine = INTERPRETER
+    fallbacks: tuple[Engine, ...] = field(default_factory=lambda: (EVALUATOR, INTERPRETER))
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
         named = problem.interpreter.instance.decl.engine or "auto"
         if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and not options.inspects_states)):
             return engine(named).answer(problem, options, progress)
-        trial = () if problem.interpreter is self.compiled else (_TRIAL,)
-        answer = _in_turn("auto", (*trial, _NATIVE, self.fallback), problem, options, progress)
-        self.compiled = problem.interpreter if answer.engine == _NATIVE.name else None
+        first = () if problem.interpreter is self.compiled else (_TRIAL, _BRIEF)
+        answer = _in_turn("auto", (*first, _NATIVE, *self.fallbacks), problem, options, progress)
+        self.compiled = problem.interpreter if _is_generated(answer) else None
         return answer
+
+
+def _is_generated(answer: Answer) -> bool:
+    return answer.engine == _NATIVE.name and not answer.is_evaluated
 
 
 def with_storage(chosen: Engine, storage: Storage) -> Engine:
@@ -111,17 +120,18 @@ def _in_turn(name: str, engines: Sequence[Engine], problem: Problem, options: Op
 
     Those that suit the problem come first. The last of the `engines` may stop at such a limit.
     """
-    spent, obstacle = 0.0, ""
+    clock, obstacle = Stopwatch(), ""
     for each in sorted(engines, key=lambda each: not each.suits(problem, options)):
+        spent = clock.seconds
         try:
             answer = each.answer(problem, options, progress)
         except Unavailable as reason:
-            obstacle = str(reason)
+            obstacle = obstacle if each in (_TRIAL, _BRIEF, EVALUATOR) else str(reason)
             continue
-        spent += answer.seconds
         if answer.end is not End.STATES or answer.states > (options.states or inf) or each is engines[-1]:
-            slow = f"explored by the interpreter, which is about 100 times slower than compiled code: {obstacle}"
-            return replace(answer, seconds=spent, notes=(slow, *answer.notes) if obstacle else answer.notes)
+            how = _BY_EVALUATOR if answer.is_evaluated else _BY_INTERPRETER
+            notes = (f"explored by {how}: {obstacle}", *answer.notes) if obstacle else answer.notes
+            return replace(answer, seconds=spent + answer.seconds, notes=notes)
     decl = problem.interpreter.instance.decl
     if decl.engine == name:
         hint = "delete this line of the instance, or select another engine with `--engine`"
@@ -143,9 +153,26 @@ def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer
     return explore_repeatably(problem, replace(options, keep_states=None), progress)
 
 
-def _trial(problem: Problem, options: Options, _: OnProgress) -> Answer:
-    """The answer of the interpreter, which stops after as many states as are not worth compiling for."""
-    return up_to(max(1, min(SMALL, MOST_TRIAL_OPERATIONS // work(problem)))).explore(problem, options, None)
+def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool = False) -> Answer:
+    """The answer of the interpreter for at most `SMALL` states. Raises Unavailable if they take much work."""
+    is_last = on_disk or options.hash_compact or options.inspects_states
+    meter = Meter(WORK_BEFORE_COMPILER if is_last else TRIAL_WORK)
+    try:
+        metered = MeteredInterpreter(problem.interpreter, meter)
+        return up_to(SMALL).explore(replace(problem, interpreter=metered), options, None)
+    except (TooCostly, RecursionError):
+        if has_compiler():
+            raise Unavailable("the search is not small") from None
+        return up_to(SMALL).explore(problem, options, None)
+    finally:
+        meter.limit = sys.maxsize  # states that are kept refer to this interpreter
+
+
+def _evaluated(problem: Problem, options: Options, progress: OnProgress, *, brief: bool = False) -> Answer:
+    from quorate.native.evaluator.engine import explore
+
+    unreduced = SMALL if brief and _TRIAL.suits(problem, options) else 0
+    return explore(problem, options, progress, brief=brief, unreduced=unreduced)
 
 
 def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
@@ -158,8 +185,11 @@ def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnP
     from quorate.native.disk.engine import explore
 
     def if_small() -> Answer | None:
-        first = _TRIAL.answer(problem, options) if trial and _TRIAL.suits(problem, options) else None
-        return None if first is None or first.end in (End.STATES, End.MEMORY) else first
+        with suppress(Unavailable):
+            if trial and _TRIAL.suits(problem, options):
+                first = replace(_TRIAL, explore=partial(_trial, on_disk=True)).answer(problem, options)
+                return None if first.end in (End.STATES, End.MEMORY) else first
+        return None
 
     return explore(problem, options, progress, storage, if_small)
 
@@ -171,16 +201,31 @@ def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer:
     fair runs have many more states.
     """
     if answer.engine != INTERPRETER.name:
-        options = replace(options, symmetry=bool(answer.symmetry))
+        if not answer.is_evaluated or answer.states > SMALL:
+            options = replace(options, symmetry=bool(answer.symmetry))
     elif not needs_losses(steps.interpreter.spec) or _has_few_states(steps):
         return reference_runs(steps, options, progress)
+    from quorate.native.evaluator.engine import fair_runs
     from quorate.native.fair_runs import native_runs
 
+    if not _is_generated(answer):
+        with suppress(Unavailable):
+            return fair_runs(steps.interpreter, options, progress, brief=True)
     try:
         return native_runs(steps.interpreter, options, progress, answer.states)
     except Unavailable as reason:
+        return _evaluated_runs(steps, options, progress, answer, str(reason))
+
+
+def _evaluated_runs(steps: FairSteps, options: Options, progress: OnProgress, _: Answer, why: str = "") -> FairRuns:
+    """The fair runs in the evaluator, or else in the interpreter. `why` says what prevents generated code."""
+    from quorate.native.evaluator.engine import fair_runs
+
+    try:
+        return fair_runs(steps.interpreter, options, progress)
+    except Unavailable as reason:
         runs = reference_runs(steps, options, progress)
-        runs.notes = (f"liveness was checked by the interpreter, which is slower than compiled code: {reason}",)
+        runs.notes = (f"liveness was checked by the interpreter, which is slower than compiled code: {why or reason}",)
         return runs
 
 
@@ -195,24 +240,7 @@ def _has_few_states(steps: FairSteps) -> bool:
 _TRIAL = replace(INTERPRETER, explore=_trial)
 _NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs)
 _REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY)
+_BRIEF = replace(_NATIVE, explore=partial(_evaluated, brief=True))
 
-
-def work(problem: Problem) -> int:
-    """A rough upper bound on the operations that it takes to evaluate the properties in one state; at least 1."""
-    spec = problem.interpreter.spec
-    bodies = {d.name: d.body for d in spec.definitions}
-    domains = problem.interpreter.instance.worlds[0].domains
-
-    @cache
-    def of_definition(name: str) -> int:
-        return operations(bodies[name])
-
-    def operations(expr: ir.Expr) -> int:
-        inner = sum(map(operations, children(expr)))
-        if isinstance(expr, ir.Call):
-            inner += of_definition(expr.name)
-        return max(1, inner) * prod(
-            min(domains.size(b.type), MANY) for b in binders(expr) if b not in computed_names(expr)
-        )
-
-    return 1 + sum(operations(clause) for goal in problem.goals for clause in goal.clauses)
+EVALUATOR = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_runs)
+"""The evaluator without a limit on its work. It runs the same search as generated code, and has the same name."""

@@ -87,6 +87,8 @@ class Answer:
     spread: Spread | None = None
     view_hides: bool = False
     """Whether the view has been seen to hide behaviour."""
+    is_evaluated: bool = False
+    """Whether the model of a native search was the evaluator, and not generated code."""
 
 
 class TooManyStates(Exception):

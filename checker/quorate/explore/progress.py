@@ -65,6 +65,8 @@ class Progress:
     found: tuple[int, ...] = ()
     decided: tuple[Decision, ...] = ()
     open: tuple[str, ...] = ()
+    is_brief: bool = False
+    """The search will end or hand over before another engine could have compiled the spec."""
 
 
 OnProgress: TypeAlias = Callable[[Progress], None] | None

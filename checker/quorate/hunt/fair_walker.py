@@ -12,9 +12,9 @@ from quorate.hunt.strategies import Strategy
 from quorate.hunt.structures import CHuntedProperty, CLasso, CTarget
 from quorate.language import ir
 from quorate.native import fair_runs
-from quorate.native.engine import state_of
 from quorate.native.fair_goals import FairGoals
 from quorate.native.library import Stop
+from quorate.native.models import state_of
 from quorate.native.walks.walker import Walking, WalkTask
 
 

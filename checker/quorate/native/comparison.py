@@ -15,16 +15,13 @@ from typing import Protocol
 from quorate.explore.answer import Answer, End
 from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.explore.problem import Problem
-from quorate.interpret.domains import Value
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
-from quorate.native.compiler.program import Program
-from quorate.native.compiler.shapes import bits
-from quorate.native.compiler.state_packing import TooLong, encode
+from quorate.native.compiler.state_packing import TooLong
 from quorate.native.library import LevelSample, Library, Search, Settings
+from quorate.native.models import CALL, NativeModel
 
 _RUNS = 4  # from the initial states
-_CALL = 30  # the work of a call of compiled code, or of the other bookkeeping for a state
 _LOOKUP = 300  # the work to look up a state, which may be on disk
 
 
@@ -36,12 +33,12 @@ class StoredStates(Protocol):
     def has(self, packed: bytes) -> bool: ...
 
 
-def compare(problem: Problem, program: Program, library: Library, stored: StoredStates, answer: Answer) -> None:
+def compare(problem: Problem, model: NativeModel, library: Library, stored: StoredStates, answer: Answer) -> None:
     """Test the answer of a search that is complete, or complete to its depth. Raises EnginesDiffer and OutOfMemory."""
     sample = SampledSteps(problem, {each.subject for each in answer.found}, work_for(answer.transitions))
     last = answer.depth if answer.end is End.DEPTH else None
     with closing(library.search(Settings(1, (), memory=1 << 20, slots=1))) as stepper, sample.exploring():
-        comparison = _Comparison(sample, program, library, stored, stepper, last)
+        comparison = _Comparison(sample, model, library, stored, stepper, last)
         take_turns(comparison.run, stored.samples(), max(answer.depth - (last is not None), 0))
 
 
@@ -62,13 +59,13 @@ class _Comparison:
     def __init__(
         self,
         sample: SampledSteps,
-        program: Program,
+        model: NativeModel,
         library: Library,
         stored: StoredStates,
         stepper: Search,
         last: int | None,
     ) -> None:
-        self._sample, self._packing = sample, Packing(sample, program, library)
+        self._sample, self._packing = sample, Packing(sample, model, library)
         self._stored, self._stepper, self._last = stored, stepper, last
 
     def run(self, start: LevelSample | None) -> Iterator[bool]:
@@ -113,40 +110,30 @@ class _Comparison:
 
 
 class Packing:
-    """Converts the states of a sample to those of a program and back, and counts this work."""
+    """Converts the states of a sample to those of a model and back, and counts this work."""
 
-    def __init__(self, sample: SampledSteps, program: Program, library: Library) -> None:
-        self._sample, self._program, self._library = sample, program, library
-        self._codes: list[dict[Value, int]] = [{} for _ in program.layout.fields]
+    def __init__(self, sample: SampledSteps, model: NativeModel, library: Library) -> None:
+        self._sample, self._model, self._library = sample, model, library
 
     def canonical(self, packed: bytes) -> bytes:
-        return self._library.canonical(packed) if self._program.sorts else packed
+        return self._library.canonical(packed) if self._model.sorts else packed
 
     def stored(self, state: State, packed: bytes) -> bytes:
         """A state as the search stores it: canonical, or else unchanged and with its canonical view."""
-        if (layout := self._program.view) is None:
+        if self._sample.problem.view is None:
             return self.canonical(packed)
         if (view := self._sample.problem.view_of(state)) is None:
             raise EnginesDiffer(self._sample.problem, "the view is undefined")
-        encoded = int.from_bytes(self.canonical(layout.encode(view[: len(layout.fields)])))
-        self._sample.meter.spend(_CALL * len(view) + 6 * encoded.bit_count())
+        encoded = int.from_bytes(self.canonical(self._model.packed_view(view)))
+        self._sample.meter.spend(CALL * len(view) + 6 * encoded.bit_count())
         return (int.from_bytes(packed) | encoded).to_bytes(len(packed))
 
     def packed(self, state: State) -> bytes:
-        """Like `Layout.encode`. A step changes few variables, so their codes are remembered."""
-        layout, spend, number = self._program.layout, self._sample.meter.spend, 0
-        spend(_CALL + 2 * len(state) + layout.state_bytes // 64)
-        for field, codes, value in zip(layout.fields, self._codes, state, strict=False):
-            if (code := codes.get(value)) is None:
-                try:
-                    code = codes[value] = encode(field.shape, value) << field.at
-                except TooLong:
-                    raise EnginesDiffer(self._sample.problem, f"it has missed a long `{field.name}`") from None
-                spend(_CALL + 6 * code.bit_count() + bits(field.shape) // 16)
-            number |= code
-        return number.to_bytes(layout.state_bytes, "little")
+        try:
+            return self._model.packed(state, self._sample.meter.spend)
+        except TooLong as variable:
+            raise EnginesDiffer(self._sample.problem, f"it has missed a long `{variable}`") from None
 
     def unpacked(self, packed: bytes) -> State:
-        self._sample.meter.spend(_CALL + 6 * int.from_bytes(packed).bit_count() + 2 * len(packed))
-        values = self._program.layout.decode(packed)
-        return values if self._program.has_world else (*values, 0)
+        self._sample.meter.spend(CALL + 6 * int.from_bytes(packed).bit_count() + 2 * len(packed))
+        return self._model.state(packed)

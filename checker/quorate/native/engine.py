@@ -27,6 +27,7 @@ from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
 from quorate.native.kernels import compiling
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
+from quorate.native.models import GeneratedModel, NativeModel, packed_form, state_of
 from quorate.native.spread import stored_spread
 from quorate.native.symmetric_runs import unfold
 from quorate.support import machine
@@ -149,6 +150,14 @@ class SearchWatch:
                 search.pause(False)
                 self.paused += pause.seconds
 
+    def report_limit(self, search: Search, outcome: SearchEnd) -> None:
+        """Report a search that has ended at a limit. The forecast needs this, also if there was no report yet."""
+        if outcome in (SearchEnd.TIME, SearchEnd.MEMORY):
+            try:
+                self.report(search)
+            except STOPS as stop:
+                search.stopped = cause_of(stop)
+
     def _is_due(self, search: Search, better: Work) -> bool:
         has_waited = search.counts().seconds - self.paused > _patience(len(better.source))
         return has_waited and (self.may_optimise is None or self.may_optimise(self._now(search)))
@@ -206,15 +215,12 @@ def _search(
     keep, is_kept = None if options.hash_compact else options.keep_states, False
     try:
         outcome = watch.run(search, program, options)
-        if outcome in (SearchEnd.TIME, SearchEnd.MEMORY):
-            try:
-                watch.report(search)  # for the forecast, also if there was no report yet
-            except STOPS as stop:
-                search.stopped = cause_of(stop)
+        watch.report_limit(search, outcome)
         if outcome is SearchEnd.CAPACITY:
             watch.used_bits = search.used_bits()
             return nothing(problem, End(search.stopped)) if search.stopped else None
-        answer = answer_of(problem, program, library, search, End(search.stopped) if search.stopped else outcome.end)
+        model = GeneratedModel(program, problem.interpreter.instance)
+        answer = answer_of(problem, model, library, search, End(search.stopped) if search.stopped else outcome.end)
         if problem.marked is not None:
             taken = frozenset(i for i, number in enumerate(branch_findings(problem)) if search.finding(number))
             spread = None if options.hash_compact else stored_spread(problem.interpreter.spec, program.layout, search)
@@ -246,12 +252,12 @@ def nothing(problem: Problem, end: End) -> Answer:
     )
 
 
-def answer_of(problem: Problem, program: Program, library: Library, search: SearchResults, end: End) -> Answer:
+def answer_of(problem: Problem, model: NativeModel, library: Library, search: SearchResults, end: End) -> Answer:
     """The results of a search as Python values. Raises EnginesDiffer if a sample contradicts a "holds"."""
     counts = search.counts()
     taken, discovered, bounds = search.by_action()
     actions = len(problem.interpreter.spec.actions)
-    named = zip(program.bounds, bounds, strict=True)
+    named = zip(model.bounds, bounds, strict=True)
     answer = Answer(
         end=end,
         states=counts.states,
@@ -261,13 +267,13 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
         taken=tuple(taken[:actions]),
         discovered=tuple(discovered[:actions]),
         bounds={bound: count for bound, count in named if count},
-        found=_found(problem, program, library, search),
+        found=_found(problem, model, library, search),
         notes=(_loss(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
-        symmetry=tuple(sort.name for sort in program.sorts),
+        symmetry=tuple(sort.name for sort in model.sorts),
         view=problem.view,
     )
     if end in (End.COMPLETE, End.DEPTH) and all(each.subject != ERROR for each in answer.found):
-        compare(problem, program, library, search, answer)
+        compare(problem, model, library, search, answer)
     return answer
 
 
@@ -277,11 +283,11 @@ def _loss(states: int) -> str:
     return f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
 
 
-def _found(problem: Problem, program: Program, library: Library, search: SearchResults) -> tuple[Found, ...]:
+def _found(problem: Problem, model: NativeModel, library: Library, search: SearchResults) -> tuple[Found, ...]:
     """All findings, with their runs as Python values. Probes have no run."""
     subjects = problem.subjects
     found = []
-    canonical = cache(partial(_canonical, program, library))  # runs to a target share states
+    canonical = cache(partial(_canonical, model, library))  # runs to a target share states
     for number, subject in enumerate(subjects):
         finding = search.finding(number)
         if finding is None or problem.ignores(subject) or (subject == DEADLOCK and not problem.deadlock):
@@ -296,30 +302,19 @@ def _found(problem: Problem, program: Program, library: Library, search: SearchR
         else:
             runs = [search.run_to(number, length)]
         for packed in runs:
-            if program.sorts and program.view is None:
+            if model.sorts and problem.view is None:
                 # If a step violates a step property, the state after it is not canonical yet.
                 forms = [library.canonical(state) for state in packed]
                 run = unfold(problem, subject, is_step, forms, canonical)
             else:
-                run = tuple(state_of(program, state) for state in packed)
+                run = tuple(model.state(state) for state in packed)
             found.append(Found(subject, run))
     return tuple(sorted(found, key=lambda each: (len(each.run), each.subject)))
 
 
-def state_of(program: Program, packed: bytes) -> State:
-    """A packed state in the form of the interpreter: the values of the variables, then the index of the world."""
-    values = program.layout.decode(packed)
-    return values if program.has_world else (*values, 0)
-
-
-def packed_form(program: Program, state: State) -> bytes:
-    """The inverse of `state_of`. Raises ValueError if a list of the program is too short for the state."""
-    return program.layout.encode(state if program.has_world else state[:-1])
-
-
-def _canonical(program: Program, library: Library, state: State) -> bytes | None:
+def _canonical(model: NativeModel, library: Library, state: State) -> bytes | None:
     try:
-        packed = packed_form(program, state)
+        packed = model.packed(state, lambda work: None)
     except ValueError:  # a list is too short for it, so the search did not reach this state
         return None
     return library.canonical(packed)

@@ -6,7 +6,6 @@ Each such state must have the same steps in the same fairness groups, the same b
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import cache
 
 from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
@@ -15,31 +14,29 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.native.comparison import Packing, take_turns
-from quorate.native.compiler.lower.encoding import encoding_of
-from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, parameter_shapes
-from quorate.native.compiler.program import Program
-from quorate.native.compiler.shapes import codes
-from quorate.native.compiler.state_packing import encode
+from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairNode, LevelSample, Library, NativeFairGraph, Search
+from quorate.native.models import NativeModel
 
 _ACTION_BITS = 12  # the lowest of a key; see fair_graph.h
 _STEP = 20  # the work to read and compare a step
 
 
-def compare_graph(problem: Problem, program: Program, library: Library, search: Search, graph: NativeFairGraph) -> None:
+def compare_graph(
+    problem: Problem, model: NativeModel, library: Library, search: Search, graph: NativeFairGraph
+) -> None:
     """Test the graph of a complete search, whose goals are the formulas. Raises EnginesDiffer."""
     counts = search.counts()
     sample = SampledSteps(problem, range(len(problem.goals)), work_for(counts.transitions))
     with sample.exploring():
-        take_turns(_Comparison(sample, program, library, graph).run, search.samples(), counts.depth)
+        take_turns(_Comparison(sample, model, library, graph).run, search.samples(), counts.depth)
 
 
 class _Comparison:
-    def __init__(self, sample: SampledSteps, program: Program, library: Library, graph: NativeFairGraph) -> None:
-        self._sample, self._packing, self._graph = sample, Packing(sample, program, library), graph
+    def __init__(self, sample: SampledSteps, model: NativeModel, library: Library, graph: NativeFairGraph) -> None:
+        self._sample, self._packing, self._graph = sample, Packing(sample, model, library), graph
         self._steps, self._actions = FairSteps(sample.interpreter), sample.interpreter.spec.actions
-        encoding = encoding_of(sample.interpreter.instance, program.capacity)
-        self._shapes = cache(lambda action: parameter_shapes(encoding, self._actions[action]))
+        self._model = model
 
     def run(self, start: LevelSample | None) -> Iterator[bool]:
         """Compare the states of a random run from a stored or an initial state. Pauses after each."""
@@ -82,10 +79,5 @@ class _Comparison:
         return None
 
     def _key(self, group: Group | None) -> int:
-        """The key of a fairness group in the graph; see `actions.group_of`."""
-        if group is None:
-            return 0
-        (leader, values), number, weight = group, 1, 1
-        for shape, value in zip(self._shapes(leader), values, strict=True):
-            number, weight = number + encode(shape, value) * weight, weight * (codes(shape) or 0)
-        return number << _ACTION_BITS | leader
+        """The key of a fairness group in the graph."""
+        return 0 if group is None else self._model.group(*group) << _ACTION_BITS | group[0]

@@ -23,7 +23,7 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import FAIR_RUNS, Optimiser, Work, build
 from quorate.native.compiler.program import Program, generate
-from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings, state_of
+from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings
 from quorate.native.fair_comparison import compare_graph
 from quorate.native.fair_goals import FairGoals, GoalChoice
 from quorate.native.kernels import TooManyItems, capacities, compiling
@@ -36,6 +36,7 @@ from quorate.native.library import (
     Search,
     SearchEnd,
 )
+from quorate.native.models import GeneratedModel, NativeModel
 from quorate.native.spread import mask_of
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
 
@@ -64,14 +65,19 @@ _LIMITS: dict[SearchEnd, Limit] = {SearchEnd.TIME: "time", SearchEnd.MEMORY: "me
 
 @dataclass
 class NativeRuns:
-    """The fair runs of an instance, in compiled code. `compare` tests the graph, once, before it excludes a run."""
+    """The fair runs of an instance, in compiled code. `compare` tests the graph, once, before it excludes a run.
+
+    `confirm` raises Unavailable if the model has given up, and `release` frees it.
+    """
 
     goals: FairGoals
-    program: Program
+    model: NativeModel
     search: Search
     graph: NativeFairGraph
     compare: Callable[[], None]
     states: int
+    confirm: Callable[[], None]
+    release: Callable[[], None] = lambda: None
     notes: tuple[str, ...] = ()
 
     def find(self, question: Question) -> FoundRun | None:
@@ -85,9 +91,13 @@ class NativeRuns:
                 wanted = replace(wanted, avoid=0, missed=choice.goal)
             found = self.graph.find(wanted)
             _check(self.search, self.graph)
+            try:
+                self.confirm()
+            except Unavailable:  # renaming needs nothing but memory
+                raise Stopped("memory") from None
             if found is not None:
                 states, loop_from = found
-                return FoundRun(tuple(state_of(self.program, each) for each in states), loop_from, choice.names)
+                return FoundRun(tuple(map(self.model.state, states)), loop_from, choice.names)
         self.compare()
         return None
 
@@ -107,6 +117,7 @@ class NativeRuns:
     def close(self) -> None:
         self.graph.close()
         self.search.close()
+        self.release()
 
     def _choices(self, clause: ir.LeadsTo | None) -> Sequence[GoalChoice]:
         return [GoalChoice({}, 0, 0)] if clause is None else self.goals.choices[id(clause)]
@@ -132,30 +143,32 @@ def native_runs(
             require(ALLOWED, problem)
             program = generate(problem, capacity, options.symmetry is not False, fairness=True)
             library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK, FAIR_RUNS)))
-        found = _explored(goals, problem, program, library, options, clock, progress)
+        model, watch = GeneratedModel(program, interpreter.instance), SearchWatch(progress, clock, Optimiser(None))
+        run = partial(watch.run, program=program, options=options)
+        found = explored(goals, problem, model, library, options, observed_bits(interpreter, program), run)
         if found is not None:
             return found
     raise TooManyItems
 
 
-def _explored(
+def explored(
     goals: FairGoals,
     problem: Problem,
-    program: Program,
+    model: NativeModel,
     library: Library,
     options: Options,
-    clock: Stopwatch,
-    progress: Callable[[Progress], None] | None,
+    observed: bytes,
+    run: Callable[[Search], SearchEnd],
+    confirm: Callable[[], None] = lambda: None,
 ) -> NativeRuns | None:
-    """Search with `program` and return the fair runs, or None if a collection exceeds the compiled capacity."""
-    watch = SearchWatch(progress, clock, Optimiser(None))
+    """The fair runs of a model, whose search is done by `run`. None if a collection exceeds the compiled capacity."""
     try:
         search = library.search(settings(problem, replace(options, depth=None)))
     except OutOfMemory:
         raise Stopped("memory") from None
     with ExitStack() as unless_returned, counting(lambda: search.counts().states):
         unless_returned.callback(search.close)
-        outcome = watch.run(search, program, options)
+        outcome = run(search)
         if search.stopped:
             raise stop_for(search.stopped)
         if outcome is SearchEnd.CAPACITY:
@@ -164,15 +177,17 @@ def _explored(
             raise TooManyStates(search.counts().states)
         if outcome is not SearchEnd.COMPLETE:
             raise Stopped(_LIMITS[outcome])
-        graph = search.fair_graph(observed_bits(goals.interpreter, program), strong_actions(goals.interpreter))
+        graph = search.fair_graph(observed, strong_actions(goals.interpreter))
         unless_returned.callback(graph.close)
+        if not search.stopped:
+            confirm()
         _check(search, graph)
         spec = goals.interpreter.spec
         if node_orders(spec) & stepped_orders(spec) and graph.limited():
             raise Unavailable("a fair step may pass the last node of an order")
         unless_returned.pop_all()
-    compare = cache(partial(compare_graph, problem, program, library, search, graph))
-    return NativeRuns(goals, program, search, graph, compare, search.counts().states)
+    compare = cache(partial(compare_graph, problem, model, library, search, graph))
+    return NativeRuns(goals, model, search, graph, compare, search.counts().states, confirm)
 
 
 def _check(search: Search, graph: NativeFairGraph) -> None:

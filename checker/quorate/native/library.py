@@ -195,13 +195,13 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
 class Library:
     """A model that was compiled with a kernel."""
 
-    def __init__(self, library: ctypes.CDLL) -> None:
+    def __init__(self, library: ctypes.CDLL, descriptor: str = "kernel") -> None:
         self._c = library
         library.search_new.restype = library.search_samples.restype = ctypes.c_void_p
         library.search_has.restype, library.search_successors.restype = ctypes.c_bool, ctypes.c_uint64
         library.search_trace.restype, library.search_state.restype = ctypes.c_int64, ctypes.c_bool
         library.search_adopt.restype = library.search_choose_witness.restype = ctypes.c_bool
-        self.shape = _Shape.in_dll(library, "kernel")
+        self.shape = _Shape.in_dll(library, descriptor)
         self.code = ctypes.c_void_p(ctypes.addressof(self.shape))  # the whole descriptor
 
     def canonical(self, packed: bytes) -> bytes:

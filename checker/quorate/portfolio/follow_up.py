@@ -62,7 +62,7 @@ def follow_up(
     options = replace(options, stop_at_first=False, threads=1, keep_states=None, coverage=False)
     plain = replace(INTERPRETER, explore=_interpret)
     if engine != "interpreter":
-        plain = replace(engines.engine("auto"), explore=engines.Automatic(fallback=plain).explore)
+        plain = replace(engines.engine("auto"), explore=engines.Automatic(fallbacks=(plain,)).explore)
     may_hide = decl.view is not None and (verdict.assumes_view or not verdict.view)
     depth = MOST_DEPTH if may_hide and options.depth is None else options.depth
     try:

@@ -1,6 +1,7 @@
 """When the members of the portfolio run, and for how long.
 
-1. The plain search begins alone. If it passes in a `moment`, its verdict is the whole answer.
+1. The plain search begins alone. If it passes in a `moment`, its verdict is the whole answer. The moment
+   begins after a brief search of the evaluator.
 2. Then the members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
    progress. So they cost little if it wins, and get most of the time if it is far from its end.
 3. The members divide their time by their `weight`, which is greater for one that seems near its end.

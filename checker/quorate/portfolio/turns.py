@@ -122,6 +122,9 @@ class _Turns:
 
     def _pause(self, now: Progress) -> None:
         """Give the members the time that is due to them. Raises Stopped if the plain search is no longer needed."""
+        if now.is_brief and not self.has_begun:
+            self._report(now)
+            return
         searching = self.searching = self.searching or Stopwatch()
         if not self.has_begun:
             alone = min(searching.seconds, searching.processor_seconds)

@@ -22,6 +22,7 @@ from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
 from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, in_thread
+from quorate.native.models import GeneratedModel
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
 
@@ -60,7 +61,8 @@ class _Task:
         return native.settings(self.problem, self.options)
 
     def answer(self, results: native.SearchResults, end: End) -> Answer:
-        return native.answer_of(self.problem, self.program, self.library, results, end)
+        model = GeneratedModel(self.program, self.problem.interpreter.instance)
+        return native.answer_of(self.problem, model, self.library, results, end)
 
 
 class DiskSession:

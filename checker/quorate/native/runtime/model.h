@@ -1,4 +1,4 @@
-/* The interface between a generated model and a search kernel.
+/* The interface between a model and a search kernel. A model is generated, or is the one in evaluator/.
  *
  * The model has the layout of states, the steps and the properties, and knows nothing about a search. A kernel calls
  * the model, and the model reports back through functions that the kernel defines. Both are compiled as one translation
@@ -93,6 +93,10 @@ _Static_assert(STATE_BYTES >= 1 && ACTIONS >= 1 && ACTIONS <= MAX_ACTIONS && BOU
 
 #ifndef LAST_NODES
 #define LAST_NODES UINT64_C(0)
+#endif
+
+#ifndef USED_SORTS /* the evaluator knows their number only at run time */
+#define USED_SORTS SORTS
 #endif
 
 #define STATE_WORDS ((STATE_BYTES + 7) / 8)

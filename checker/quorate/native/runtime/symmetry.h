@@ -74,8 +74,8 @@ static inline uint32_t split_by_keys(PartMemo *memo, const State *s, Colours *co
 /* Order the elements of all sorts by key. Repeat this as long as new colours distinguish more elements. */
 static inline void refine(PartMemo *memo, const State *s, Colours *colours, Ordering orders[SORTS])
 {
-    uint32_t cells = SORTS, elements = 0;
-    for (uint32_t sort = 0; sort < SORTS; sort++) {
+    uint32_t cells = USED_SORTS, elements = 0;
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++) {
         elements += sort_sizes[sort];
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) {
             orders[sort].at[e] = (uint8_t)e;
@@ -85,13 +85,13 @@ static inline void refine(PartMemo *memo, const State *s, Colours *colours, Orde
     for (uint32_t before = 0; cells > before && cells < elements;) {
         before = cells;
         cells = 0;
-        for (uint32_t sort = 0; sort < SORTS; sort++) cells += split_by_keys(memo, s, colours, sort, &orders[sort]);
+        for (uint32_t sort = 0; sort < USED_SORTS; sort++) cells += split_by_keys(memo, s, colours, sort, &orders[sort]);
     }
 }
 
 static inline void identity(Renaming *to)
 {
-    for (uint32_t sort = 0; sort < SORTS; sort++)
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++)
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) to->of[sort][e] = (uint8_t)e;
 }
 
@@ -99,7 +99,7 @@ static inline void identity(Renaming *to)
 static inline void rename_elements(PartMemo *memo, const State *s, const Renaming *to, State *image)
 {
     uint32_t moved = 0;
-    for (uint32_t sort = 0; sort < SORTS; sort++)
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++)
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) moved |= to->of[sort][e] ^ e;
     if (moved)
         image_of(memo, s, to, image);
@@ -230,7 +230,7 @@ static inline bool next_arrangement(const Colours *colours, Arrangement *a)
         place(&a->cells[i], &a->to);
         if (more) return true;
     }
-    for (uint32_t sort = 0; sort < SORTS; sort++) {
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++) {
         if (!sort_groups[sort].rows) continue;
         if (next_row(colours, sort, a->rows[sort] + 1, a)) return true;
         next_row(colours, sort, 0, a);
@@ -246,7 +246,7 @@ static __attribute__((noinline)) void least_image(PartMemo *memo, const State *s
     State image;
     refine(memo, s, &colours, orders);
     a.cell_count = 0;
-    for (uint32_t sort = 0; sort < SORTS; sort++) {
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++) {
         if (sort_groups[sort].rows) {
             start_rows(&colours, sort, &a);
         } else {
@@ -272,11 +272,11 @@ static inline void canonical_by(const State *s, State *least, Renaming *used)
 /* The renaming that `least_image` uses if the first keys all differ, as they do in most states. False if they do not. */
 HOT bool order_at_once(PartMemo *memo, const State *s, Renaming *to)
 {
-    for (uint32_t sort = 0; sort < SORTS; sort++) {
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++) {
         if (sort_groups[sort].rows) return false;
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) to->of[sort][e] = 0;
     }
-    for (uint32_t sort = 0; sort < SORTS; sort++) {
+    for (uint32_t sort = 0; sort < USED_SORTS; sort++) {
         uint64_t keys[MAX_ELEMENTS];
         uint32_t size = sort_sizes[sort], ordered = 0;
         keys_of(memo, s, to, sort, keys);

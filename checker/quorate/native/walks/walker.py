@@ -22,9 +22,10 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import SOURCES, WALKER, Work
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
-from quorate.native.engine import QUICK, packed_form, state_of
+from quorate.native.engine import QUICK
 from quorate.native.kernels import TooManyItems, capacities, compiling, with_runtime
 from quorate.native.library import SearchEnd, Stop
+from quorate.native.models import packed_form, state_of
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen

@@ -1,0 +1,177 @@
+"""Searches with the evaluator, for safety and for fair runs.
+
+A *brief* search raises Unavailable as soon as generated code seems the faster way to its end.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
+from dataclasses import replace
+
+from quorate.explore.answer import Answer, End
+from quorate.explore.engine import GOALS, Unavailable, require
+from quorate.explore.problem import Options, Problem
+from quorate.explore.progress import OnProgress
+from quorate.interpret.domains import MOST_VALUES
+from quorate.interpret.interpreter import Interpreter
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, Optimiser, compiler_notes
+from quorate.native.compiler.interchangeable_sorts import (
+    MOST_SORTS,
+    Permuted,
+    for_liveness,
+    permuted_sorts,
+    why_unreduced,
+)
+from quorate.native.compiler.lower.encoding import encoding_of
+from quorate.native.compiler.lower.functions.views import compiled_view
+from quorate.native.compiler.shapes import Unsupported
+from quorate.native.engine import EVERY, SearchWatch, answer_of, nothing, settings
+from quorate.native.evaluator.library import BUNDLES, Allowance, GaveUp, Trouble, opened
+from quorate.native.evaluator.program import OBSERVED, EvaluatedModel
+from quorate.native.fair_goals import FairGoals
+from quorate.native.fair_runs import NativeRuns, explored
+from quorate.native.kernels import FIRST_CAPACITY, compiling
+from quorate.native.library import Search, SearchEnd
+from quorate.source import SpecError
+from quorate.support.budget import STOPS, Stopwatch, stop_for
+
+ALLOWED = Allowlist(
+    "the evaluator",
+    groups.CORE
+    | groups.SENT
+    | groups.IN_TRANSIT
+    | groups.ROUNDS
+    | groups.FAULTS
+    | groups.DISKS
+    | groups.LIVENESS
+    | GOALS,
+)
+
+COMPILER_WORK, WORK_PER_WORD = 40_000_000, 40_000
+"""The time to generate and compile a model, as work of the evaluator: for any spec, and for each word of its code."""
+
+PATIENCE = 0.25
+"""A brief search gets this part of that work even if it grows fast, because a violation may end it."""
+
+BRIEFLY_LISTED = 20_000
+"""The most initial states of a brief search, and the most values of a type that it iterates over."""
+
+
+def explore(
+    problem: Problem, options: Options, progress: OnProgress = None, *, brief: bool = False, unreduced: int = 0
+) -> Answer:
+    """Solve a problem. Up to `unreduced` states are counted without symmetry reduction. Raises Unavailable."""
+    clock, symmetric = Stopwatch(), options.symmetry is not False and not problem.exact
+    sorts, why = _sorts(problem) if symmetric else ((), ())
+    defines = [f"SORTS={MOST_SORTS}", *([] if problem.view is None else [f"VIEW_AT={BUNDLES // 2}"])]
+    try:
+        with _model(problem, options, sorts, BREADTH_FIRST, defines, brief) as model, _confirmed(model):
+            running = _Running(model, progress, clock, brief)
+            if sorts and unreduced and running.ends_within(unreduced, problem, options):
+                symmetric = False
+            else:
+                model.use_symmetry()
+            with running.search(problem, options) as search:
+                outcome = running.run(search)
+                end = End(search.stopped) if search.stopped else outcome.end
+                answer = answer_of(problem, model, model.runtime.library, search, end)
+    except STOPS as stop:
+        answer = nothing(problem, End.by(stop))
+    notes = (*(why if options.symmetry else ()), *compiler_notes())
+    return replace(answer, seconds=clock.seconds, notes=notes, up_to_symmetry=symmetric, is_evaluated=True)
+
+
+def fair_runs(
+    interpreter: Interpreter, options: Options, progress: OnProgress = None, *, brief: bool = False
+) -> NativeRuns:
+    """Like `native_runs`."""
+    clock, options = Stopwatch(), replace(options, threads=1, coverage=False, keep_states=None)
+    with compiling():
+        goals = FairGoals(interpreter)
+    problem = Problem(interpreter, tuple(goals.goals), exact=True)
+    sorts = () if options.symmetry is False else tuple(for_liveness(_sorts(problem)[0], interpreter.spec))
+    defines = ["FAIRNESS", *([f"SORTS={len(sorts)}"] if sorts else [])]  # each step stores a renaming of each sort
+    with ExitStack() as resources:
+        model = resources.enter_context(_model(problem, options, sorts, FAIR_RUNS, defines, brief))
+        model.use_symmetry()
+        run, runtime = _Running(model, progress, clock, brief).run, model.runtime
+        runs = explored(goals, problem, model, runtime.library, options, OBSERVED, run, runtime.confirm)
+        assert runs is not None, "the evaluator has no capacities"
+        return replace(runs, release=resources.pop_all().close)
+
+
+def _sorts(problem: Problem) -> tuple[tuple[Permuted, ...], tuple[str, ...]]:
+    """The sorts that generated code permutes, and why it does not permute others."""
+    try:
+        encoding = encoding_of(problem.interpreter.instance, FIRST_CAPACITY)
+        if problem.view is not None:
+            encoding = replace(encoding, layout=compiled_view(encoding, problem.view).layout)
+        sorts = permuted_sorts(encoding, problem.evaluated)
+        return sorts, tuple(why_unreduced(encoding, problem.evaluated, sorts))
+    except Unsupported as reason:
+        if problem.orbits:
+            raise Unavailable(str(reason)) from None
+        return (), (f"symmetry reduction is not used: {reason}",)
+
+
+@contextmanager
+def _model(
+    problem: Problem, options: Options, sorts: tuple[Permuted, ...], kernel: str, defines: list[str], brief: bool
+) -> Iterator[EvaluatedModel]:
+    if options.hash_compact or options.inspects_states:
+        raise Unavailable("the evaluator does not store hashes, count branches or keep its states")
+    require(ALLOWED, problem)
+    with compiling(), opened(kernel, defines, options.budget) as runtime:
+        model = EvaluatedModel(runtime, problem, sorts, BRIEFLY_LISTED if brief else MOST_VALUES)
+        try:
+            model.load(options.budget, fairness=kernel == FAIR_RUNS)
+        except SpecError as error:  # generated code lists less, and otherwise reports it again
+            raise Unavailable(error.diagnostics[0].message) from None
+        yield model
+
+
+@contextmanager
+def _confirmed(model: EvaluatedModel) -> Iterator[None]:
+    """If the evaluator gives up in this block, GaveUp replaces its result, and any error that follows from this."""
+    try:
+        yield
+    except Exception:
+        model.runtime.confirm()
+        raise
+    model.runtime.confirm()
+
+
+class _Running:
+    """Runs the searches of a model."""
+
+    def __init__(self, model: EvaluatedModel, progress: OnProgress, clock: Stopwatch, brief: bool) -> None:
+        compiling_work = COMPILER_WORK + WORK_PER_WORD * model.size
+        self._runtime, self._brief = model.runtime, brief
+        self._allowance = Allowance(int(PATIENCE * compiling_work), compiling_work) if brief else Allowance()
+        report: OnProgress = None if progress is None else lambda now: progress(replace(now, is_brief=brief))
+        self._watch = SearchWatch(report, clock, Optimiser(None))
+
+    def search(self, problem: Problem, options: Options) -> closing[Search]:
+        return closing(self._runtime.library.search(replace(settings(problem, options), threads=1)))
+
+    def run(self, search: Search) -> SearchEnd:
+        """Raises GaveUp. A brief search also does so at the memory limit, since generated code may need less."""
+        with self._runtime.running(search, self._allowance):
+            outcome = search.run(lambda: self._watch.report(search), EVERY)
+        if search.stopped and self._runtime.trouble:
+            raise stop_for(search.stopped)
+        self._runtime.confirm()
+        if outcome is SearchEnd.MEMORY and self._brief and not search.stopped:
+            raise GaveUp(Trouble.NO_MEMORY)
+        self._watch.report_limit(search, outcome)
+        return outcome
+
+    def ends_within(self, states: int, problem: Problem, options: Options) -> bool:
+        with self.search(problem, replace(options, states=min(states, options.states or states))) as search:
+            self.run(search)
+            if search.stopped:
+                raise stop_for(search.stopped)
+            return search.counts().states <= states
