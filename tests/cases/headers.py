@@ -27,7 +27,7 @@ from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 
 CASES = Path(__file__).parent
 
-SEARCHES = ("interpreter", "native", "reduced", "bmc")
+SEARCHES = ("interpreter", "native", "evaluator", "reduced", "bmc")
 
 OF_VERDICT: dict[str, Callable[[Verdict], object]] = {
     "assurance": lambda verdict: verdict.assurance.name.lower(),

@@ -11,7 +11,6 @@ from dataclasses import replace
 from functools import partial
 
 import pytest
-from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
@@ -22,7 +21,7 @@ from quorate.verdict import Assurance, Status, Verdict
 from quorate.verdict.check import ERROR_NAMES
 
 from tests.cases.headers import CASES, OF_PROPERTY, OF_VERDICT, SEARCHES, Expected, Line, read_header
-from tests.explore.exploring import first
+from tests.explore.exploring import engine_named, first
 
 FILES = {path.relative_to(CASES).with_suffix("").as_posix(): path for path in sorted(CASES.rglob("*.spec"))}
 
@@ -37,7 +36,7 @@ UNSUPPORTED = {"Q0417", "Q0901", "Q0902"}
 
 
 def searched(source: Source, name: str, expected: Expected | None) -> Verdict:
-    spec, chosen = load_source(source).spec, engine(name)
+    spec, chosen = load_source(source).spec, engine_named(name)
     options = Options(threads=1, stop_at_first=False, deadlock=False, states=MOST_STATES)
     if expected is not None:
         options = Options(
@@ -154,7 +153,7 @@ def run_case(source: Source, name: str) -> None:
             false = having("violated", search) - {"Deadlock"}
             assert verdict.assurance is not Assurance.PROVED
             assert not false & {result.name for result in verdict.properties if result.status is Status.HOLDS}
-    elif name in ("interpreter", "native") and search is not None:
+    elif name in ("interpreter", "native", "evaluator") and search is not None:
         any_run = name not in ("interpreter", *search.engines)
         assert_answer(source, partial(searched, source, name, search), search, any_run=any_run)
     elif (verdict := unless_refused(partial(searched, source, name, search))) is None:
@@ -176,7 +175,7 @@ def engines_of(text: str, answers: dict[str, Expected]) -> Iterator[str]:
     elif not (re.search(r"^instance ", text, re.MULTILINE) and (decided := having("holds", proof))):
         return
     safety = decided - liveness(text)
-    useful = {"interpreter": True, "native": True, "reduced": safety, "bmc": safety - {"Deadlock"}}
+    useful = {"interpreter": True, "native": True, "evaluator": True, "reduced": safety, "bmc": safety - {"Deadlock"}}
     yield from (name for name in SEARCHES if useful[name] or (search and name in search.engines))
 
 
@@ -190,7 +189,7 @@ def runs() -> Iterator[object]:
             continue
         for name in engines_of(text, answers):
             marks = [pytest.mark.slow] * (name != "interpreter")
-            if name in ("native", "reduced"):
+            if name in ("native", "evaluator", "reduced"):
                 marks.append(pytest.mark.compiler)
                 if not any(name in each.engines for each in answers.values()):
                     marks.append(pytest.mark.rotating(per=lambda case, name: name))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from textwrap import dedent
 from typing import Any
 
+from quorate import engines
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
 from quorate.explore.interpreted.reference import INTERPRETER
@@ -50,3 +51,8 @@ def codes_of(text: str) -> list[str]:
 
 def result(verdict: Verdict, name: str) -> PropertyResult:
     return next(p for p in verdict.properties if p.name == name)
+
+
+def engine_named(name: str) -> Engine:
+    """The engine for `--engine`, or the evaluator, which no option selects."""
+    return engines.EVALUATOR if name == "evaluator" else engines.engine(name)

@@ -15,6 +15,7 @@ from tests.fuzz.features import Feature
 class Engine(StrEnum):
     INTERPRETER = "interpreter"
     NATIVE = "native"
+    EVALUATOR = "evaluator"
     DISK = "disk"
     REDUCED = "reduced"
     HUNT = "hunt"

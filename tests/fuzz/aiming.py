@@ -13,6 +13,7 @@ from tests.fuzz.refusals import UNUSED, gaps, is_allowed, reasons
 
 CHECKS: Mapping[Engine, str] = {
     Engine.NATIVE: "compiled_code_agrees",
+    Engine.EVALUATOR: "evaluator_agrees",
     Engine.DISK: "disks_agree",
     Engine.EXPORT: "export_agrees",
     Engine.BOUNDED: "bounded_runs_agree",
@@ -23,6 +24,7 @@ CHECKS: Mapping[Engine, str] = {
 FOR_LIVENESS: Mapping[Engine, str] = {**CHECKS, Engine.NATIVE: "fair_runs_agree"}
 """The check that compares each engine with the interpreter."""
 
+VIEWING = (Engine.NATIVE, Engine.EVALUATOR)
 LIVE = {F.LIVENESS, F.FAIR_LOSSY, F.RECURRENCE}
 
 MANY_STATES = {F.CRASH, F.STOP, F.BYZANTINE, F.PARTITION, F.LINK, F.BUFFERED, F.AFTER_SYNC, F.INITIAL_MESSAGES}
@@ -41,7 +43,7 @@ def aimed(accounts: Accounts, seed: int, engines: Collection[Engine]) -> Iterato
     """Specs and their checks, until each gap is closed or has had all its attempts. The caller keeps the accounts."""
     random = Random(f"aimed {seed}")
     chosen = [each for each in CHECKS if each in engines]
-    for engine, viewed in [(each, False) for each in chosen] + [(Engine.NATIVE, True)] * (Engine.NATIVE in chosen):
+    for engine, viewed in [(each, False) for each in chosen] + [(each, True) for each in chosen if each in VIEWING]:
         wanted = (pair for pair in required_gaps(accounts, engine) if (F.VIEW in pair) is viewed)
         for gap in sorted(wanted, key=lambda pair: bool(pair & LIVE)):
             for room in (room for room in ROOM if room <= _most(engine, gap)):
@@ -51,11 +53,11 @@ def aimed(accounts: Accounts, seed: int, engines: Collection[Engine]) -> Iterato
                 helped = (
                     each for each in chosen if each is engine or _helps(features, required_gaps(accounts, each), each)
                 )
-                yield text_with(features, random), [check_of(each, features) for each in helped]
+                yield text_with(features, random), [*dict.fromkeys(check_of(each, features) for each in helped)]
 
 
 def check_of(engine: Engine, features: Set[F]) -> str:
-    if engine is Engine.NATIVE and F.VIEW in features:
+    if engine in VIEWING and F.VIEW in features:
         return "hidden_noise_changes_nothing"
     return (FOR_LIVENESS if features & LIVE else CHECKS)[engine]
 

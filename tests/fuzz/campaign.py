@@ -19,6 +19,7 @@ from tests.fuzz.checks import (
     counting,
     deadlock,
     disk,
+    evaluator,
     export,
     guidance,
     hunted_liveness,
@@ -85,6 +86,7 @@ SAFETY: Mapping[Check, int] = {
     safety.proofs_hold: 1,
     validation.formulas_agree: 3,
     safety.compiled_code_agrees: 1,
+    evaluator.evaluator_agrees: 1,
     meaning.findings_match_definitions: 1,
     meaning.compiled_findings_match_definitions: 11,
     hunting.hunts_agree: 5,
@@ -109,6 +111,7 @@ LIVENESS: Mapping[Check, int] = {
     liveness.larger_bounds_agree: 1,
     liveness.bounds_hide_nothing: 1,
     liveness.fair_runs_agree: 3,
+    evaluator.evaluator_agrees: 3,
     export.export_agrees: 1,
     renaming.names_for_tla: 1,
     renaming.names_for_solvers: 3,
@@ -129,6 +132,7 @@ TEMPORAL: Mapping[Check, int] = {
     meaning.findings_match_definitions: 1,
     liveness.fair_runs_agree: 4,
     safety.compiled_code_agrees: 3,
+    evaluator.evaluator_agrees: 3,
     hunting.hunts_agree: 5,
     export.export_agrees: 3,
     reduction.reductions_agree: 17,
@@ -143,6 +147,7 @@ HINTS: Mapping[Check, int] = {
     safety.bounded_runs_agree: 5,
     export.export_agrees: 5,
     safety.compiled_code_agrees: 7,
+    evaluator.evaluator_agrees: 3,
 }
 PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1, deadlock.no_deadlock_is_missed: 5}
 COUNTING: Mapping[Check, int] = {
@@ -160,6 +165,7 @@ PARTIAL: Mapping[Check, int] = {
     safety.bounded_runs_agree: 3,
     safety.induction_agrees: 3,
     safety.compiled_code_agrees: 7,
+    evaluator.evaluator_agrees: 3,
     export.export_agrees: 5,
     unexpanded.unexpanded_code_agrees: 5,
 }
@@ -168,10 +174,12 @@ MAPPINGS: Mapping[Check, int] = {
     safety.easy_proofs_hold: 1,
     safety.proofs_hold: 6,
     safety.compiled_code_agrees: 7,
+    evaluator.evaluator_agrees: 3,
     export.export_agrees: 5,
 }
 COMBINED: Mapping[Check, int] = {
     safety.compiled_code_agrees: 1,
+    evaluator.evaluator_agrees: 1,
     disk.disks_agree: 1,
     reduction.reductions_agree: 1,
     deadlock.conditions_enable: 1,
@@ -206,6 +214,7 @@ VIEWS: Mapping[Check, int] = {
 CHOICES: Mapping[Check, int] = {
     **PARTIAL,
     safety.compiled_code_agrees: 1,
+    evaluator.evaluator_agrees: 1,
     export.export_agrees: 1,
     validation.formulas_agree: 3,
     hunting.hunts_agree: 5,
@@ -213,6 +222,7 @@ CHOICES: Mapping[Check, int] = {
 MAPS: Mapping[Check, int] = {
     sparse_maps.total_maps_agree: 1,
     safety.compiled_code_agrees: 2,
+    evaluator.evaluator_agrees: 2,
     safety.proofs_hold: 3,
     export.export_agrees: 5,
     hunting.hunts_agree: 7,
@@ -234,6 +244,7 @@ UNBOUNDED: Mapping[Check, int] = {
     safety.induction_agrees: 5,
     export.export_agrees: 5,
     safety.compiled_code_agrees: 7,
+    evaluator.evaluator_agrees: 3,
     reduction.reductions_agree: 11,
     inference.repairs_hold: 13,
     unexpanded.unexpanded_code_agrees: 11,
@@ -264,7 +275,10 @@ KINDS = {
     "huge-keys": (partial(sugar_text, huge=True), {safety.compiled_code_agrees: 1, safety.proofs_hold: 3}),
     "mappings": (mappings_text, MAPPINGS),
     "maps": (maps_text, MAPS),
-    "unions": (unions_text, {safety.compiled_code_agrees: 1, safety.proofs_hold: 3, export.export_agrees: 5}),
+    "unions": (
+        unions_text,
+        {safety.compiled_code_agrees: 1, evaluator.evaluator_agrees: 1, safety.proofs_hold: 3, export.export_agrees: 5},
+    ),
     "combined": (combined_text, COMBINED),
     "views": (views.views_text, VIEWS),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),

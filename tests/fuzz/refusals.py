@@ -38,6 +38,7 @@ LANGUAGE: Mapping[Pair, str] = {
 ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.INTERPRETER: _unused(F.SYMMETRY),
     Engine.NATIVE: {},
+    Engine.EVALUATOR: {},
     Engine.DISK: _each("`--disk` does not work with a view", F.VIEW),
     Engine.REDUCED: {
         **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.VIEW),

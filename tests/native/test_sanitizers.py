@@ -39,6 +39,22 @@ for path in sys.argv[1:]:
 print("clean")
 """
 
+EVALUATE = """
+import os, sys
+from quorate.engines import EVALUATOR
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.language.load import load
+from quorate.native.evaluator import library
+
+del os.environ["LD_PRELOAD"]
+library.LEVEL = "-O0"
+for path in sys.argv[1:]:
+    spec = load(path).spec
+    check(spec, spec.instances[0], Options(states=20_000, stop_at_first=False), engine=EVALUATOR)
+print("clean")
+"""
+
 WALK = """
 import os, sys
 from quorate.explore.problem import Options
@@ -85,6 +101,13 @@ def usable(tmp_path_factory: pytest.TempPathFactory) -> None:
 @pytest.mark.parametrize("part", range(2))
 def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int) -> None:
     done = sanitized(tmp_path, EXPLORE, *map(str, sorted((HERE / "little").glob("*.spec"))[part::2]))
+    assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
+
+
+@pytest.mark.slow
+def test_the_evaluator_uses_only_its_own_memory(tmp_path: Path) -> None:
+    with_liveness = HERE.parents[1] / "specs" / "paxos_liveness.spec"
+    done = sanitized(tmp_path, EVALUATE, *map(str, (*sorted((HERE / "little").glob("*.spec")), with_liveness)))
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 

@@ -17,6 +17,7 @@ PACKAGE = SOURCES.parents[1]
 SHARED = {
     "hunt.structures": ("hunt/runtime/liveness.c", {}),
     "infer.clauses.core": ("infer/clauses/runtime/core.c", {}),
+    "native.evaluator.library": ("native/evaluator/runtime/program.h", {}),
     "native.library": ("native/runtime/liveness/fair_runs.c", {"_Question": "FairQuestion"}),
     "native.spread": ("native/runtime/runtime.c", {}),
     "native.walks.structures": ("native/runtime/walks/walks.c", {}),

@@ -1,4 +1,4 @@
-"""The search in compiled C: a compiler, its runtime, and states on disk. The entry point is `engine`.
+"""The search in compiled C: a compiler, an evaluator, their runtime, and states on disk. The entry point is `engine`.
 
 An instance becomes one C file, which is compiled with the hot path of the search. The rest of the runtime is compiled
 once. The key of each cached object is a digest of all that it depends on. Each module describes its own technique.

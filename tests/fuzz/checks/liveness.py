@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
 
-from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import up_to
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
 from quorate.verdict import PropertyResult, Status, Verdict
 
+from tests.explore.exploring import engine_named
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, NO_RANKING, Case, Explored, Finding, check_few, items
 from tests.fuzz.liveness_specs import JUMP, TICK
@@ -21,20 +21,22 @@ from tests.fuzz.liveness_specs import JUMP, TICK
 NO_ENDLESS = "no finite spec has the runs without bounds"
 
 
-def fair_runs_agree(case: Case) -> Finding | None:
+def fair_runs_agree(case: Case, by: Engine = Engine.NATIVE) -> Finding | None:
     """Native code and the interpreter give the same answer for each property, also with symmetry."""
     if not case.spec.liveness:
         return case.skip("no liveness property")
     if case.whole is None:
         return case.skip(INCOMPLETE)
     symmetry = Random(case.text).random() < 0.5
-    native = check(case.spec, case.decl, replace(ALL_FINDINGS, symmetry=symmetry, threads=1), engine=engine("native"))
+    native = check(
+        case.spec, case.decl, replace(ALL_FINDINGS, symmetry=symmetry, threads=1), engine=engine_named(by.value)
+    )
     expected, found = (
         {p.name: (p.status.value, p.only_within_bounds) for p in verdict.properties} for verdict in (case.whole, native)
     )
     if expected != found:
-        return Finding("fair runs", "", f"interpreter: {expected}\nnative, symmetry {symmetry}: {found}")
-    return case.decided(Engine.NATIVE, native)
+        return Finding("fair runs", "", f"interpreter: {expected}\n{by}, symmetry {symmetry}: {found}")
+    return case.decided(by, native)
 
 
 def losses_agree(case: Case) -> Finding | None:

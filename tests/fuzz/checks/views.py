@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
 
-from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.traverse import everything
 from quorate.verdict import Status, Verdict
 
+from tests.explore.exploring import engine_named
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, Case, Finding
 from tests.fuzz.combined_specs import combined_text
@@ -39,7 +39,7 @@ def _declared(case: Case) -> list[str]:
 
 def _checked(case: Case, by: Engine, symmetry: bool = False) -> Verdict:
     options = replace(ALL_FINDINGS, symmetry=symmetry, states=4 * MANY_STATES)
-    return check(case.spec, case.decl, options, engine=engine(by.value))
+    return check(case.spec, case.decl, options, engine=engine_named(by.value))
 
 
 def _results(verdict: Verdict) -> dict[str, tuple[Status, int]]:
@@ -81,8 +81,10 @@ def compiled_views_agree(case: Case) -> Finding | None:
         f"[it in {n[0]} -> it.{n[1]}]" if n[1:] else f"(if {n[0]} == {n[0]} then {n[0]} else {n[0]})" for n in names
     )
     variant = case.variant(_with_view(case.text, ", ".join(values) or "true"))
-    for said in _differences(case.whole, _checked(variant, Engine.NATIVE, random.random() < 0.5)):
-        return Finding("compiled_views_agree", "results", said)
+    symmetry = random.random() < 0.5
+    for by in (Engine.NATIVE, Engine.EVALUATOR):
+        for said in _differences(case.whole, _checked(variant, by, symmetry)):
+            return Finding("compiled_views_agree", "results", f"{by}: {said}")
     return None
 
 
@@ -92,8 +94,8 @@ def hidden_noise_changes_nothing(case: Case) -> Finding | None:
         return case.skip(INCOMPLETE)
     noisy = re.sub(r"^(?=instance )", "state noise: Bool = any\n", case.text, flags=re.MULTILINE)
     variant = case.variant(_with_view(noisy, "without noise"))
-    for by in (Engine.INTERPRETER, Engine.NATIVE):
-        viewed = _checked(variant, by, symmetry=by is Engine.NATIVE)
+    for by in (Engine.INTERPRETER, Engine.NATIVE, Engine.EVALUATOR):
+        viewed = _checked(variant, by, symmetry=by is not Engine.INTERPRETER)
         has_taken = any(isinstance(part, ir.Or) and part.origin is ir.Origin.TAKEN for part in everything(case.spec))
         if (is_doubted := viewed.assumes_view) and has_taken:
             case.excuse("`taken` compares all variables, so the view is an assumption")
@@ -102,5 +104,6 @@ def hidden_noise_changes_nothing(case: Case) -> Finding | None:
             return Finding("hidden_noise_changes_nothing", "states", f"{by}: {viewed.census.states}, {viewed.notes}")
         for said in _differences(case.whole, viewed):
             return Finding("hidden_noise_changes_nothing", "results", said)
-    decided = [p for p in viewed.properties if p.status is not Status.UNKNOWN]
-    return case.compared(Engine.NATIVE, decided, {Feature.VIEW, *[Feature.SYMMETRY] * bool(viewed.census.symmetry)})
+        decided = [p for p in viewed.properties if p.status is not Status.UNKNOWN]
+        case.compared(by, decided, {Feature.VIEW, *[Feature.SYMMETRY] * bool(viewed.census.symmetry)})
+    return None

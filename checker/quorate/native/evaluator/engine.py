@@ -50,10 +50,10 @@ ALLOWED = Allowlist(
     | GOALS,
 )
 
-COMPILER_WORK, WORK_PER_WORD = 40_000_000, 40_000
-"""The time to generate and compile a model, as work of the evaluator: for any spec, and for each word of its code."""
+COMPILER_WORK, WORK_PER_WORD = 40_000_000, 30_000
+"""The time to generate and compile a model, as work of the evaluator: for any spec, and per word of its actions."""
 
-PATIENCE = 0.25
+PATIENCE = 0.2
 """A brief search gets this part of that work even if it grows fast, because a violation may end it."""
 
 BRIEFLY_LISTED = 20_000

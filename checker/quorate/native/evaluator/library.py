@@ -21,6 +21,7 @@ from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 
 SOURCE = Path(__file__).parent / "runtime" / "evaluator.c"
+LEVEL = "-O2"
 BUNDLES = 6  # as in program.h
 
 
@@ -85,7 +86,7 @@ def opened(kernel: str, defines: Sequence[str], budget: Budget) -> Iterator[Runt
 
     A library has static variables, so problems that are open at the same time get copies of their own.
     """
-    copies = (Work(including(SOURCE), (*defines, f"COPY={n}"), "-O2", kernel) for n in itertools.count())
+    copies = (Work(including(SOURCE), (*defines, f"COPY={n}"), LEVEL, kernel) for n in itertools.count())
     work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
     try:
         library = build(work, budget)

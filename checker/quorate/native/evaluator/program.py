@@ -47,6 +47,8 @@ class EvaluatedModel:
 
     bounds: tuple[Bound, ...] = ()
     sorts: tuple[Permuted, ...] = ()
+    size = 0
+    """The words of code for the actions."""
 
     def __init__(self, runtime: Runtime, problem: Problem, permutable: tuple[Permuted, ...], most_listed: int) -> None:
         instance, spec = problem.interpreter.instance, problem.interpreter.spec
@@ -77,6 +79,7 @@ class EvaluatedModel:
                 code.name(Variable(self._names[i], is_old))
         program.initial = self.runtime.list_of(self._initial(budget))
         program.actions, program.action_count = integers(self._actions(fairness)), len(self._spec.actions)
+        self.size = len(code.words)
         program.goals, program.goal_count = integers(self._goals()), len(problem.goals)
         program.has_step_goals = any(goal.kind == "step" for goal in problem.goals)
         program.terminal = self._terminal().operand
@@ -88,11 +91,6 @@ class EvaluatedModel:
         program.bound_count, program.code = len(self.bounds), integers(code.words)
         program.step_registers, program.goal_registers = integers(code.registers), integers(code.registers)
         self.runtime.load(program)
-
-    @property
-    def size(self) -> int:
-        """The length of the code."""
-        return len(self._code.words)
 
     def use_symmetry(self) -> None:
         self.sorts = self.permutable

@@ -26,7 +26,7 @@ static Operation *operations[MOST_OPERATIONS];
 static uintptr_t stack_end;
 static uint64_t next_review; /* the work at which `review` is due */
 
-static bool review(void); /* in review.h */
+bool review(void); /* in review.h */
 
 HOT const Node *node_at(Operand position) { return (const Node *)(all_code + position); }
 

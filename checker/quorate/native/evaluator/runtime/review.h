@@ -36,7 +36,7 @@ static double expected_work(const Search *search)
     return (double)work / expanded * (most > 0 && most < states ? most : states);
 }
 
-static __attribute__((noinline)) bool review(void)
+__attribute__((noinline, visibility("hidden"))) bool review(void)
 {
     Search *search = allowance.search;
     if (search && !trouble) {
