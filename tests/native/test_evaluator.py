@@ -20,7 +20,7 @@ from quorate.explore.progress import Progress
 from quorate.language.load import load
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, SOURCES, find_compiler
 from quorate.native.evaluator import engine as evaluator
-from quorate.native.evaluator import expressions
+from quorate.native.evaluator import expressions, hand_over
 from quorate.native.evaluator.code import Op
 from quorate.native.evaluator.library import SOURCE
 from quorate.portfolio.policy import Policy
@@ -71,8 +71,8 @@ def answer(text: str, by=EVALUATOR, progress=None, instance: str = INSTANCE, **o
 
 @pytest.fixture
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(evaluator, "COMPILER_WORK", 0)
-    monkeypatch.setattr(evaluator, "WORK_PER_WORD", 0)
+    monkeypatch.setattr(hand_over, "COMPILER_WORK", 0)
+    monkeypatch.setattr(hand_over, "WORK_PER_WORD", 0)
 
 
 @pytest.mark.slow

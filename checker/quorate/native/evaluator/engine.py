@@ -29,6 +29,7 @@ from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.views import compiled_view
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.engine import EVERY, SearchWatch, answer_of, nothing, settings
+from quorate.native.evaluator.hand_over import allowance
 from quorate.native.evaluator.library import BUNDLES, Allowance, GaveUp, Trouble, opened
 from quorate.native.evaluator.program import OBSERVED, EvaluatedModel
 from quorate.native.fair_goals import FairGoals
@@ -49,12 +50,6 @@ ALLOWED = Allowlist(
     | groups.LIVENESS
     | GOALS,
 )
-
-COMPILER_WORK, WORK_PER_WORD = 40_000_000, 30_000
-"""The time to generate and compile a model, as work of the evaluator: for any spec, and per word of its actions."""
-
-PATIENCE = 0.2
-"""A brief search gets this part of that work even if it grows fast, because a violation may end it."""
 
 BRIEFLY_LISTED = 20_000
 """The most initial states of a brief search, and the most values of a type that it iterates over."""
@@ -148,9 +143,8 @@ class _Running:
     """Runs the searches of a model."""
 
     def __init__(self, model: EvaluatedModel, progress: OnProgress, clock: Stopwatch, brief: bool) -> None:
-        compiling_work = COMPILER_WORK + WORK_PER_WORD * model.size
         self._runtime, self._brief = model.runtime, brief
-        self._allowance = Allowance(int(PATIENCE * compiling_work), compiling_work) if brief else Allowance()
+        self._allowance = allowance(model.instance, model.size) if brief else Allowance()
         report: OnProgress = None if progress is None else lambda now: progress(replace(now, is_brief=brief))
         self._watch = SearchWatch(report, clock, Optimiser(None))
 

@@ -56,7 +56,8 @@ class EvaluatedModel:
             raise Unsupported("the ranges of integers depend on a constant that the instance leaves open")
         if len(spec.actions) > MOST_ACTIONS:
             raise Unsupported(f"there are more than {MOST_ACTIONS:,} actions")
-        self.runtime, self.permutable, self._problem, self._spec = runtime, permutable, problem, spec
+        self.runtime, self.instance = runtime, instance
+        self._permutable, self._problem, self._spec = permutable, problem, spec
         self._code, self._values = Code(), Values(runtime, instance.worlds[0].domains, most_listed)
         self._types = Types(self._code, self._values, [sort.name for sort in permutable])
         self._expressions = Expressions(instance, Analysis(spec), self._code, self._values, self._types)
@@ -93,7 +94,7 @@ class EvaluatedModel:
         self.runtime.load(program)
 
     def use_symmetry(self) -> None:
-        self.sorts = self.permutable
+        self.sorts = self._permutable
         self.runtime.permute(self.sorts)
 
     def _initial(self, budget: Budget) -> Iterator[int]:

@@ -1,0 +1,34 @@
+"""The work after which a brief search hands over to generated code. The numbers are rough measurements."""
+
+from __future__ import annotations
+
+from quorate.interpret.instance import Instance
+from quorate.native.compiler import shapes as sh
+from quorate.native.evaluator.library import Allowance
+from quorate.native.kernels import FIRST_CAPACITY
+
+COMPILER_WORK, WORK_PER_WORD = 40_000_000, 30_000
+"""The time to generate and compile a model, as work of the evaluator: for any spec, and per word of its actions."""
+
+PATIENCE, MOST_PATIENCE = 0.2, 2.0
+"""A search gets this part of that work even if it grows fast, because a violation may end it."""
+
+NARROW = 16
+"""Generated code for lists whose items have more bits is slow to compile and to run, so the patience grows."""
+
+
+def allowance(instance: Instance, words: int) -> Allowance:
+    """The work of a brief search of an instance whose actions have this many words of code."""
+    compiling = COMPILER_WORK + WORK_PER_WORD * words
+    least = int(compiling * min(MOST_PATIENCE, PATIENCE * (_widest_item(instance) / NARROW) ** 2))
+    return Allowance(least, max(least, compiling))
+
+
+def _widest_item(instance: Instance) -> int:
+    """The most bits of an item in a list of a generated state, and at least `NARROW`."""
+    shapes = sh.Shapes(instance.worlds[0].domains, FIRST_CAPACITY)
+    try:
+        parts = (part for variable in instance.spec.variables for part in sh.parts(shapes.of(variable.type)))
+        return max([NARROW, *(sh.bits(part.item) for part in parts if isinstance(part, sh.List) and part.capacity)])
+    except sh.Unsupported:
+        return NARROW
