@@ -242,5 +242,5 @@ _NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _f
 _REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY)
 _BRIEF = replace(_NATIVE, explore=partial(_evaluated, brief=True))
 
-EVALUATOR = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_runs)
+EVALUATOR: Engine = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_runs)
 """The evaluator without a limit on its work. It runs the same search as generated code, and has the same name."""

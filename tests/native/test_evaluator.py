@@ -180,3 +180,11 @@ def test_it_compiles_without_warnings(macros: str) -> None:
     files = [f"-I{SOURCES}", "-include", SOURCE, SOURCES / (FAIR_RUNS if "FAIRNESS" in macros else BREADTH_FIRST)]
     ran = subprocess.run([*find_compiler().command, *flags, *files], capture_output=True, text=True)
     assert (ran.returncode, ran.stderr) == (0, "")
+
+
+@pytest.mark.slow
+def test_a_fair_step_with_a_wide_parameter_needs_no_interpreter(impatient: None, monkeypatch) -> None:
+    monkeypatch.setattr(engines, "reference_runs", None)
+    wide = "state box: Set[Seq[0..9, 0..999]] = {[1], [2]}\naction take(m in box)\n    fair\n    box := box minus {m}\n"
+    spec = spec_of(f"{GRID}{wide}liveness Empties\n    eventually box == {{}}\n{INSTANCE}")
+    assert check(spec, first(spec), engine=engine("auto")).assurance is Assurance.EXHAUSTIVE
