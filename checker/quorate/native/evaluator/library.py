@@ -1,4 +1,4 @@
-"""Python interface of evaluator.c, with ctypes."""
+"""Python interface of evaluator.h, with ctypes."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from quorate.native.library import Library, Search
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 
-SOURCE = Path(__file__).parent / "runtime" / "evaluator.c"
+SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
 LEVEL = "-O2"
 BUNDLES = 6  # as in program.h
 

@@ -3,6 +3,9 @@
  * Unlike a generated model, it has static variables. So a library serves one problem at a time, on one thread.
  * It is compiled with the macros SORTS, VIEW_AT and FAIRNESS that this kind of problem needs.
  */
+#ifndef EVALUATOR_H
+#define EVALUATOR_H
+
 #include "binders.h"
 #include "messages.h"
 #include "renaming.h"
@@ -42,3 +45,5 @@ Value evaluator_list(const Value *items, int32_t count) { return list_of(items, 
 const Value *evaluator_heap(void) { return heap.words; }
 Trouble evaluator_trouble(void) { return trouble; }
 uint64_t evaluator_work(void) { return work; }
+
+#endif
