@@ -14,6 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir.build import all_of, quantified, set_of
+from quorate.language.traverse import freshened
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -83,4 +84,5 @@ def _bound(definition: ir.DefinitionDecl, arguments: tuple[ir.Expr, ...], body: 
     if not arguments:
         return body
     pairs = zip(definition.parameters, arguments, strict=True)
-    return quantified("exists", [replace(p, domain=set_of(ty.Set(a.type), (a,), a.span)) for p, a in pairs], body)
+    binders = [replace(p, domain=set_of(ty.Set(a.type), (a,), a.span)) for p, a in pairs]
+    return freshened(quantified("exists", binders, body))  # an argument may call the same definition
