@@ -25,7 +25,7 @@ from quorate.native.evaluator.code import Op
 from quorate.native.evaluator.library import SOURCE
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
-from quorate.support.budget import Budget
+from quorate.support.budget import Budget, Stopped
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Status
 
@@ -163,7 +163,18 @@ def test_an_interrupt_ends_the_work_on_a_single_state() -> None:
         raise KeyboardInterrupt
 
     found = answer(GRID + "invariant Slow\n    forall a, b, c in x..9999: a + b + c >= 0\n", progress=interrupt)
-    assert (found.end, found.found) == (End.INTERRUPTED, ())
+    assert (found.end, found.found, found.states) == (End.INTERRUPTED, (), 0)
+
+
+@pytest.mark.slow
+def test_limits_end_the_work_on_the_formulas_of_fair_runs() -> None:
+    slow = ("eventually x == 1999", "eventually (x == 1999 and forall a, b, c in x..9999: a + b + c >= 0)")
+    spec = spec_of(RECURSION + replaced(FAIR, slow) + INSTANCE)
+    interpreter = question_of(spec, first(spec), Options()).interpreter
+    with pytest.raises(Unavailable, match="the search is long"):
+        evaluator.fair_runs(interpreter, Options(), brief=True)
+    with pytest.raises(Stopped):
+        evaluator.fair_runs(interpreter, Options(budget=Budget(0.5)))
 
 
 def test_no_other_engine_starts_during_a_brief_search(monkeypatch: pytest.MonkeyPatch) -> None:

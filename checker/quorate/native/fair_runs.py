@@ -7,7 +7,7 @@ of the names that a clause binds. Symmetry reduction does not rename the chosen 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack
+from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import dataclass, replace
 from functools import cache, partial
 
@@ -160,8 +160,12 @@ def explored(
     observed: bytes,
     run: Callable[[Search], SearchEnd],
     confirm: Callable[[], None] = lambda: None,
+    building: Callable[[Search], AbstractContextManager[object]] = nullcontext,
 ) -> NativeRuns | None:
-    """The fair runs of a model, whose search is done by `run`. None if a collection exceeds the compiled capacity."""
+    """The fair runs of a model, whose search is done by `run`. None if a collection exceeds the compiled capacity.
+
+    `building` gives the block in which the model takes all steps again, for the graph.
+    """
     try:
         search = library.search(settings(problem, replace(options, depth=None)))
     except OutOfMemory:
@@ -177,10 +181,13 @@ def explored(
             raise TooManyStates(search.counts().states)
         if outcome is not SearchEnd.COMPLETE:
             raise Stopped(_LIMITS[outcome])
-        graph = search.fair_graph(observed, strong_actions(goals.interpreter))
+        with building(search):
+            graph = search.fair_graph(observed, strong_actions(goals.interpreter))
         unless_returned.callback(graph.close)
         if not search.stopped:
             confirm()
+            if graph.status is FairStatus.STOPPED and graph.outcome is SearchEnd.CAPACITY:
+                return None  # a list in a formula
         _check(search, graph)
         spec = goals.interpreter.spec
         if node_orders(spec) & stepped_orders(spec) and graph.limited():

@@ -6,7 +6,7 @@ A *brief* search raises Unavailable as soon as generated code seems the faster w
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, contextmanager
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import replace
 
 from quorate.explore.answer import Answer, End
@@ -73,6 +73,8 @@ def explore(
                 outcome = running.run(search)
                 end = End(search.stopped) if search.stopped else outcome.end
                 answer = answer_of(problem, model, model.runtime.library, search, end)
+            if unchecked := model.runtime.unchecked:
+                answer = replace(answer, states=answer.states - unchecked)
     except STOPS as stop:
         answer = nothing(problem, End.by(stop))
     notes = (*(why if options.symmetry else ()), *compiler_notes())
@@ -92,8 +94,12 @@ def fair_runs(
     with ExitStack() as resources:
         model = resources.enter_context(_model(problem, options, sorts, FAIR_RUNS, defines, brief))
         model.use_symmetry()
-        run, runtime = _Running(model, progress, clock, brief).run, model.runtime
-        runs = explored(goals, problem, model, runtime.library, options, OBSERVED, run, runtime.confirm)
+        running, library, confirm = (
+            _Running(model, progress, clock, brief),
+            model.runtime.library,
+            model.runtime.confirm,
+        )
+        runs = explored(goals, problem, model, library, options, OBSERVED, running.run, confirm, running.building)
         assert runs is not None, "the evaluator has no capacities"
         return replace(runs, release=resources.pop_all().close)
 
@@ -162,6 +168,11 @@ class _Running:
             raise GaveUp(Trouble.NO_MEMORY)
         self._watch.report_limit(search, outcome)
         return outcome
+
+    def building(self, search: Search) -> AbstractContextManager[None]:
+        """The block in which the graph of fair runs is built. It may take twice the work of a search."""
+        most = self._runtime.work + 2 * self._allowance.most
+        return self._runtime.running(search, Allowance(most, most) if self._brief else Allowance())
 
     def ends_within(self, states: int, problem: Problem, options: Options) -> bool:
         with self.search(problem, replace(options, states=min(states, options.states or states))) as search:

@@ -139,6 +139,11 @@ class Runtime:
     def work(self) -> int:
         return int(self._c.evaluator_work())
 
+    @property
+    def unchecked(self) -> int:
+        """The stored states whose properties were not all evaluated, because the search was stopped."""
+        return int(self._c.evaluator_unchecked())
+
     @contextmanager
     def running(self, search: Search, allowance: Allowance) -> Iterator[None]:
         """The block in which a search runs."""

@@ -44,6 +44,7 @@ void evaluator_close(void) { close_heap(); }
 Value evaluator_list(const Value *items, int32_t count) { return list_of(items, count); }
 const Value *evaluator_heap(void) { return heap.words; }
 Trouble evaluator_trouble(void) { return trouble; }
+int32_t evaluator_unchecked(void) { return unchecked_states; }
 uint64_t evaluator_work(void) { return work; }
 
 #endif

@@ -5,7 +5,7 @@
 #ifndef REVIEW_H
 #define REVIEW_H
 
-#include "nodes.h"
+#include "steps.h"
 #include "search.h"
 
 #define REVIEW_EVERY (1 << 18) /* units of work */
@@ -53,6 +53,7 @@ __attribute__((noinline, visibility("hidden"))) bool review(void)
 /* Call this before a search runs, and with NULL after it. Its traces and samples have no limits. */
 void evaluator_review(Search *search, uint64_t least, uint64_t most)
 {
+    if (search) unchecked_states = 0;
     allowance.search = search;
     allowance.least = least;
     allowance.most = most;

@@ -34,6 +34,8 @@ HOT void leave(Worker *w, uintptr_t outer)
 
 typedef enum { OF_STATE, OF_STEP, OF_CUT_STEP } Occasion;
 
+static int32_t unchecked_states;
+
 static void check_goals(Worker *w, Occasion occasion, Value *r, const State *s, uint32_t action, const State *next)
 {
     uintptr_t outer = enter();
@@ -65,6 +67,7 @@ static inline void check_state(Worker *w, uint64_t touched UNUSED, const State *
 {
     unpack(s, program.goal_registers);
     check_goals(w, OF_STATE, program.goal_registers, s, 0, NULL);
+    unchecked_states += trouble != NO_TROUBLE;
 }
 
 static inline void check_step(Worker *w, uint64_t touched UNUSED, const State *s, uint32_t action, const State *next)

@@ -176,6 +176,7 @@ static void *take_steps(void *argument)
         if (w->failed || g->goals[part->source] >> ERROR & 1) fail(g, FAIR_UNSUPPORTED);
     }
     add_edges(w);
+    going(g); /* the model may have been stopped within the last states */
     return NULL;
 }
 
