@@ -12,6 +12,7 @@ from quorate.explore.problem import Options
 from quorate.language.ir import Spec
 from quorate.language.load import load
 from quorate.native.compiler.program import generate
+from quorate.native.compiler.shapes import Unsupported
 from quorate.prove.prove import ProofOptions, prove
 from quorate.reduction.engine import explore as reduced
 from quorate.source import SpecError
@@ -135,6 +136,15 @@ def test_engines_that_expand_refuse_them(form: Callable[[int], str]) -> None:
         reduced(question_of(large, large.instances[0], Options()), Options())
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("value", ["v", "v + v + v + v"], ids=["paths", "statements"])
+def test_a_step_that_would_overflow_the_stack_is_refused(value: str) -> None:
+    first = f"procedure q0\n    pick v in {{clock}}\n    wide[v] := 1\n    clock := ({value} + wide[v]) % 3\n"
+    calls = each(6, "procedure q{j}\n    q{i}()\n    q{i}()\n")
+    with pytest.raises(Unsupported, match="the values in one step"):
+        size(growth(f"state wide: Map[0..60000, 0..255] = []\n{first}{calls}{WORK}    q6()\n"))
+
+
 def test_taken_does_not_expand_a_large_step() -> None:
     assert [d.code for d in diagnostics(f"{HEAD}{ifs(24)}step Late\n    taken work => clock > 9\n")] == ["Q0417"]
 
@@ -145,7 +155,7 @@ def test_taken_does_not_expand_a_large_step() -> None:
     [
         f"{procedures(24)}action choose(n in Count)\n    p24(n)\n    require n > 0\n",
         "ghost g: Count = 0\ninvariant Few\n    g < 9\nafter tick\n"
-        + each(24, "    if clock == {i}\n        g := g + 1\n"),
+        + each(12, "    if clock == {i}\n        g := g + 1\n"),
     ],
     ids=["choice", "ghost"],
 )

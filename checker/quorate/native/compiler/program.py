@@ -33,6 +33,7 @@ from quorate.native.compiler.optimise.masks import use_masks
 from quorate.native.compiler.optimise.sharing import share
 from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.shapes import Unsupported, bits
+from quorate.native.compiler.stack import MOST_STACK_BYTES, stack_bytes
 from quorate.native.compiler.state_packing import Layout
 from quorate.support.frozen import frozen
 
@@ -95,7 +96,7 @@ def generate(
     except Unsupported:
         if problem.interpreter.spec.oversized:
             raise
-    # Expanded calls have narrower ranges of integers, since each has its own.
+    # Expanded calls have narrower ranges of integers, since each has its own. Paths copy a state only once.
     return _program(problem, encoding, capacity, symmetric, fairness, walks)
 
 
@@ -135,6 +136,8 @@ def _program(
     parts = symmetry.memoised_parts(compared, sorts)
     last_nodes = [*map(EndOf, node_orders(spec))]
     called = [*map(optimised, encoding.subroutines.functions.values())] if encoding.subroutines else []
+    if stack_bytes([*functions, *called], encoding.layout.state_bytes) > MOST_STACK_BYTES:
+        raise Unsupported(f"the values in one step need more than {MOST_STACK_BYTES >> 20} MiB")
     text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes, called)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")

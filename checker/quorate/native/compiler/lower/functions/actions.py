@@ -35,9 +35,6 @@ FEW_WORDS = 8
 FEW_PATHS, FEW_OPERATIONS = 8, 1_000
 """Up to this size, an action is expanded into its control paths, which need no copies of the state."""
 
-MOST_STACK_BYTES = 2 << 20
-"""For the copies of a state in one step."""
-
 DEADLOCK, ERROR, FIRST_GOAL = 0, 1, 2
 """Numbers of findings in a generated program: deadlock, undefined operation, then the goals in order."""
 
@@ -125,7 +122,7 @@ class ActionSteps:
     def divided(self, action: ir.ActionDecl) -> tuple[ActionSteps, tuple[cp.Path, ...]]:
         """The paths of an action, and the steps that end them. A large action has one path, with its first guards."""
         encoding = self.lower.encoding
-        if _is_expanded(encoding, action):
+        if encoding.subroutines is None or encoding.analysis.expansion.fits(action, FEW_OPERATIONS, FEW_PATHS):
             return self, cp.paths(encoding.analysis.spec, action)
         first = takewhile(lambda each: isinstance(each, ir.Require), action.body)
         guards = [cp.Guard(each.condition, each.span) for each in first if isinstance(each, ir.Require)]
@@ -279,19 +276,6 @@ class ActionSteps:
         if value is None or size(value.shape) > MOST_NODES:
             return touched
         return touched | (value.code + 1 << NODE_AT)
-
-
-def _is_expanded(encoding: Encoding, action: ir.ActionDecl) -> bool:
-    """Whether the code for an action comes from its control paths. Raises Unsupported if neither way is possible."""
-    analysis = encoding.analysis
-    if encoding.subroutines is None or analysis.expansion.fits(action, FEW_OPERATIONS, FEW_PATHS):
-        return True
-    copies = sum(isinstance(part, ir.Statement) for part in reached(analysis.spec, action))
-    if copies * encoding.layout.state_bytes <= MOST_STACK_BYTES:
-        return False
-    if not analysis.expansion.allows(action):
-        raise Unsupported(f"`{action.qualified}` has too many statements for states of this size")
-    return True
 
 
 def _all_effects(spec: ir.Spec, action: ir.ActionDecl) -> cp.Path:
