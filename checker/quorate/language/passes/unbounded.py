@@ -35,11 +35,14 @@ from quorate.language.traverse import (
     reached,
     rebuild,
     renamed_body,
+    statements,
     subterms,
 )
-from quorate.source import Source, Span
+from quorate.source import Diagnostic, Source, Span, SpecError
 
 _Conditions: TypeAlias = tuple[ir.Expr, ...]
+
+_MOST_CONDITIONS = 256  # each `if` around an update can double them
 
 
 def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
@@ -52,7 +55,8 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 def cutting_ghosts(spec: ir.Spec) -> list[ir.Expr]:
     """The ghost variables in updates that can exceed a bound. Without them, an instance would have more runs."""
     rooms = [_Room(spec, name) for name in unbounded_types(spec)]
-    updates = [a.ghost_updates for a in spec.actions if any(room.to_update(a.ghost_updates) for room in rooms)]
+    blocks = (action.ghost_updates for action in spec.actions)
+    updates = [block for block in blocks if any(room.to_run(each) for room in rooms for each in statements(block))]
     names = {part.variable for part in everything(updates) if isinstance(part, ir.Assign)}
     return [ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.name in names]
 
@@ -168,6 +172,9 @@ class _Room(Preconditions):
     def to_update(self, updates: Body, later: _Conditions = ()) -> _Conditions:
         """The conditions of ghost updates, and the `later` ones, in terms of the state before the updates."""
         for update in reversed(updates):
+            if len(later) > _MOST_CONDITIONS:
+                message = f"these ghost updates can exceed the bound of `{self.name}` in too many ways"
+                raise SpecError([Diagnostic("Q0417", message, update.span, "assign each ghost variable only once")])
             if later:
                 self.analysis.expansion.require(build.all_of(later))
             match update:
@@ -182,7 +189,7 @@ class _Room(Preconditions):
                     found = self.to_update(otherwise, own)
                     for test, block in reversed(branches):
                         found = (*given(test, self.to_update(block, own)), *given(build.not_(test), found))
-                    later = (*found, *(each for each in later if each not in own))
+                    later = (*found, *(each for each in later if not self.analysis.reads(each) & changed))
             later = (*self.to_run(update), *later)
         return later
 
@@ -318,10 +325,10 @@ class _Cuts:
                     return not depends(guard)
             return not depends(guard) or (is_limit and uid == binder.uid and not depends(other))
 
-        def cut(statements: Body, *, avoidable: bool) -> Body:
+        def cut(block: Body, *, avoidable: bool) -> Body:
             """`avoidable`: a greater value may take another branch, and so avoid each of these guards."""
             done: list[ir.Statement] = []
-            for statement in statements:
+            for statement in block:
                 varies = avoidable or depends([*expressions(statement)])
                 match statement:
                     case ir.Require(condition):

@@ -66,8 +66,11 @@ def applied_view(spec: ir.Spec, decl: ir.InstanceDecl) -> AppliedView | None:
 def without_unread_history(
     spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors, *, fair_runs: bool = False
 ) -> ir.Spec:
-    """The result of `without_history` for the formulas of an instance. An assumed view keeps its visible ghosts."""
-    formulas = (*decl.formulas, *step_conditions(spec, decl), *cutting_ghosts(spec))
+    """The result of `without_history` for the formulas of an instance. An assumed view keeps its visible ghosts.
+
+    In `fair_runs`, no ghost stays for its bound: a counter would turn each loop into a run that is cut.
+    """
+    formulas = (*decl.formulas, *step_conditions(spec, decl), *(() if fair_runs else cutting_ghosts(spec)))
     small = without_history(spec, formulas, errors, fair_runs=fair_runs)
     view = applied_view(with_constraints(small, replace(decl, constraints=on_steps(decl.constraints))), decl)
     if view is None or view.doubt is None:
