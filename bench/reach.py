@@ -30,7 +30,7 @@ WITHOUT_DEADLOCK = ("raft", "multi_paxos", "paxos_proposers")
 WARM_UP = """import quorate
 spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
-spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)"""
+spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)"""
 """Compiles the searches, which happens once for each installation."""
 
 

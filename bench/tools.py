@@ -63,15 +63,16 @@ def quorate(
 def quorate_command(case: Case, scratch: Path) -> Iterator[Sample]:
     """All of `quorate check` with all properties on one thread, as after an edit of the spec.
 
-    The cache has what does not depend on the spec: the tables of the parser, and the runtime of the search.
+    The cache has what does not depend on the spec: the tables of the parser, the runtime, and the evaluator.
     """
     sizes = [f"--set={name}={size}" for name, size in case.sizes.items()]
     check = [*python(ROOT, scratch), "-m", "quorate", "check", str(case.spec), "-i", case.instance]
-    run([*check, "--engine=native"])
+    run(check := [*check, *sizes, "--jobs=1", "--no-symmetry"])
     while True:
         for library in scratch.rglob("*.so"):
-            library.unlink()
-        finished = run([*check, *sizes, "--jobs=1", "--no-symmetry"])
+            if b"evaluator_open" not in library.read_bytes():
+                library.unlink()
+        finished = run(check)
         if f" {case.states:,} states, " not in finished.output:
             raise Failed(f"did not find {case.states:,} states")
         steps = _number(r"(\d+) steps", finished.output.replace(",", ""))

@@ -107,7 +107,7 @@ def main(
     with tempfile.TemporaryDirectory() as scratch:
         caches = [(checkout, Path(scratch) / str(i)) for i, checkout in enumerate(filter(None, (ROOT, baseline)))]
         for checkout, cache in caches:
-            run([*python(checkout, cache), "-c", f"{WARM_UP}; spec.check(name)"], ROOT)
+            run([*python(checkout, cache), "-c", WARM_UP], ROOT)
         click.echo(f"{'spec':34}{'now':>12}" + (f"{'baseline':>12}{'ratio':>12}" if baseline else ""))
         for path in (each for given in paths for each in (sorted(given.glob("*.spec")) if given.is_dir() else [given])):
             try:
