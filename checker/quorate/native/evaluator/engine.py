@@ -37,7 +37,7 @@ from quorate.native.fair_runs import NativeRuns, explored
 from quorate.native.kernels import FIRST_CAPACITY, compiling
 from quorate.native.library import Search, SearchEnd
 from quorate.source import SpecError
-from quorate.support.budget import STOPS, Stopwatch, stop_for
+from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of, stop_for
 
 ALLOWED = Allowlist(
     "the evaluator",
@@ -99,7 +99,12 @@ def fair_runs(
             model.runtime.library,
             model.runtime.confirm,
         )
-        runs = explored(goals, problem, model, library, options, OBSERVED, running.run, confirm, running.building)
+        try:
+            runs = explored(goals, problem, model, library, options, OBSERVED, running.run, confirm, running.building)
+        except Stopped as stop:
+            if brief and cause_of(stop) == "memory":
+                raise GaveUp(Trouble.NO_MEMORY) from None
+            raise
         assert runs is not None, "the evaluator has no capacities"
         return replace(runs, release=resources.pop_all().close)
 
