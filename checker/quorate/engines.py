@@ -22,6 +22,7 @@ from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
+from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.passes.fair_loss import needs_losses
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import UNLIMITED, Stopwatch
@@ -197,13 +198,13 @@ def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnP
 def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer: Answer) -> FairRuns:
     """The fair runs in compiled code, unless the interpreter did the search or something is not supported there.
 
-    Symmetry reduction is used if the search has used it. With fair-lossy links, a small search says little, because the
-    fair runs have many more states.
+    Symmetry reduction is used if the search has used it. With fair-lossy links, or a bound that may have cut ghosts, a
+    small search says little, because the fair runs can have many more states.
     """
     if answer.engine != INTERPRETER.name:
         if not answer.is_evaluated or answer.states > SMALL:
             options = replace(options, symmetry=bool(answer.symmetry))
-    elif not needs_losses(steps.interpreter.spec) or _has_few_states(steps):
+    elif not (needs_losses(spec := steps.interpreter.spec) or unbounded_types(spec)) or _has_few_states(steps):
         return reference_runs(steps, options, progress)
     from quorate.native.evaluator.engine import fair_runs
     from quorate.native.fair_runs import native_runs

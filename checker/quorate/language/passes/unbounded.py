@@ -52,13 +52,22 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     return spec
 
 
-def cutting_ghosts(spec: ir.Spec) -> list[ir.Expr]:
+def cutting_ghosts(spec: ir.Spec) -> list[ir.Read]:
     """The ghost variables in updates that can exceed a bound. Without them, an instance would have more runs."""
     rooms = [_Room(spec, name) for name in unbounded_types(spec)]
     blocks = (action.ghost_updates for action in spec.actions)
     updates = [block for block in blocks if any(room.to_run(each) for room in rooms for each in statements(block))]
     names = {part.variable for part in everything(updates) if isinstance(part, ir.Assign)}
     return [ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.name in names]
+
+
+def refusing_ghost_cuts(spec: ir.Spec) -> ir.Spec:
+    """The same spec for fair runs. Raises SpecError for a ghost counter, which would turn each loop into a cut run."""
+    for ghost in cutting_ghosts(spec) if spec.liveness else ():
+        message = f"liveness cannot be checked while it depends on `{ghost.name}`, whose updates have no bound"
+        hint = "give the ghost its initial value in its declaration, and read it only in safety properties"
+        raise SpecError([Diagnostic("Q0323", message, ghost.span, hint)])
+    return spec
 
 
 def with_any_bounds(spec: ir.Spec) -> ir.Spec:

@@ -68,11 +68,14 @@ def without_unread_history(
 ) -> ir.Spec:
     """The result of `without_history` for the formulas of an instance. An assumed view keeps its visible ghosts.
 
-    In `fair_runs`, no ghost stays for its bound: a counter would turn each loop into a run that is cut.
+    `fair_runs` have no view, and no ghost stays for its bound.
     """
-    formulas = (*decl.formulas, *step_conditions(spec, decl), *(() if fair_runs else cutting_ghosts(spec)))
-    small = without_history(spec, formulas, errors, fair_runs=fair_runs)
+    formulas = (*decl.formulas, *step_conditions(spec, decl))
+    if fair_runs:
+        return without_history(spec, formulas, errors, fair_runs=True)
+    formulas = (*formulas, *cutting_ghosts(spec))
+    small = without_history(spec, formulas, errors)
     view = applied_view(with_constraints(small, replace(decl, constraints=on_steps(decl.constraints))), decl)
     if view is None or view.doubt is None:
         return small
-    return without_history(spec, (*formulas, *_visible_ghosts(spec, decl.view)), errors, fair_runs=fair_runs)
+    return without_history(spec, (*formulas, *_visible_ghosts(spec, decl.view)), errors)
