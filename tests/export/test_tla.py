@@ -14,6 +14,7 @@ from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
+from tests.cases.headers import CASES
 from tests.catalogue import SPECS, by_spec, instance, loaded, one_in
 from tests.edits import replaced
 from tests.export.tla_evaluator import Module, configuration
@@ -351,3 +352,10 @@ def test_the_command_writes_a_module_and_prints_how_to_check_it(
     assert run(["export", "--tla", str(BY_NAME["spin_lock"]), "-o", str(out)]) == 0
     assert sorted(file.name for file in out.iterdir()) == ["SpinLock.tla", "SpinLock_three.cfg"]
     assert capsys.readouterr().out == f"tlc -config {out}/SpinLock_three.cfg {out}/SpinLock.tla\n"
+
+
+def test_a_ghost_counter_does_not_cut_the_fair_runs() -> None:
+    of = loaded(CASES / "unbounded" / "ghost_counts_a_loop.spec").spec
+    safety, liveness = export(of, of.instances)
+    assert "g + 1" in safety.text and "g + 1" not in liveness.text
+    assert [*liveness.configurations] == ["X_i_fair_runs.cfg"]

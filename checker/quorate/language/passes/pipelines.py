@@ -25,7 +25,7 @@ from quorate.language.passes.history import HistoryErrors, without_assertions, w
 from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.round_ends import with_round_ends
-from quorate.language.passes.unbounded import refusing_ghost_cuts, with_bounds
+from quorate.language.passes.unbounded import with_bounds, without_ghost_cuts
 from quorate.language.passes.views import without_unread_history
 
 Pass: TypeAlias = Callable[[ir.Spec], ir.Spec]
@@ -53,7 +53,7 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
         without_safety,
         partial(select_claims, decl=decl),
         partial(without_unread_history, decl=decl, errors=HistoryErrors.OF_SENDS, fair_runs=True),
-        refusing_ghost_cuts,
+        without_ghost_cuts,
         partial(with_waiting_lies, decl=decl),
         with_round_ends,
         partial(with_losses, decl=decl),

@@ -52,22 +52,30 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     return spec
 
 
+def _with_ghost_cuts(spec: ir.Spec) -> list[ir.ActionDecl]:
+    """The actions whose ghost updates can exceed a bound."""
+    rooms = [_Room(spec, name) for name in unbounded_types(spec)]
+    return [a for a in spec.actions if any(room.to_run(each) for room in rooms for each in statements(a.ghost_updates))]
+
+
 def cutting_ghosts(spec: ir.Spec) -> list[ir.Read]:
     """The ghost variables in updates that can exceed a bound. Without them, an instance would have more runs."""
-    rooms = [_Room(spec, name) for name in unbounded_types(spec)]
-    blocks = (action.ghost_updates for action in spec.actions)
-    updates = [block for block in blocks if any(room.to_run(each) for room in rooms for each in statements(block))]
-    names = {part.variable for part in everything(updates) if isinstance(part, ir.Assign)}
+    updates = (each for action in _with_ghost_cuts(spec) for each in statements(action.ghost_updates))
+    names = {each.variable for each in updates if isinstance(each, ir.Assign)}
     return [ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.name in names]
 
 
-def refusing_ghost_cuts(spec: ir.Spec) -> ir.Spec:
-    """The same spec for fair runs. Raises SpecError for a ghost counter, which would turn each loop into a cut run."""
+def without_ghost_cuts(spec: ir.Spec) -> ir.Spec:
+    """The spec in which no ghost update can exceed a bound, since the cut would hide the loops of fair runs.
+
+    Assertions are dropped, and left to the search for safety. Raises SpecError for an update of a variable.
+    """
     for ghost in cutting_ghosts(spec) if spec.liveness else ():
-        message = f"liveness cannot be checked while it depends on `{ghost.name}`, whose updates have no bound"
+        message = f"liveness depends on `{ghost.name}`, whose `after` block can exceed the bound of an unbounded type"
         hint = "give the ghost its initial value in its declaration, and read it only in safety properties"
         raise SpecError([Diagnostic("Q0323", message, ghost.span, hint)])
-    return spec
+    cutting = _with_ghost_cuts(spec) if spec.liveness else []
+    return replace(spec, actions=tuple(replace(a, ghost_updates=()) if a in cutting else a for a in spec.actions))
 
 
 def with_any_bounds(spec: ir.Spec) -> ir.Spec:
