@@ -63,7 +63,7 @@ def test_c_files_include_each_other_at_the_top_and_without_a_cycle():
     includes = {}
     for path in SOURCES.parent.rglob("*.[ch]"):
         code = re.sub(r"(?s)/\*.*?\*/", "", path.read_text(encoding="utf-8"))
-        assert "#include" not in code[re.search(r"(?m)^[^#\n]", code).start() :], path.name
+        assert "#include" not in code[re.search(r"(?m)^[^#\n]|\Z", code).start() :], path.name
         includes[path.name] = re.findall(r'#include "(.*)"', code)
     TopologicalSorter(includes).prepare()
     assert includes["model.h"] == []
