@@ -1,6 +1,6 @@
 # A primary that renews a lease, after github.com/patroni/patroni/issues/308.
 # Between two renewals, it sleeps and makes two calls that can each last `retry`. Without `fixed`,
-# it makes three. That is longer than the lease, so a replica is promoted too early.
+# it makes three, which outlast the lease, so a replica is promoted too early.
 spec Patroni
 
 sort Node
