@@ -354,8 +354,8 @@ def test_the_command_writes_a_module_and_prints_how_to_check_it(
     assert capsys.readouterr().out == f"tlc -config {out}/SpinLock_three.cfg {out}/SpinLock.tla\n"
 
 
-def test_a_ghost_counter_does_not_cut_the_fair_runs() -> None:
-    of = loaded(CASES / "unbounded" / "ghost_counts_a_loop.spec").spec
-    safety, liveness = export(of, of.instances)
-    assert "g + 1" in safety.text and "g + 1" not in liveness.text
-    assert [*liveness.configurations] == ["X_i_fair_runs.cfg"]
+@pytest.mark.parametrize("name", ["ghost_counts_a_loop", "assertion_in_a_loop"])
+def test_liveness_is_refused_if_an_after_block_can_cut_a_loop(name: str) -> None:
+    of = loaded(CASES / "unbounded" / f"{name}.spec").spec
+    with pytest.raises(SpecError, match="`after` block that can exceed a bound"):
+        export(of, of.instances)

@@ -21,7 +21,7 @@ from quorate.language.passes.fair_loss import has_more_steps
 from quorate.language.passes.lies import waiting_guard
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_fair_runs, for_instance, for_safety
-from quorate.language.passes.unbounded import cutting_ghosts
+from quorate.language.passes.unbounded import cut_by_ghosts
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -72,14 +72,15 @@ def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
         if isinstance(value, ir.OfSize):
             raise unsupported(f"`{name}`, which takes each set of a size in turn,", value.size.span)
     small = for_instance(spec, decl)
-    has_more = has_more_steps(small) or bool(small.liveness and cutting_ghosts(small))
-    if not has_more and not (small.liveness and decl.view):
+    if small.liveness and (cut := cut_by_ghosts(small)):  # TLC would not see the loops of these actions
+        raise unsupported("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
+    if not has_more_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
     if has_more_steps(small) and (constraints := on_steps(decl.constraints)):  # TLC would also cut the added steps
         raise unsupported("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
     live = tuple(p.name for p in small.liveness)
     fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True, view=None)
-    losing = with_limits(for_fair_runs(spec, decl), decl) if has_more else for_instance(spec, fair)
+    losing = with_limits(for_fair_runs(spec, decl), decl) if has_more_steps(small) else for_instance(spec, fair)
     return instantiate(for_safety(spec, decl), decl), instantiate(losing, fair)
 
 

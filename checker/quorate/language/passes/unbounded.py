@@ -52,7 +52,7 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     return spec
 
 
-def _with_ghost_cuts(spec: ir.Spec) -> list[ir.ActionDecl]:
+def cut_by_ghosts(spec: ir.Spec) -> list[ir.ActionDecl]:
     """The actions whose ghost updates can exceed a bound."""
     rooms = [_Room(spec, name) for name in unbounded_types(spec)]
     return [a for a in spec.actions if any(room.to_run(each) for room in rooms for each in statements(a.ghost_updates))]
@@ -60,7 +60,7 @@ def _with_ghost_cuts(spec: ir.Spec) -> list[ir.ActionDecl]:
 
 def cutting_ghosts(spec: ir.Spec) -> list[ir.Read]:
     """The ghost variables in updates that can exceed a bound. Without them, an instance would have more runs."""
-    updates = (each for action in _with_ghost_cuts(spec) for each in statements(action.ghost_updates))
+    updates = (each for action in cut_by_ghosts(spec) for each in statements(action.ghost_updates))
     names = {each.variable for each in updates if isinstance(each, ir.Assign)}
     return [ir.Read(v.name, type=t.erased(v.type), span=v.span) for v in spec.variables if v.name in names]
 
@@ -74,7 +74,7 @@ def without_ghost_cuts(spec: ir.Spec) -> ir.Spec:
         message = f"liveness depends on `{ghost.name}`, whose `after` block can exceed the bound of an unbounded type"
         hint = "give the ghost its initial value in its declaration, and read it only in safety properties"
         raise SpecError([Diagnostic("Q0323", message, ghost.span, hint)])
-    cutting = _with_ghost_cuts(spec) if spec.liveness else []
+    cutting = cut_by_ghosts(spec) if spec.liveness else []
     return replace(spec, actions=tuple(replace(a, ghost_updates=()) if a in cutting else a for a in spec.actions))
 
 
