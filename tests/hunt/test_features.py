@@ -93,3 +93,12 @@ def test_terms_count_by_rank_within_nested_values_and_positions_do_not(write, te
     packed = int.from_bytes(encoding.layout.encode([write]), "little")
     found = leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True)
     assert [number_in(packed, leaf) for leaf in found if leaf.reading is Reading.RANK] == terms
+
+
+def test_a_sequence_can_count_only_by_the_rank_of_its_length():
+    text = LOGS.replace("order Index", "order Index from zero").replace("Map[Index, Entry?]", "Seq[Index, Entry]")
+    encoding = encoding_of(interpreter_of(text.replace("Index = 2", "Index = 4")).instance, 8)
+    packed = int.from_bytes(encoding.layout.encode([(((5, True), (4, False)), 3)]), "little")
+    found = leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True, lengths=True)
+    assert [number_in(packed, leaf) for leaf in found if leaf.reading is Reading.RANK] == [2, 3]
+    assert not any("sure" in leaf.path for leaf in found)

@@ -11,6 +11,9 @@ those of the global ones. Names of nodes are left out, so states that differ onl
 
 With *ranks*, an element of an order counts only by its place among the elements in the same feature. So a node that has
 entries of the terms 2 and 5 looks like one that has entries of the terms 1 and 2.
+
+With *lengths*, a sequence counts only by its length, and its positions can have ranks too. Otherwise, if there are many
+kinds of items, nearly every log is new, and these features crowd out all others.
 """
 
 from __future__ import annotations
@@ -102,10 +105,10 @@ class StateLeaf:
         return replace(self, path=f"{self.path}.{name}", reading=Reading.EQUALS, operand=code)
 
 
-def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False) -> list[StateLeaf]:
+def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
     """The leaves of all variables but the counters of limits."""
     variables = {variable.name: variable for variable in spec.variables}
-    parts = _Parts(nodes, _ranked_orders(spec, layout, nodes) if ranks else {})
+    parts = _Parts(nodes, _ranked_orders(spec, layout, nodes, lengths) if ranks else {}, lengths)
     found: list[StateLeaf] = []
     for number, field in enumerate(layout.fields):
         variable = variables.get(field.name)
@@ -117,15 +120,15 @@ def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False) -> 
     return [leaf for leaf in found if leaf.width]
 
 
-def _ranked_orders(spec: ir.Spec, layout: Layout, nodes: Nodes) -> dict[ty.Type, int]:
+def _ranked_orders(spec: ir.Spec, layout: Layout, nodes: Nodes, lengths: bool) -> dict[ty.Type, int]:
     """The orders that count by rank, with the places of their first elements in one word, as far as they fit.
 
-    Roles and positions, such as those in a log, are left out: an order is a position if its elements are keys of a map.
+    Roles are left out, and so are positions: the keys of a map, and those of a sequence whose items count.
     """
     ghosts = {variable.name for variable in spec.variables if variable.kind == "ghost"}
     parts = [part for field in layout.fields if field.name not in ghosts for part in sh.parts(field.shape)]
     positions = {part.key for part in parts if isinstance(part, sh.Mapping)}
-    positions |= {part.index for part in parts if isinstance(part, sh.Sequence)}
+    positions |= {part.index for part in parts if isinstance(part, sh.Sequence) and not lengths}
     places: dict[ty.Type, int] = {}
     used = 0
     for part in dict.fromkeys(part for part in parts if isinstance(part, sh.Finite) and part not in positions):
@@ -149,6 +152,7 @@ class _Parts:
 
     nodes: Nodes
     ranked: Mapping[ty.Type, int]
+    lengths: bool
     own: tuple[ty.Type, int] | None = None
 
     def of_variable(self, shape: sh.Shape, whole: StateLeaf) -> Iterator[StateLeaf]:
@@ -178,6 +182,9 @@ class _Parts:
                     yield leaf.bits(own, 1, "own")
             case sh.Finite(type_) if type_ in self.ranked:
                 yield replace(leaf, reading=Reading.RANK, operand=self.ranked[type_])
+            case sh.Sequence(index, item, longest) if self.lengths:
+                length = leaf.bits(longest * sh.bits(item), sh.length_bits(shape), "length")
+                yield from self.of(index, length) if self._has_ranks(index) else [length]
             case _ if not self._has_names(shape) and not self._has_ranks(shape):
                 yield from _pieces(shape, leaf)
             case sh.Finite():

@@ -27,7 +27,9 @@ class NoveltyWalker(Walker):
         views = [
             CView(sum(1 << field for field in view.fields), view.scope) for view in (*strategy.views, *strategy.finer)
         ]
-        parts = self._ranked_leaves if strategy.ranks else self._plain_leaves
+        if (kind := (strategy.ranks, strategy.lengths)) not in self._arrays:
+            self._arrays[kind] = _leaf_array(self._leaves(*kind))
+        parts = self._arrays[kind]
         return CStrategy(
             leaves=parts,
             views=(CView * len(views))(*views),
@@ -45,19 +47,14 @@ class NoveltyWalker(Walker):
 
     @cached_property
     def facts(self) -> ModelFacts:
-        return facts_of(self.problem, self.program.layout, self._leaves)
+        return facts_of(self.problem, self.program.layout, self._leaves())
+
+    def _leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
+        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks, lengths)
 
     @cached_property
-    def _leaves(self) -> list[StateLeaf]:
-        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes)
-
-    @cached_property
-    def _plain_leaves(self) -> ctypes.Array[CLeaf]:
-        return _leaf_array(self._leaves)
-
-    @cached_property
-    def _ranked_leaves(self) -> ctypes.Array[CLeaf]:
-        return _leaf_array(leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks=True))
+    def _arrays(self) -> dict[tuple[bool, bool], ctypes.Array[CLeaf]]:
+        return {}
 
 
 def _leaf_array(parts: Sequence[StateLeaf]) -> ctypes.Array[CLeaf]:

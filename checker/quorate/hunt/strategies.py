@@ -30,6 +30,8 @@ _STEP_PENALTIES = (0, 0, 0, 1, 1, 3)
 """A penalty helps with bugs that need few faults, and delays those that need many."""
 _RANKS_SHARE = 0.8
 """Ranks keep the archive small, but hide bugs that depend on the distance between two elements."""
+_LENGTHS_SHARE = 0.3
+"""These rounds are among those with ranks. Without the items of sequences, they miss bugs that need certain logs."""
 _CANDIDATES = (8, 32)
 """More candidates concentrate the walks on the rarest features. Fewer spread them over the archive."""
 _IMITATION_PERCENTS = (50, 80, 90)
@@ -80,6 +82,8 @@ class Strategy:
     """The percentage of walks that imitate another run."""
     trimming: int
     """The most steps for trimming runs, for each step of a walk."""
+    lengths: bool = False
+    """Whether sequences count only by their lengths; see features.py."""
 
 
 @frozen
@@ -182,7 +186,8 @@ def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -
         weights,
         length=chance.choice(_LENGTHS),
         step_penalty=chance.choice(_STEP_PENALTIES),
-        ranks=chance.random() < _RANKS_SHARE,
+        ranks=(detail := chance.random()) < _RANKS_SHARE,
+        lengths=detail < _LENGTHS_SHARE,
         candidates=chance.choice(_CANDIDATES),
         imitation=chance.choice(_IMITATION_PERCENTS),
         trimming=chance.choice(_TRIMMING_FACTORS),
