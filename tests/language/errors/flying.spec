@@ -22,7 +22,7 @@ role Node
 #                     ^^^^^ Q0401: a node cannot read another node's state or act for it
 #   help: send the information in a message, or move this action out of the role
         flying := flying Word(1) from n
-#                        ^^^^ Q0402: a node cannot read the messages of other nodes
+#                        ^^^^ Q0402: a node cannot read the messages in transit
 #   help: store received messages in a field of the role, or move this action out of the role
 
     on Word(m)

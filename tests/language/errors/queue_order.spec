@@ -18,7 +18,7 @@ single role Db
 role Node
     on Word(m)
         require 1 in positions(m)
-#                    ^^^^^^^^^^^^ Q0402: a node cannot read the messages of other nodes
+#                    ^^^^^^^^^^^^ Q0402: a node cannot read the messages in transit
 #   help: store received messages in a field of the role, or move this action out of the role
     on Own
         skip

@@ -58,9 +58,9 @@ role Node
 #   note: the state is read here | define anyone_ahead(n in Node) = exists m in Node: m.term > n.term
 
     action asks_network
-        require noted_twice
-#               ^^^^^^^^^^^ Q0402: a node cannot read the messages of other nodes
-#   help: store received messages in a field of the role, or move this action out of the role
+        require not noted_twice
+#                   ^^^^^^^^^^^ Q0402: a node cannot know that a message was not sent
+#   help: more messages must not disable a step: record in a field what the node has sent or received
 #   note: the state is read here | define noted(k in 0..3) = sent Note(k)
 
     action changes(n in Node)

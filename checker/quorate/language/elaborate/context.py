@@ -176,13 +176,14 @@ class Procedure:
 class Reads:
     """The first access of a body to each kind of state that some bodies must not access.
 
-    `nodes`: state of a node other than `self`; `shared`: state outside of roles; `sent`: messages sent; `links`:
-    connectivity; `ghost`: ghost state; `state`: any state.
+    `nodes`: state of a node other than `self`; `shared`: state outside of roles; `sent`: messages sent; `flying`:
+    messages in transit; `links`: connectivity; `ghost`: ghost state; `state`: any state.
     """
 
     nodes: Access | None = None
     shared: Access | None = None
     sent: Access | None = None
+    flying: Access | None = None
     links: Access | None = None
     ghost: Access | None = None
     state: Access | None = None
@@ -190,9 +191,9 @@ class Reads:
     @property
     def beyond_node(self) -> bool:
         """Whether the body reads more than the fields of its node."""
-        return any((self.nodes, self.shared, self.sent, self.links, self.ghost))
+        return any((self.nodes, self.shared, self.sent, self.flying, self.links, self.ghost))
 
-    def mark(self, what: Literal["nodes", "shared", "sent", "links", "ghost", "state"], at: Span) -> None:
+    def mark(self, what: Literal["nodes", "shared", "sent", "flying", "links", "ghost", "state"], at: Span) -> None:
         """Record an access, if it is the first of its kind."""
         if getattr(self, what) is None:
             setattr(self, what, Access(at, at))

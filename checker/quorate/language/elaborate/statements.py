@@ -298,13 +298,20 @@ class Bodies:
             hint = f"if the nodes share it, {move}; if each has its own, make it a field"
             message = "a node cannot use state outside of its role"
             self.report.add("Q0418", message, shared.at, hint, *shared.notes)
-        if (sent := reads.sent) is not None:
+        if (flying := reads.flying) is not None:
             hint = "store received messages in a field of the role, or move this action out of the role"
-            message = "a node cannot read the messages of other nodes"
-            self.report.add("Q0402", message, sent.at, hint, *sent.notes)
+            message = "a node cannot read the messages in transit"
+            self.report.add("Q0402", message, flying.at, hint, *flying.notes)
         if (links := reads.links) is not None:
             hint = "use a `timeout`, which can happen at any time, or move this action out of the role"
             self.report.add("Q0420", "a node cannot detect which nodes it reaches", links.at, hint, *links.notes)
+
+    def fault_reads(self, scope: Scope) -> None:
+        """Report accesses to state that the condition of a fault, or a restart, must not read."""
+        self.protocol_reads(scope.reads, scope.role)
+        if (sent := scope.reads.sent) is not None:
+            hint = "store what the node has sent or received in a durable field"
+            self.report.add("Q0402", "a fault or a restart cannot use `sent`", sent.at, hint, *sent.notes)
 
     # --- effects ------------------------------------------------------------------------------------
 

@@ -56,6 +56,7 @@ class Origin(enum.Enum):
 
     # formulas
     TAKEN = enum.auto()
+    SENT = enum.auto()  # a read of the sent messages for a formula, and not to send or receive one
 
 
 @frozen

@@ -57,7 +57,7 @@ def message_set(ex: Expressions, span: Span, word: s.Word, scope: Scope, flying:
     decl, networking = declared(ex, word), Networking(ex.symbols)
     _mark_read(ex, decl, span, scope, flying)
     if not flying:
-        return networking.sent(decl, span)
+        return replace(networking.sent(decl, span), origin=ir.Origin.SENT)
     if Rounds(ex.symbols).exist:
         return networking.under_way(decl, span)
     bag = networking.in_transit(decl, (None,) * len(decl.layout), span)
@@ -66,7 +66,7 @@ def message_set(ex: Expressions, span: Span, word: s.Word, scope: Scope, flying:
 
 def _mark_read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, flying: bool) -> None:
     """Record that a formula reads the messages of a kind. Reports if it needs those in transit, which are not known."""
-    scope.reads.mark("sent", span)
+    scope.reads.mark("flying" if flying else "sent", span)
     scope.reads.mark("state", span)
     network = ex.symbols.network_of(decl.name)
     if flying and network.kind == "set" and not network.abstract:
