@@ -105,3 +105,12 @@ def test_no_step_depends_on_the_limit_of_lies(network: str, look: str) -> None:
     quorate.loads(SPEC.format("reordering", lines + "flying M"))
     with pytest.raises(quorate.SpecError, match="second equal lie"):
         quorate.loads(SPEC.format(network, lines + look))
+
+
+@pytest.mark.parametrize("network", ["fifo", "lossy, duplicating, reordering"])
+def test_a_node_verifies_a_message_that_another_one_has_received(tmp_path: Path, network: str) -> None:
+    text = SPEC.format(network, "    action verify\n        require sent M\n    action cite(m in sent M)\n        skip")
+    take, verify = {"node": "a", "action": "on M", "received": "1"}, {"node": "b", "action": "verify"}
+    for step in (verify, {"node": "b", "action": "cite", "received": "1"}):
+        assert answer(tmp_path, text, go("1"), take, step).answer is Conforms.YES
+    assert answer(tmp_path, text, verify).answer is Conforms.NO

@@ -190,7 +190,7 @@ class MessageMatcher:
         return self._patterns[key]
 
     def _addressed(self, resolved: ResolvedEvent, candidate: Candidate, pattern: Pattern) -> Pattern:
-        if resolved.node is None or self.driver.spec.actions[candidate.action].role is None:
+        if resolved.node is None or not self.driver.spec.actions[candidate.action].handles:
             return pattern
         return self.resolver.patterns.addressed(pattern, resolved.node)
 
