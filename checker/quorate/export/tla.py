@@ -74,6 +74,8 @@ def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
     small = for_instance(spec, decl)
     if small.liveness and (cut := cut_by_ghosts(small)):  # TLC would not see the loops of these actions
         raise unsupported("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
+    for slow in (each for property_ in small.liveness for each in property_.slow):
+        raise unsupported("`assuming slow`", slow.span, "export an instance whose `check` line omits this property")
     if not has_more_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
     if has_more_steps(small) and (constraints := on_steps(decl.constraints)):  # TLC would also cut the added steps

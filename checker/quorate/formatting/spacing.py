@@ -18,7 +18,7 @@ _BEFORE_OPERANDS = (
 )
 """Words after which an expression can begin. After any other word, a bracket contains arguments or an index."""
 
-_BEFORE_FORMULAS = words("any taken always initially constraint")
+_BEFORE_FORMULAS = words("any taken always initially constraint requiring")
 """Words that are the name of a function if a parenthesis follows at once, and keywords otherwise."""
 
 

@@ -21,6 +21,7 @@ from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.passes.round_ends import FAULTS_END
+from quorate.language.passes.slow_steps import SLOWING
 from quorate.source import SpecError
 from quorate.verdict.trace import Origin, Step, Trace
 
@@ -100,7 +101,7 @@ def whole_states(interpreter: Interpreter, known: Columns, steps: Sequence[Step]
 def _after(interpreter: Interpreter, state: State, step: Step) -> Iterator[State]:
     """The states after the steps with this action and these choices."""
     actions = [i for i, action in enumerate(interpreter.spec.actions) if action.qualified == step.action]
-    if not actions and (step.kind == "lose" or step.action == FAULTS_END):  # only fair runs have it
+    if not actions and (step.kind == "lose" or step.action in (FAULTS_END, SLOWING)):  # only fair runs have it
         yield state
     writer = TraceWriter(interpreter, state)
     for taken in (taken for action in actions for taken in steps_of(interpreter, state, action)):

@@ -23,6 +23,8 @@ _CLOSING = {"(": ")", "[": "]", "{": "}"}
 _FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies", "ahead", "positions")
 _OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose taken")
 _OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads extends meets any except")
+_OPERATORS |= words("requiring")
+_AFTER = {"assuming": ("no", "slow"), "assuming slow": ("timeouts",)}
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = (
@@ -50,6 +52,7 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
     starters = [Completion(word) for word in sorted(_starters(part))] if first and part is not None else []
     if before.strip() == "extend":
         starters = [word for word in starters if word.text in ("action", "timeout", "procedure", "on")]
+    starters += map(Completion, _AFTER.get(" ".join(before.split()), ()))
     if first and part in ("item", "member"):
         return starters
     probe = _probe(source, line, before)

@@ -18,6 +18,7 @@ from quorate.language import ir
 from quorate.language.elaborate.instances import LIMITS
 from quorate.language.passes.fair_loss import is_fair_set
 from quorate.language.passes.round_ends import FAULTS_END
+from quorate.language.passes.slow_steps import SLOWING
 from quorate.report.formats.itf import value_to_itf
 from quorate.report.formats.saved import read_json, saved_results, unsuitable
 from quorate.report.formats.step_names import stored_event
@@ -43,7 +44,8 @@ class SavedRun:
     def for_spec(self, spec: ir.Spec) -> SavedRun:
         """The run without the steps that only the fair runs of the spec have. A lost message is never received."""
         kinds = [decl.name for decl in spec.messages if is_fair_set(spec.network_of(decl.name))]
-        kept = [n for n, name in enumerate(self.steps) if name != FAULTS_END and lost_in(name) not in kinds]
+        added = FAULTS_END, SLOWING
+        kept = [n for n, name in enumerate(self.steps) if name not in added and lost_in(name) not in kinds]
         states = (self.states[0], *(self.states[n + 1] for n in kept))
         return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
 

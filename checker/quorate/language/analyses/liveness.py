@@ -17,6 +17,7 @@ def formulas(spec: ir.Spec) -> Iterator[ir.Expr]:
             yield from filter(None, (fairness.where, fairness.outcome))
     for property_ in spec.liveness:
         yield from (*property_.assumed, *(each.goal for each in property_.recurring))
+        yield from filter(None, (each.condition for each in property_.slow))
         for step in watched_steps(property_):
             yield from filter(None, (step.where, step.condition))
         for clause in property_.clauses:

@@ -6,7 +6,7 @@ has these conditions as guards.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from dataclasses import replace
 from typing import assert_never
 
@@ -51,6 +51,13 @@ class _NoConditions(Exception):
 class _Evaluated(OrderBounds):
     """Conditions that an engine evaluates. In loops, they hide no undefined element, and never pass the end."""
 
+    def __init__(self, analysis: Analysis, orders: Container[ty.Type] | None) -> None:
+        super().__init__(analysis, _NoConditions)
+        self._orders = orders
+
+    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+        return super().needs(operation) if self._orders is None or passed_order(operation) in self._orders else ()
+
     def _for_each(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> tuple[ir.Expr, ...]:
         first, rest = binders[0], binders[1:]
         domain = () if first.domain is None else self.conditions(first.domain)
@@ -73,8 +80,8 @@ class _Evaluated(OrderBounds):
         return (*first, ir.Fold("fold", binders, start, None, both, True, type=last.type, span=last.span))
 
 
-def false_past_the_end(formula: ir.Expr, analysis: Analysis) -> ir.Expr:
-    """The formula, but false where it needs an element past the end of an order.
+def false_past_the_end(formula: ir.Expr, analysis: Analysis, orders: Container[ty.Type] | None = None) -> ir.Expr:
+    """The formula, but false where it needs an element past the end of an order, or of one of these `orders`.
 
     It is unchanged if a recursion or a closure can need one. There are no conditions for that; see `ir.Within`.
     """
@@ -88,7 +95,7 @@ def false_past_the_end(formula: ir.Expr, analysis: Analysis) -> ir.Expr:
         return replace(expr, right=ir.Extreme("max", each, None, build.use(each), type=each.type, span=expr.span))
 
     try:
-        conditions = _Evaluated(analysis, _NoConditions).conditions(formula)
+        conditions = _Evaluated(analysis, orders).conditions(formula)
     except _NoConditions:
         return formula
     guards = [freshened(bottom_up(condition, with_last)) for condition in conditions]

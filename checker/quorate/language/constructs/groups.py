@@ -161,7 +161,8 @@ DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.Actio
 
 LIVENESS = (
     named(ir.Spec, "liveness")
-    | named(ir.Liveness, "clauses assumed excluded assumed_of_steps recurring")
+    | named(ir.Liveness, "clauses assumed excluded assumed_of_steps recurring slow")
+    | named(ir.SlowStep, "action condition")
     | named(ir.Recurrence, "binders goal taken")
     | named(ir.LeadsTo, "binders premise goal initially taken trigger", form="eventually, eventually always, always")
     | named(ir.StepMatch, "action where condition")

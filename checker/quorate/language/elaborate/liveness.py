@@ -18,6 +18,7 @@ from quorate.language.elaborate.steps import Steps, full_name, parameter_scope
 from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.ir import build
+from quorate.language.passes.fair_loss import is_fair_set
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
 from quorate.source import Span
@@ -64,6 +65,7 @@ class LivenessProperties:
         assumed: list[ir.Expr] = []
         excluded: list[str] = []
         recurring: list[ir.Recurrence] = []
+        slow: list[ir.SlowStep] = []
         for line in item.lines:
             with self.symbols.report.recovering():
                 match line:
@@ -79,17 +81,45 @@ class LivenessProperties:
                         recurring.append(ir.Recurrence(once.binders, once.goal, once.taken, once.span))
                     case s.AssumingNoLine(_, step):
                         excluded.append(full_name(step))
+                    case s.AssumingSlowLine():
+                        slow += self._slow_steps(line)
         if not any(isinstance(line, s.TemporalClause) for line in item.lines):
             message = f"`{item.name.text}` has only assumptions"
             hint = "add a line such as `P leads to Q` or `eventually Q`"
             self.symbols.report.add("Q0424", message, item.name.span, hint)
-        if (assumed or excluded or recurring) and (always := next((c for c in clauses if c.form == "always"), None)):
+        always = next((clause for clause in clauses if clause.form == "always"), None)
+        if always and (assumed or excluded or recurring or slow):
             message = "`always` is about all states, so `assuming`, which holds from some point on, does not apply"
             self.symbols.report.add("Q0424", message, always.span, "move this line to a property of its own")
         of_states = tuple(formula for formula in assumed if not is_about_steps(formula))
         stated = ir.Liveness(item.name.text, item.name.span, tuple(clauses), of_states, tuple(excluded))
         of_steps = tuple(filter(is_about_steps, assumed))
-        self.declared.append(replace(stated, assumed_of_steps=of_steps, recurring=tuple(recurring)))
+        self.declared.append(replace(stated, assumed_of_steps=of_steps, recurring=tuple(recurring), slow=tuple(slow)))
+
+    def _slow_steps(self, line: s.AssumingSlowLine) -> list[ir.SlowStep]:
+        report, name = self.symbols.report, full_name(line.step)
+        for network in map(self.symbols.network_of, self.symbols.messages):
+            if network.synchronous:
+                hint = "delete the line: a round already waits for its messages"
+                report.error("Q0436", "`assuming slow` does not apply to a `synchronous` network", line.span, hint)
+            if is_fair_set(network) and not network.abstract:
+                hint = "remove `duplicating` from the network, or remove `fair` there and make the handlers fair"
+                report.error("Q0436", "slow steps could wait forever for `fair lossy` duplicates", line.span, hint)
+        if name == "timeouts" and name not in self.steps.positions:
+            actions, scope = [action for action in self.steps.actions if action.kind == "timeout"], Scope()
+            if line.names:
+                report.error("Q0303", "`timeouts` has no parameters", line.span, "name one timeout instead")
+            if not actions and not self.steps.failed and not self.symbols.broken:
+                hint = "declare a step with `timeout`, or name an action: `assuming slow tick`"
+                report.error("Q0436", "the spec has no timeouts", line.step[0].span, hint)
+        else:
+            actions = [self.steps.actions[self.steps.find(line.step, "assuming slow", self.steps.positions)]]
+            scope = parameter_scope(self.expressions, actions[0], line.names or (), line.span)
+            if actions[0].kind not in ("action", "timeout", "on"):
+                hint = f"if it must end, write `assuming no {name}`"
+                report.error("Q0436", f"`{name}` is a fault, which cannot be slow", line.span, hint)
+        condition = None if line.condition is None else self._formula(line.condition, scope)
+        return [ir.SlowStep(action.qualified, condition, line.span) for action in actions]
 
     def _clause(self, tree: s.TemporalClause) -> tuple[ir.LeadsTo, Scope]:
         """The clause, and the scope with its bound names. Conditions on these names become part of the formulas."""

@@ -155,7 +155,7 @@ class VariableDecl(Declared, HasOrigin):
     @property
     def is_of_system(self) -> bool:
         """Whether a step that changes this variable *changes the state*, as `taken` and constraints need it."""
-        return self.kind not in ("ghost", "limit") and self.origin is not Origin.FAULTS_END
+        return self.kind not in ("ghost", "limit") and self.origin not in (Origin.FAULTS_END, Origin.SLOWING)
 
     @property
     def holds_messages(self) -> bool:
@@ -378,6 +378,15 @@ class Recurrence:
 
 
 @frozen
+class SlowStep:
+    """From some point on, the action is enabled only if `condition` is true, and all enabled fair steps are slow."""
+
+    action: str
+    condition: Expr | None
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
 class Liveness(Declared):
     """A liveness property: all clauses are true in each fair run that satisfies the assumptions.
 
@@ -386,6 +395,8 @@ class Liveness(Declared):
 
     From that point on, the formulas in `assumed_of_steps`, which have `Old`, are true of each step that changes the
     state. The run also satisfies all of `recurring`.
+
+    `slow` disables steps, so it also makes more runs fair. It is therefore not safe to ignore.
     """
 
     clauses: tuple[LeadsTo, ...]
@@ -393,6 +404,7 @@ class Liveness(Declared):
     excluded: tuple[str, ...] = ()
     assumed_of_steps: tuple[Expr, ...] = ()
     recurring: tuple[Recurrence, ...] = ()
+    slow: tuple[SlowStep, ...] = ()
 
     @property
     def kind(self) -> Literal["liveness"]:

@@ -28,6 +28,7 @@ class Origin(enum.Enum):
     REACHED = enum.auto()  # the link from the sender is intact
     LINK_INTACT = enum.auto()
     LINK_BROKEN = enum.auto()
+    NOTHING_DUE = enum.auto()  # no fair step keeps a slow one waiting
     UNSYNCED = enum.auto()
     HAS_OLD_CONNECTIONS = enum.auto()
     NO_OLD_CONNECTIONS = enum.auto()
@@ -38,6 +39,7 @@ class Origin(enum.Enum):
     # actions
     NEXT_ROUND = enum.auto()
     FAULTS_END = enum.auto()  # the step, and the variable that it sets
+    SLOWING = enum.auto()  # the step after which slow steps wait, and the variable that it sets
     BREAK_CONNECTIONS = enum.auto()
 
     # choices and names in a body

@@ -5,8 +5,8 @@ The result is a spec again, so all engines share these passes. Three kinds of wo
 * `load` makes maps with large key types sparse (`sparse_maps/`).
 * A proof loads the spec again on the set of all sent messages, with total maps (`for_proof`, `peeks`), unless it
   needs the messages in transit. Its steps may then require some constraints and bounds (`for_every_size`).
-* The check of liveness splits the result of `for_fair_graphs` by its clauses (`observers`, `recurrences`).
-  The limits come last, because the search for livelocks beyond them needs each part without them.
+* The check of liveness splits the result of `for_fair_graphs` by its clauses (`observers`, `recurrences`,
+  `slow_steps`). The limits come last, because the search for livelocks beyond them needs each part without them.
 """
 
 from __future__ import annotations

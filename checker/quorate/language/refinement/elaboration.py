@@ -221,7 +221,7 @@ class _Refinement:
         """Whether the property is about states only, and their images need no ghost state."""
         formulas = [part for part in everything(p) if isinstance(part, ir.Read | ir.Call)]
         reads = frozenset[str]().union(*map(self.translation.abstract.reads, formulas))
-        names_steps = p.excluded or watched_steps(p)
+        names_steps = p.excluded or p.slow or watched_steps(p)
         return not names_steps and reads.isdisjoint(self.mapping.ghost_dependent)
 
 

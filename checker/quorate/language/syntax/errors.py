@@ -364,7 +364,7 @@ _SHAPES = {
     "fair": "`fair`, `strongly fair` or `fair where condition` in a step, or `fair step_name` outside of it",
     "strongly": "`strongly fair`",
     "liveness": "`liveness RequestsAreAnswered`, with lines such as `P leads to Q` below",
-    "assuming": "`assuming condition` or `assuming no Server.crash`",
+    "assuming": "`assuming condition`, `assuming no Server.crash` or `assuming slow timeouts`",
     "always": "`always eventually condition`",
     "eventually": "`eventually condition`",
     "leads": "`P leads to Q`",

@@ -296,6 +296,8 @@ def _continues(now: _Open, row: _Row) -> bool:
             return now.count["then"] > now.count["else"]
         case "with" | "without" | "except" if head == "spec":
             return deeper
+        case "requiring" if head == "assuming":
+            return deeper
         case "leads":
             return following is not None and following.text == "to"
         case _:

@@ -10,7 +10,7 @@ from quorate.language.syntax.keywords import BINARY, words
 from quorate.language.syntax.tree_builder import Leaf
 
 _BEFORE_NAME = words(
-    "max min sent flying check allow expect always no strongly buffered engine taken unfolding induction"
+    "max min sent flying check allow expect always no slow strongly buffered engine taken unfolding induction"
 )
 _BEFORE_BINDING = words("sum fold reach choose")
 # After the block of an `if`, the tables of the parser also allow the next member of a role.

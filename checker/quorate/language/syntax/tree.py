@@ -797,6 +797,15 @@ class AssumingNoLine(Tree):
 
 
 @frozen
+class AssumingSlowLine(Tree):
+    """`assuming slow timeouts`, or `assuming slow Server.campaign(s) requiring e` with a step as in `FairItem`."""
+
+    step: tuple[Word, ...]
+    names: tuple[Word, ...] | None
+    condition: ExprTree | None
+
+
+@frozen
 class AssumingRecurringLine(Tree):
     """`assuming forall bindings: always eventually goal`"""
 
@@ -806,7 +815,7 @@ class AssumingRecurringLine(Tree):
 @frozen
 class LivenessItem(Tree):
     name: Word
-    lines: tuple[TemporalClause | AssumingLine | AssumingNoLine | AssumingRecurringLine, ...]
+    lines: tuple[TemporalClause | AssumingLine | AssumingNoLine | AssumingSlowLine | AssumingRecurringLine, ...]
 
 
 @frozen

@@ -107,7 +107,7 @@ class Builder(Transformer[Any, Any]):
         return part
 
     meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _only
-    from_role = to_role = from_value = where = by = sent_from = sent_to = result = measure = _only
+    from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _only
 
     def _list(self, _span: Span, *parts: Any) -> Trees:
         return parts
@@ -264,6 +264,7 @@ class Builder(Transformer[Any, Any]):
 
     assuming = s.AssumingLine
     assuming_no = s.AssumingNoLine
+    assuming_slow = s.AssumingSlowLine
     assuming_recurring = s.AssumingRecurringLine
     liveness = _ending_in_list(s.LivenessItem)
     decreases = _ending_in_list(s.DecreasesLine)

@@ -24,6 +24,8 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
     claim = known.get(property_.name)
     for name in unbounded_types(plan.spec):  # an infinite run can exceed each bound
         yield f"proofs of liveness do not support the unbounded type `{name}`; use an order, or `quorate check`"
+    if property_.slow:
+        yield "proofs do not support `assuming slow`; `quorate check` decides it for an instance"
     if property_.recurring:
         yield "proofs do not support `assuming always eventually`; `quorate check` decides it for an instance"
     for step in watched_steps(property_):
