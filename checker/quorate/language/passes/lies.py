@@ -109,6 +109,8 @@ def _can_wait(spec: ir.Spec, decl: ir.InstanceDecl, lies: list[ir.ActionDecl]) -
         reads = (bag.store if isinstance(bag, ir.InTransit) else bag for bag in bags)
         return sum(isinstance(read, ir.Read) and read.name in transit for read in reads)
 
+    if any(property_.slow for property_ in spec.liveness):  # slow steps notice the moment between two lies
+        return False
     if any(lie.ghost_updates or any(step.is_of(lie) for step in watched) for lie in lies):
         return False
     if uses(of_states) > (0 if decl.constraints else uses_as_set(of_states)):
