@@ -8,6 +8,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.slow_steps import is_slow
 from quorate.verdict import show
 
 _MOST = 3  # steps that a text names
@@ -26,6 +27,8 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     if not stops and (kind := _never_first(interpreter.spec, loop)):
         hint = "if the faults must end, write `assuming no`"
         return f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue; {hint}"
+    if not stops and (starved := _starved(interpreter.spec, loop)):
+        return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
     if weak := [step for step, group in steps if group is not None and group not in taken]:
         names, verb, it = _names(interpreter, loop, nearest_first(interpreter, weak, violation))
         hint = f"if {it} must happen, write `strongly fair` instead of `fair`"
@@ -47,6 +50,14 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     if stops:
         return f"{'only faults are' if unfair else 'no step is'} enabled in the last state"
     return ""
+
+
+def _starved(spec: ir.Spec, loop: Loop) -> str:
+    """The name of a fair step that is slow, if the loop enables no slow step. Otherwise an empty text."""
+    slow = [number for number, action in enumerate(spec.actions) if is_slow(action)]
+    if any(step.action in slow for found in loop.enabled for step, _ in found.steps):
+        return ""
+    return next((spec.actions[number].qualified for number in slow if spec.actions[number].fairness), "")
 
 
 def _never_first(spec: ir.Spec, loop: Loop) -> str:

@@ -39,8 +39,17 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
         parts = [_quoted(formula.span) for formula in (*property_.assumed, *property_.assumed_of_steps)]
         if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
             yield f"{property_.name} assumes, from some point on: {listed(parts)}"
+        if property_.slow:
+            yield f"{property_.name} assumes partial synchrony: from some point on, {_of_slow_steps(property_.slow)}"
         if property_.recurring:
             yield f"{property_.name} assumes {listed(_quoted(each.span) for each in property_.recurring)}"
+
+
+def _of_slow_steps(slow: Sequence[ir.SlowStep]) -> str:
+    names = dict.fromkeys(each.action for each in slow)
+    waiting = f"{listed(names)} {'happens' if len(names) == 1 else 'happen'} only if no other fair step is enabled"
+    required = (f"{each.action} requires {_quoted(each.condition.span)}" for each in slow if each.condition)
+    return "; ".join((waiting, *required))
 
 
 def _quoted(span: Span) -> str:

@@ -28,7 +28,7 @@ from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.passes import fair_loss, observers
+from quorate.language.passes import fair_loss, observers, slow_steps
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.language.passes.recurrences import as_stated
@@ -93,6 +93,7 @@ def check_liveness(
     vacuous = tuple(clause for part in parts for clause in part.vacuous)
     cut, states = parts[-1].cut if parts else "", sum(part.states for part in parts)
     has_own = fair_loss.has_more_steps(spec) or any(v.kind == "observer" for each in graphs for v in each.variables)
+    has_own |= any(property_.slow for property_ in unlimited.liveness)
     size = [_size(states, cut)] if states and has_own else []
     notes = (*size, *dict.fromkeys(note for part in parts for note in part.notes), *relied)
     undecided = frozenset(result.name for result in results if result.status is Status.UNKNOWN)
@@ -124,7 +125,7 @@ def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     tests: list[Callable[[ir.Spec, ir.InstanceDecl], str | None]] = [ALLOWED.obstacle]
     tests += [fair_loss.ALLOWED.obstacle] * fair_loss.needs_losses(spec)
     tests += [observers.obstacle] * any(map(observers.is_observed, spec.liveness))
-    return next(filter(None, (test(spec, decl) for test in tests)), None)
+    return next(filter(None, (test(spec, decl) for test in tests)), None) or slow_steps.obstacle(spec)
 
 
 def _observable(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[PropertyResult]]:
