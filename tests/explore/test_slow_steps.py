@@ -7,13 +7,15 @@ from quorate.explore.liveness.check import check_liveness
 from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.export.tla import export
 from quorate.formatting.formatter import arranged
-from quorate.source import Source, SpecError
+from quorate.source import Source
 from quorate.steering.saved_runs import run_of
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import Status
 
 from tests.edits import replaced
 from tests.explore.exploring import spec_of, verdict_of
+from tests.fuzz.case import Case
+from tests.fuzz.checks.export import export_agrees
 from tests.language.typed import diagnostics
 
 LINE = "    assuming slow timeouts\n"
@@ -77,7 +79,7 @@ def test_the_line_means_a_flag_and_a_guard(text: str, network: str, busy: str, s
 
 
 @pytest.mark.slow
-def test_only_its_own_property_assumes_it_and_the_verdict_says_so() -> None:
+def test_safety_does_not_assume_it_and_the_verdict_names_it() -> None:
     slow, plain = verdict_of(RETRY), verdict_of(replaced(RETRY, (LINE, "")))
     assert slow.census.states == plain.census.states
     assert any("Done assumes partial synchrony: from some point on, Node.ask happens only" in n for n in slow.notes)
@@ -87,13 +89,16 @@ def test_only_its_own_property_assumes_it_and_the_verdict_says_so() -> None:
 def test_a_saved_run_has_only_steps_of_the_spec() -> None:
     trace = next(each.trace for each in verdict_of(LIVELOCK).properties if each.name == "Done")
     assert "timeouts become slow" in [step.action for step in trace.steps]
-    assert set(run_of(trace).for_spec(spec_of(LIVELOCK)).steps) == {"Node.ask", "Node.on Ask"}
+    assert len(run_of(trace).for_spec(spec_of(LIVELOCK)).steps) == len(trace.steps) - 1
 
 
-def test_the_export_refuses_it() -> None:
-    spec = spec_of(RETRY)
-    with pytest.raises(SpecError, match="`assuming slow` cannot be exported"):
-        export(spec, spec.instances)
+@pytest.mark.slow
+def test_each_such_property_is_exported_with_its_own_steps() -> None:
+    other = "liveness Other\n    assuming slow Node.on Ask\n    eventually false\n"
+    case = Case(f"spec T\n{RETRY}{other}")
+    found = [[*module.configurations] for module in export(case.spec, [case.decl])]
+    assert found == [["T_small.cfg"], ["T_small_Done_fair_runs.cfg"], ["T_small_Other_fair_runs.cfg"]]
+    assert export_agrees(case) is None
 
 
 @pytest.mark.parametrize(

@@ -56,7 +56,7 @@ class Temporal:
 
     @property
     def _changed(self) -> str:
-        """The subscript for formulas about steps, without the variable that only ends the faults of a round."""
+        """The subscript for formulas about steps, without the flags that only the fair runs have."""
         counted = [v for v in self.spec.variables if v.is_of_system]
         if len(counted) == len(self.spec.variables):
             return "vars"

@@ -16,6 +16,7 @@ from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import OrderBounds
+from quorate.language.passes import slow_steps
 from quorate.language.passes.constraints import on_states, on_steps
 from quorate.language.passes.fair_loss import has_more_steps
 from quorate.language.passes.lies import waiting_guard
@@ -74,16 +75,33 @@ def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
     small = for_instance(spec, decl)
     if small.liveness and (cut := cut_by_ghosts(small)):  # TLC would not see the loops of these actions
         raise unsupported("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
-    for slow in (each for property_ in small.liveness for each in property_.slow):
-        raise unsupported("`assuming slow`", slow.span, "export an instance whose `check` line omits this property")
+    if slow := [each for each in small.liveness if each.slow]:
+        rest = replace(spec, liveness=tuple(each for each in spec.liveness if not each.slow))
+        return *instances(rest, decl), *(_with_slow_steps(replace(spec, liveness=(each,)), decl) for each in slow)
     if not has_more_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
     if has_more_steps(small) and (constraints := on_steps(decl.constraints)):  # TLC would also cut the added steps
         raise unsupported("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
     live = tuple(p.name for p in small.liveness)
-    fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True, view=None)
+    fair = _for_liveness(decl, decl.name, live)
     losing = with_limits(for_fair_runs(spec, decl), decl) if has_more_steps(small) else for_instance(spec, fair)
     return instantiate(for_safety(spec, decl), decl), instantiate(losing, fair)
+
+
+def _for_liveness(decl: ir.InstanceDecl, name: str, only: tuple[str, ...]) -> ir.InstanceDecl:
+    return replace(decl, name=f"{name}_fair_runs", only=only, expected=(), allow_deadlock=True, view=None)
+
+
+def _with_slow_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> Instance:
+    """The instance for the only liveness property of a spec, whose `assuming slow` changes the steps."""
+    runs = for_fair_runs(spec, decl)
+    (property_,) = runs.liveness
+    if constraints := on_steps(decl.constraints):  # TLC would also cut the added step
+        raise unsupported("`assuming slow` under a constraint on steps", constraints[0].span)
+    if reason := slow_steps.obstacle(runs):
+        raise unsupported("`assuming slow`", property_.slow[0].span, reason)
+    fair = _for_liveness(decl, f"{decl.name}_{property_.name}", (property_.name,))
+    return instantiate(with_limits(slow_steps.with_slow_steps(runs, property_), decl), fair)
 
 
 def _shape(instance: Instance) -> object:
@@ -92,6 +110,7 @@ def _shape(instance: Instance) -> object:
     return (
         frozenset(v.name for v in instance.spec.variables),
         limits,
+        tuple(action.span for action in instance.spec.actions if action.origin is ir.Origin.SLOWING),
         tuple(type(waiting_guard(action)) for action in instance.spec.actions),
         instance.open,
         instance.decl.constraints,
