@@ -11,7 +11,7 @@
 # Three simplifications. The database is a single state, since consensus makes it appear so
 # (multi_paxos.spec). There is one master at a time. Chubby ensures this with a master lease,
 # which works like the lease of raft_lease_read.spec. A lock is held until its
-# holder's session ends.
+# holder's session ends. The clocks stop at `end`; lease.spec has timers that need no end.
 
 spec Chubby
 

@@ -15,7 +15,7 @@ sort   Server
 order  Term from zero
 quorum Majority of Server
 
-constant end: Int                   # the last time on any clock
+constant end: Int                   # the last time on any clock; lease.spec needs no such end
 constant patience: Int              # the election timeout, in ticks of a server's own clock
 constant lease: Int                 # how long a leader answers reads after it has sent a heartbeat
 constant drift: Int

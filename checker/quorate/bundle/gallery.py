@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 
 _SPECS = ROOT / "specs"
 _GROUPS = {
-    "Locks and mutual exclusion": "bakery* chubby* dining_* lock_* peterson* ricart_* spin_* ticket_* token_ring*",
+    "Locks and mutual exclusion": "bakery* chubby* dining_* lease lock_* peterson* ricart_* spin_* ticket_* token_*",
     "Atomic commit": "two_phase_* three_phase_*",
     "Consensus and broadcast": "paxos* fast_paxos* flexible_* multi_paxos* floodset* byzantine_* reliable_* tender*",
     "Replicated logs": "raft* classic/raft* viewstamped_* zab*",
