@@ -32,7 +32,7 @@ assume
 assume Named
     forall a in Acceptor: start[a] == start[a]
 state turn: Map[0..N-1, Phase] = any
-state level: 0..N = 0
+shared level: 0..N = 0
 state log: Seq[Term, Vote] = []
 state grid: Map[Acceptor, Map[0..2*N, Set[Vote]]] = [a in Acceptor -> [i in 0..2*N -> {}]]
 ghost chosen_log: Set[Vote] = {}
@@ -185,6 +185,7 @@ liveness Progress
     assuming no Server.crash
     assuming no lose Promise
     assuming no == assuming
+    assuming slow Server.expire(s) requiring slow
     level == 3 leads to turn[0] == idle
     forall s, t in Server, v in Value where s != t: s.mine(v) leads to
         forall b in Ballot: sent Prepare(b)

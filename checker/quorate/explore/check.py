@@ -32,6 +32,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
+from quorate.language.analyses.clocks import clock_notes
 from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.first_elements import ordered_sorts
 from quorate.language.analyses.liveness import checked_liveness
@@ -89,7 +90,7 @@ def check(
     if remarks or (wanted.deadlock and not question.deadlock and _has_partial_terminal(spec)):
         verdict = replace(verdict, error_free=None)
     remarks = (*bound_notes(spec, decl, verdict), *remarks, *_without_symmetry(spec, question), *advice)
-    remarks = (*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes)
+    remarks = (*notes(spec, decl), *delivery_notes(spec), *clock_notes(spec), *answer.notes, *remarks, *found.notes)
     return replace(verdict, agenda=agenda, notes=remarks)
 
 

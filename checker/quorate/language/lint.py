@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analyses.clocks import stopped_clocks
 from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.liveness import bound_names, formulas
 from quorate.language.traverse import binders, everything, expressions, statements, subterms
@@ -18,6 +19,13 @@ def warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     parts = (*idle, _idle_crashes, _hidden_members, _merged_messages)
     found = [diagnostic for part in parts for diagnostic in part(spec)]
     return tuple(sorted(found, key=lambda diagnostic: diagnostic.order))
+
+
+def advice(spec: ir.Spec) -> Iterator[Diagnostic]:
+    """The warnings that only `quorate lint` gives. They rest on a guess, so they must not fail a build."""
+    for span, name in {span: name for name, span in stopped_clocks(spec).items() if span.source is spec.source}.items():
+        hint = "count timers down; or delete the guard, use `type Time = 0..`, and write `Time <= 9` in the instance"
+        yield _warning("Q0820", f"`{span.text}` stops the clock `{name}`, which hides all later times", span, hint)
 
 
 def _warning(code: str, message: str, span: Span, hint: str) -> Diagnostic:

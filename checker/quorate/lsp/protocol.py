@@ -31,7 +31,7 @@ _ICONS = {
         "Struct": "record",
         "Event": "message",
         "Constant": "constant",
-        "Variable": "state ghost local",
+        "Variable": "state shared ghost local",
         "Field": "field durable volatile",
         "Function": "define procedure",
         "Method": "action timeout on extend after initially",

@@ -20,7 +20,7 @@ role Node
     durable asked: Bool = false
     fault partition where anywhere
 #                         ^^^^^^^^ Q0418: a node cannot use state outside of its role
-#   help: if the nodes share it, use it only in actions outside of the role; if each has its own, make it a field
+#   help: if the nodes share it, use it only in actions outside of the role; if each has its own, make it a field; if they only read it, write `shared` for `state`
     fault partition
 #         ^^^^^^^^^ Q0202: `fault partition` is declared twice
 #   help: write one line with both conditions

@@ -70,7 +70,7 @@ role Node
         self.term := 2
         leader.term := 3
 #       ^^^^^^ Q0418: a node cannot use state outside of its role
-#   help: if the nodes share it, move this action out of the role as `action changes(node in Node, n in Node)`, and write `node` for `self`; if each has its own, make it a field
+#   help: if the nodes share it, move this action out of the role as `action changes(node in Node, n in Node)`, and write `node` for `self`; if each has its own, make it a field; if they only read it, write `shared` for `state`
 #       ^^^^^^^^^^^ Q0401: a node cannot change another node's state
 #   help: send a message that `Node` handles, or move this action out of the role
 

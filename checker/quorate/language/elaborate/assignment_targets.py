@@ -85,7 +85,7 @@ def _variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> Assig
             _check_assignable(ex, symbol, word.span, after)
             scope.reads.mark("state", word.span)
             if symbol.kind == "state":
-                scope.reads.mark("shared", word.span)
+                scope.reads.mark("outside", word.span)
             return AssignmentTarget(
                 symbol, symbol.type, ir.Read(type=value_of(symbol.type), span=word.span, name=symbol.name)
             )

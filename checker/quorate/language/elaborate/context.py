@@ -176,11 +176,13 @@ class Procedure:
 class Reads:
     """The first access of a body to each kind of state that some bodies must not access.
 
-    `nodes`: state of a node other than `self`; `shared`: state outside of roles; `sent`: messages sent; `flying`:
-    messages in transit; `links`: connectivity; `ghost`: ghost state; `state`: any state.
+    `nodes`: state of a node other than `self`; `outside`: state outside of roles, except for a read of `shared` state;
+    `sent`: messages sent; `flying`: messages in transit; `links`: connectivity; `ghost`: ghost state;
+    `state`: any state.
     """
 
     nodes: Access | None = None
+    outside: Access | None = None
     shared: Access | None = None
     sent: Access | None = None
     flying: Access | None = None
@@ -191,9 +193,11 @@ class Reads:
     @property
     def beyond_node(self) -> bool:
         """Whether the body reads more than the fields of its node."""
-        return any((self.nodes, self.shared, self.sent, self.flying, self.links, self.ghost))
+        return any((self.nodes, self.outside, self.shared, self.sent, self.flying, self.links, self.ghost))
 
-    def mark(self, what: Literal["nodes", "shared", "sent", "flying", "links", "ghost", "state"], at: Span) -> None:
+    def mark(
+        self, what: Literal["nodes", "outside", "shared", "sent", "flying", "links", "ghost", "state"], at: Span
+    ) -> None:
         """Record an access, if it is the first of its kind."""
         if getattr(self, what) is None:
             setattr(self, what, Access(at, at))
@@ -294,6 +298,8 @@ class Symbols:
     reads_transit: bool = False
     # names of variables and definitions, including those of roles
     varying: frozenset[str] = frozenset()
+    # names of the variables that roles can read
+    shared: set[str] = field(default_factory=set)
     # the expressions of top-level definitions without parameters, which bounds of ranges can use if they are constant
     abbreviations: Mapping[str, s.ExprTree] = field(default_factory=dict)
     # names of actions and properties, each with "an action" or "a property"

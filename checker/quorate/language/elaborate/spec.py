@@ -318,6 +318,9 @@ class _Elaborator:
     def _variable(self, item: s.VariableItem, name: str, role: Role | None) -> ir.VariableDecl:
         type_ = type_of(self.expressions, item.type)
         check_storable(self.report, type_, item.type.span, f"`{item.name.text}`")
+        if item.kind == "shared":
+            self.symbols.shared.add(name)
+            return ir.VariableDecl(name, item.name.span, type_, None, "state")
         if role is None:
             return ir.VariableDecl(name, item.name.span, type_, None, item.kind)
         return ir.VariableDecl(name, item.name.span, t.Map(role.type, type_), None, item.kind, role.name)

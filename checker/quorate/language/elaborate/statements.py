@@ -293,11 +293,15 @@ class Bodies:
             hint = "send the information in a message, or move this action out of the role"
             message = "a node cannot read another node's state or act for it"
             self.report.add("Q0401", message, nodes.at, hint, *nodes.notes)
-        if (shared := reads.shared) is not None:
+        if (outside := reads.outside) is not None:
             move = moving_out(self.symbols, role, action) if action else "use it only in actions outside of the role"
             hint = f"if the nodes share it, {move}; if each has its own, make it a field"
             message = "a node cannot use state outside of its role"
-            self.report.add("Q0418", message, shared.at, hint, *shared.notes)
+            if outside.origin.text in self.symbols.shared:
+                message = "a node cannot change `shared` state"
+            else:
+                hint += "; if they only read it, write `shared` for `state`"
+            self.report.add("Q0418", message, outside.at, hint, *outside.notes)
         if (flying := reads.flying) is not None:
             hint = "store received messages in a field of the role, or move this action out of the role"
             message = "a node cannot read the messages in transit"

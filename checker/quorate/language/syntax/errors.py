@@ -29,7 +29,7 @@ _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private single type deprecated"""
+        initially refinement explicit folded private single type deprecated shared"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip assert"),
@@ -348,6 +348,7 @@ _SHAPES = {
     "constant": "`constant N: Int`",
     "assume": "`assume N > 0`",
     "state": "`state count: 0..N = 0`",
+    "shared": "`shared now: Time = 0`",
     "ghost": "`ghost seen: Set[Ballot] = {}`",
     "durable": "`durable promised: Ballot? = none`",
     "volatile": "`volatile leading: Bool = false`",

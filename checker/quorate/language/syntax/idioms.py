@@ -173,7 +173,7 @@ def _named_range(failure: Failure) -> Diagnostic | None:
 def _unnamed_union(failure: Failure) -> Diagnostic | None:
     """`state x: A | B`"""
     before = _texts(failure.line[: failure.index])
-    declares = failure.first in ("state", "ghost", "durable", "volatile", "constant", "record", "message")
+    declares = failure.first in ("state", "shared", "ghost", "durable", "volatile", "constant", "record", "message")
     if failure.found != "|" or not declares or ":" not in before or "=" in before:
         return None
     return failure.diagnostic("a union of types needs a name", "declare `type Name = A | B`, and write `Name` here")

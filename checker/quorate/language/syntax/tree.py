@@ -612,9 +612,9 @@ class ConstantItem(Tree):
 
 @frozen
 class VariableItem(Tree):
-    """`state`/`durable`/`volatile`/`ghost x: T = e`; `initial` is None for `= any`."""
+    """`state`/`shared`/`durable`/`volatile`/`ghost x: T = e`; `initial` is None for `= any`."""
 
-    kind: Literal["state", "durable", "volatile", "ghost"]
+    kind: Literal["state", "shared", "durable", "volatile", "ghost"]
     name: Word
     type: TypeTree
     initial: ExprTree | None = None

@@ -441,6 +441,9 @@ class Builder(Transformer[Any, Any]):
             raise SpecError([known])
         if isinstance(called, s.Name):
             hint = f"call a procedure with parentheses: `{called.text}()`"
+        elif isinstance(called, s.Method):
+            hint = "a role's procedure can be called only in that role, without a node before it; "
+            hint += "for a condition, start the line with `require`"
         else:
             hint = "assign (`x := …`), or start the line with `require`, `let`, `pick` or `send`"
         raise SpecError([Diagnostic("Q0111", f"`{called.span.text}` is not a statement", called.span, hint)])

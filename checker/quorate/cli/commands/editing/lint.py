@@ -25,16 +25,18 @@ def command(files: tuple[str, ...], outline: bool, formats: Formats, console: Co
     Warnings do not change the exit code.
     """
     from quorate.cli.output.outline import outline_document, outline_text
+    from quorate.language.lint import advice
 
     found = read(files)
+    remarks = (*found.warnings, *(each for _, loaded in found.loaded for each in advice(loaded.written)))
     code = Exit.USAGE if found.errors else Exit.OK
-    console.diagnose((*found.errors, *found.warnings))
-    document = outline_document(found, (*found.errors, *found.warnings), code) if outline else None
-    formats.write(console, report_of(found.results, found.warnings, code), document)
+    console.diagnose((*found.errors, *remarks))
+    document = outline_document(found, (*found.errors, *remarks), code) if outline else None
+    formats.write(console, report_of(found.results, remarks, code), document)
     for _, loaded in found.loaded if outline and not formats.fill_stdout else ():
         console.out(outline_text(loaded.written, console.style) + "\n")
     if not (formats.fill_stdout or console.quiet):
-        errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(found.warnings), "warning")
+        errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(remarks), "warning")
         console.out(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")
     if found.errors:
         recommend(console, formats, found.results)

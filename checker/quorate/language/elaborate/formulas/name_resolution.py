@@ -90,7 +90,8 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             return ir.Read(type=value_of(symbol.type), span=span, name=text)
         case ir.VariableDecl():
             scope.reads.mark("state", span)
-            scope.reads.mark("ghost" if symbol.kind == "ghost" else "shared", span)
+            is_shared = text in ex.symbols.shared
+            scope.reads.mark("ghost" if symbol.kind == "ghost" else "shared" if is_shared else "outside", span)
             return ir.Read(type=value_of(symbol.type), span=span, name=text)
         case Definition():
             return call(ex, span, symbol, (), scope, node=None)
