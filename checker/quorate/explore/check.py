@@ -90,7 +90,8 @@ def check(
     if remarks or (wanted.deadlock and not question.deadlock and _has_partial_terminal(spec)):
         verdict = replace(verdict, error_free=None)
     remarks = (*bound_notes(spec, decl, verdict), *remarks, *_without_symmetry(spec, question), *advice)
-    remarks = (*notes(spec, decl), *delivery_notes(spec), *clock_notes(spec), *answer.notes, *remarks, *found.notes)
+    remarks += tuple(clock_notes(spec)) if answer.end is End.COMPLETE else ()
+    remarks = (*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes)
     return replace(verdict, agenda=agenda, notes=remarks)
 
 
