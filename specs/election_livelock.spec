@@ -68,6 +68,9 @@ step LeaderDoesNotCampaign
 reachable VoteIsRefused
     exists s in Server: s.term != zero and s.voted == none
 
+reachable LeaderOfAServerBehind
+    exists s, t in Server: s.leads and not t.complete
+
 define has_leader = exists s in Server: s.leads
 
 # Once messages are fast, the heartbeats of a leader would keep all timers from expiring.

@@ -114,3 +114,11 @@ def test_a_node_verifies_a_message_that_another_one_has_received(tmp_path: Path,
     for step in (verify, {"node": "b", "action": "cite", "received": "1"}):
         assert answer(tmp_path, text, go("1"), take, step).answer is Conforms.YES
     assert answer(tmp_path, text, verify).answer is Conforms.NO
+
+
+@pytest.mark.parametrize("guard", ["late", "not late"])
+def test_a_node_reads_shared_state_before_or_after_a_concurrent_change(tmp_path: Path, guard: str) -> None:
+    rest = f"    action look\n        require {guard}\nshared late: Bool = false\naction tick\n    late := true"
+    tick, look = {"node": "a", "action": "tick"}, {"node": "b", "action": "look"}
+    for events in ((tick, look), (look, tick)):
+        assert answer(tmp_path, SPEC.format("fifo", rest), *events).answer is Conforms.YES

@@ -7,7 +7,7 @@ from random import Random
 
 from tests.fuzz.accounts import Accounts, Engine, Pair
 from tests.fuzz.combined_specs import NETWORKS, text_with
-from tests.fuzz.features import ONLY_IN_CAMPAIGNS
+from tests.fuzz.features import BEYOND_A_NODE, ONLY_IN_CAMPAIGNS
 from tests.fuzz.features import Feature as F
 from tests.fuzz.refusals import UNUSED, gaps, is_allowed, reasons
 
@@ -76,7 +76,7 @@ def _around(gap: Pair, engine: Engine, others: Sequence[Pair], room: int, random
         barred = (
             chosen | (set() if gap & LIVE else LIVE) | (MANY_STATES if len(chosen & MANY_STATES) >= room else set())
         )
-        barred |= {F.VIEW, F.STEP_CONSTRAINT, F.TAKEN}
+        barred |= {F.VIEW, F.STEP_CONSTRAINT, F.TAKEN, *BEYOND_A_NODE}
         free = [f for f in F if f not in barred and _networks({*chosen, f}, engine)]
         gains = {f: sum(f in pair and pair <= {*chosen, f} for pair in others) for f in random.sample(free, len(free))}
         if not any(gains.values()):

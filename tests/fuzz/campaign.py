@@ -44,14 +44,15 @@ from tests.fuzz.checks import (
     variants,
     views,
 )
+from tests.fuzz.checks.slow_steps import slow_steps_wait
 from tests.fuzz.choice_specs import choices_text
-from tests.fuzz.combined_specs import combined_text
+from tests.fuzz.combined_specs import beyond_a_node_text, combined_text
 from tests.fuzz.counter_specs import counters_text, sums_text
 from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
-from tests.fuzz.guard_specs import guards_text
+from tests.fuzz.guard_specs import guards_text, signed_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.map_specs import maps_text
@@ -110,6 +111,7 @@ LIVENESS: Mapping[Check, int] = {
     liveness.rankings_hold: 1,
     liveness.larger_bounds_agree: 1,
     liveness.bounds_hide_nothing: 1,
+    slow_steps_wait: 3,
     liveness.fair_runs_agree: 3,
     evaluator.evaluator_agrees: 3,
     export.export_agrees: 1,
@@ -129,6 +131,7 @@ QUANTIFIERS: Mapping[Check, int] = {
 TEMPORAL: Mapping[Check, int] = {
     temporal.initial_states_agree: 1,
     temporal.temporal_forms_agree: 1,
+    slow_steps_wait: 3,
     meaning.findings_match_definitions: 1,
     liveness.fair_runs_agree: 4,
     safety.compiled_code_agrees: 3,
@@ -285,6 +288,8 @@ KINDS = {
     "bounded": (bounded_text, {centre.smaller_centres_agree: 1}),
     "steps": (rearranged(spec_text), SAFETY),
     "late-guards": (rearranged(guards_text), {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
+    "signed": (signed_text, {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
+    "beyond-a-node": (beyond_a_node_text, {**COMBINED, slow_steps_wait: 1}),
     "late-liveness": (rearranged(liveness_text), LIVENESS),
     "networks": (networks_text, {networks.longer_forms_agree: 1, **MUTATED}),
     "queues": (queues_text, {**MUTATED, validation.formulas_agree: 1}),

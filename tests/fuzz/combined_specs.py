@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Set
 from random import Random
 
-from tests.fuzz.features import ONLY_IN_CAMPAIGNS
+from tests.fuzz.features import BEYOND_A_NODE, ONLY_IN_CAMPAIGNS
 from tests.fuzz.features import Feature as F
 from tests.fuzz.generate import indented
 from tests.fuzz.refusals import is_allowed
@@ -23,6 +23,13 @@ def combined_text(seed: int, number: int, *wanted: F) -> str:
     return text_with(chosen, random)
 
 
+def beyond_a_node_text(seed: int, number: int) -> str:
+    """A protocol with a form by which a role depends on more than its node, and with each other feature in turn."""
+    turn, position = divmod(number, len(BEYOND_A_NODE))
+    form, other = sorted(BEYOND_A_NODE)[position], [*F][turn % len(F)]
+    return text_with({form, other} if is_allowed({form, other}) else {form}, Random(f"beyond {seed} {number}"))
+
+
 def text_with(features: Set[F], random: Random) -> str:
     """The text of a spec with at least these features. It has errors if the language does not allow them together."""
     return _Writer(_completed(set(features), random), random).spec()
@@ -31,7 +38,7 @@ def text_with(features: Set[F], random: Random) -> str:
 def _completed(features: set[F], random: Random) -> set[F]:
     """The features, and those that they need."""
     features |= {F.LOSSY, F.LIVENESS} if F.FAIR_LOSSY in features else set()
-    features |= {F.LIVENESS} if F.RECURRENCE in features else set()
+    features |= {F.LIVENESS} if features & {F.RECURRENCE, F.SLOW} else set()
     features |= {F.BUFFERED} if F.AFTER_SYNC in features else set()
     if features & {F.BUFFERED, F.SYNC} and F.STOP not in features:
         features.add(F.CRASH)
@@ -56,6 +63,7 @@ class _Writer:
         lines += ["message Ping from Node to Node", *self.given(F.INITIAL_MESSAGES, "message Wake from Node to Node")]
         lines += [*self.network(), *self.rogue(), "role Node", *indented([*self.fields(), *self.steps()])]
         lines += self.outside()
+        lines += self.given(F.SHARED, "shared now: 0..1 = 0", "action tick", "    now := 1 - now")
         lines += self.given(F.INITIALLY, f"initially {self.start()}")
         receivers = self.one("a == b", "a != b")
         lines += self.given(
@@ -143,6 +151,12 @@ class _Writer:
         hear[1:1] = self.given(F.SPARSE_MAP, "notes[about(m.from)] := 1")
         ranked = F.LIVENESS in self.features and self.random.random() < 0.8  # only `start` leaves the level 0
         guard = "require level != 0" if ranked else self.one("require peer == none", "require level <= 1")
+        if F.SIGNATURE in self.features:
+            signed = self.one("sent Ping from self", "size({p.from for p in sent Ping}) > 1", "sent Ping to m.from")
+            hear.insert(0, f"require {signed}")
+        if F.SHARED in self.features:
+            start.insert(0, f"require now == {self.one('0', '1')}")
+            hear.insert(0, self.one("require now == 1", "level := max(level, now + 1)"))
         lines = self.step("action start", ["require level == 0", *start]) + self.step("on Ping(m)", [guard, *hear])
         wake = self.one("level := 2", "peer := self")
         lines += self.given(
@@ -215,6 +229,9 @@ class _Writer:
             again = self.one("a.level != 0", "a.level >= old(a.level)", "taken (Node.on Ping(a, m) where m.from != a)")
             hears.append(f"assuming forall a in Node: always eventually {again}")
             begins.append("strongly fair any (Node.start(a) where a.level > old(a.level))")
+        if F.SLOW in self.features:
+            slow = self.one("start", "on Ping", "start(n) requiring forall b in Node: b.peer != n")
+            hears.append(f"assuming slow Node.{slow}")
         fair = self.given(F.AFTER_SYNC, "fair Node.send Ping") + self.given(F.PARTITION, "fair heal")
         return self.given(F.LIVENESS, *fair, *begins, "liveness Hears", *indented(hears))
 

@@ -13,7 +13,7 @@ from quorate.language.constructs import groups
 from quorate.language.passes.constraints import on_states, on_steps
 from quorate.language.passes.pipelines import for_instance
 from quorate.language.passes.sparse_maps.selection import has_sparse_maps
-from quorate.language.traverse import everything, subterms
+from quorate.language.traverse import everything, reached, subterms
 from quorate.verdict import Census
 
 
@@ -58,9 +58,15 @@ class Feature(StrEnum):
     STEP_CONSTRAINT = "step constraint"
     TAKEN = "taken as a formula"
     QUEUE_ORDER = "order of a queue"
+    SIGNATURE = "sent in a role"
+    SHARED = "shared"
+    SLOW = "assuming slow"
 
 
-ONLY_IN_CAMPAIGNS = frozenset({Feature.RECURRENCE, Feature.STEP_CONSTRAINT, Feature.TAKEN, Feature.QUEUE_ORDER})
+BEYOND_A_NODE = frozenset({Feature.SIGNATURE, Feature.SHARED, Feature.SLOW})
+"""The features with which a step of a role depends on more than its node."""
+
+ONLY_IN_CAMPAIGNS = BEYOND_A_NODE | {Feature.RECURRENCE, Feature.STEP_CONSTRAINT, Feature.TAKEN, Feature.QUEUE_ORDER}
 """The features whose pairs would take too long in the test suite. Their own kinds of specs have these pairs."""
 
 
@@ -76,13 +82,17 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
 
     A fault counts only if the census has such a step.
     """
-    starts, spec = spec.initially, for_instance(spec, decl)
     taken = {count.name for count in census.actions if count.taken}
+    of_roles = reached(spec, [action.body for action in spec.actions if action.role and action.qualified in taken])
+    starts, spec = spec.initially, for_instance(spec, decl)
     written = tuple(action.body for action in spec.actions if action.kind in ("action", "timeout", "on"))
     found = {*_network(spec.network), *_steps(a for a in spec.actions if a.qualified in taken)}
     found |= _operations(spec, (written, spec.procedures, decl.constraints))
     analysis, messages = Analysis(spec), [v for v in spec.variables if v.holds_messages]
+    reads = [part for part in of_roles if isinstance(part, ir.Read)]
     present = {
+        Feature.SIGNATURE: any(read.origin is ir.Origin.SENT for read in reads),
+        Feature.SHARED: {read.name for read in reads} & {v.name for v in spec.variables if v.kind == "state"},
         Feature.OWN_NETWORK: spec.other_networks,
         Feature.PEEK: any(_looks_at_message(action) for action in spec.actions if action.qualified in taken),
         Feature.SINGLE: spec.fixed_sizes,
@@ -113,6 +123,7 @@ def of_claims(spec: ir.Spec, claims: Collection[Claim]) -> set[Feature]:
         Feature.REFINEMENT: {each.name for each in spec.refinements} & names,
         Feature.LIVENESS: "liveness" in kinds,
         Feature.RECURRENCE: any(p.recurring for p in spec.liveness if p.name in names),
+        Feature.SLOW: any(p.slow for p in spec.liveness if p.name in names),
         Feature.FAIR_LOSSY: "liveness" in kinds and spec.network is not None and spec.network.fair,
     }
     found = _operations(spec, tuple(p for p in spec.claims if p.name in names))

@@ -7,6 +7,8 @@ have what keeps a vote alive: a guard that opens again, an assignment or an unde
 
 from __future__ import annotations
 
+import re
+from itertools import takewhile
 from random import Random
 
 from tests.fuzz.generate import indented
@@ -32,6 +34,11 @@ role Node
 def guards_text(seed: int, number: int) -> str:
     """The text of a spec with one instance."""
     return _Writer(Random(f"guards {seed} {number}"), number).spec()
+
+
+def signed_text(seed: int, number: int) -> str:
+    """Like `guards_text`, with a handler that verifies votes."""
+    return _Verifying(Random(f"signed {seed} {number}"), number).spec()
 
 
 class _Writer:
@@ -133,3 +140,15 @@ class _Writer:
         lines = ["reachable Seen", f"    exists a in Node: {seen} and a.yes and a.round != zero"]
         lines += ["invariant Same", "    forall a, b in Node: a.yes and b.yes => a.round == b.round or a.busy"]
         return lines + ["step Stays", "    forall a in Node: old(a.yes) => a.yes or a.busy"] * self.chance(0.3)
+
+
+class _Verifying(_Writer):
+    def role(self) -> list[str]:
+        lines = [*takewhile(lambda line: not line.startswith("on "), super().role())]
+        self.monotone, self.ordered = True, False
+        for kind in self.random.sample(["Vote", "Done"], self.random.randint(1, 2)):
+            guards = [self.one("busy", "not yes", "c.round == round"), self.votes(self.one("round", "c.round"))]
+            effects = ["yes := not v", "round := c.round", "busy := false", "send Done(round, v)", "send Vote(zero, v)"]
+            body = [*(f"require {each}" for each in self.random.sample(guards, 2)), *self.random.sample(effects, 2)]
+            lines += [f"on {kind}(c)", *indented([re.sub(r"\bv\b", "c.yes", line) for line in body])]
+        return lines

@@ -32,6 +32,7 @@ LANGUAGE: Mapping[Pair, str] = {
     **_each("needs queues", F.QUEUE_ORDER, F.BAG, F.ROUNDS),
     **_each("needs a network that is a set", F.QUEUE_ORDER, F.TAKEN),
     **_each("needs a network that is a set", F.TAKEN, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
+    **_each("`assuming slow` does not apply to a `synchronous` network", F.SLOW, F.ROUNDS),
 }
 """Each reason is a part of the error message."""
 
@@ -41,29 +42,30 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.EVALUATOR: {},
     Engine.DISK: _each("`--disk` does not work with a view", F.VIEW),
     Engine.REDUCED: {
-        **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.VIEW),
+        **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.SLOW, F.FAIR_LOSSY, F.VIEW),
         **_each("it does not support a `synchronous` network", F.ROUNDS),
         **_each("it does not support a constraint with `old` or `taken`", F.STEP_CONSTRAINT),
         **_each("reads the messages in transit", F.FLYING),
         **_each("reads the messages in transit", F.QUEUE_ORDER),
     },
-    Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),
+    Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.RECURRENCE, F.SLOW, F.FAIR_LOSSY, F.SYMMETRY),
     Engine.PROVER: {
         **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.STEP_CONSTRAINT, F.LIMIT, F.VIEW),
         **_each("proofs of liveness do not support a `fair lossy` network", F.FAIR_LOSSY),
         **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
+        **_each("proofs do not support `assuming slow`", F.SLOW),
         **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
         **_each("proofs of liveness need", F.LIVENESS, F.QUEUE_ORDER),
     },
     Engine.BOUNDED: {
         **_each("bounded model checking does not support sparse maps", F.SPARSE_MAP),
-        **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
+        **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.SLOW, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
         **{
             Pair({feature}): "formulas about an instance need the network as a monotonic message set"
             for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK, F.QUEUE_ORDER)
         },
     },
-    Engine.EXPORT: _unused(F.VIEW, F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),
+    Engine.EXPORT: _unused(F.VIEW, F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.SLOW, F.FAIR_LOSSY, F.SYMMETRY),
 }
 
 
