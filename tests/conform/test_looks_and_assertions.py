@@ -122,3 +122,13 @@ def test_a_node_reads_shared_state_before_or_after_a_concurrent_change(tmp_path:
     tick, look = {"node": "a", "action": "tick"}, {"node": "b", "action": "look"}
     for events in ((tick, look), (look, tick)):
         assert answer(tmp_path, SPEC.format("fifo", rest), *events).answer is Conforms.YES
+
+
+def test_a_filter_of_a_named_message_waits_for_other_messages(tmp_path: Path) -> None:
+    rest = "    action idle\n        skip\n    action cite(m in {k in sent M | sent V})\n        skip\n"
+    rest += "    action vote\n        send V\n    on V\n        skip\nmessage V from N"
+    cite, idle = {"node": "a", "action": "cite", "received": "1"}, {"node": "b", "action": "idle"}
+    vote = {"node": "b", "action": "vote", "sent": [{"id": "2", "type": "V"}]}
+    text = SPEC.format("lossy, duplicating, reordering", rest)
+    assert answer(tmp_path, text, go("1"), cite, idle, idle, vote).answer is Conforms.YES
+    assert answer(tmp_path, text, go("1"), cite, idle).answer is Conforms.NO

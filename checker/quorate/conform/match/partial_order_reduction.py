@@ -17,7 +17,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.peeks import peeked
-from quorate.language.traverse import expressions, subterms
+from quorate.language.traverse import children, expressions, subterms
 from quorate.support.frozen import frozen
 
 VariableNames: TypeAlias = frozenset[str]
@@ -130,6 +130,8 @@ def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives
     message = message_parameter(action) if receives else None
     sent = {v.name for v in spec.variables if v.kind == "sent"}
     found = {n for b in action.parameters if b.domain and b is not message for n in analysis.reads(b.domain)}
+    if message is not None and message.domain is not None and not action.receives:
+        found |= _read_by_filter(analysis, message.domain)
     for statement in deciding(spec, action):
         match statement:
             case ir.Send(name, messages=new) if name in sent:
@@ -139,6 +141,17 @@ def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives
             case _:
                 found |= {name for expr in expressions(statement) for name in analysis.reads(expr)}
     return peeked(spec, action) | found
+
+
+def _read_by_filter(analysis: Analysis, domain: ir.Expr) -> VariableNames:
+    """The variables that decide which of the sent messages a domain has."""
+    match domain:
+        case ir.Read():
+            return _NONE
+        case ir.SetOf(binders=(ir.Binder(domain=ir.Read()),)):
+            return _NONE.union(*map(analysis.reads, children(domain)[1:]))
+        case _:
+            return analysis.reads(domain)
 
 
 def messages(spec: ir.Spec) -> VariableNames:
