@@ -82,3 +82,9 @@ def test_shared_stays_a_name(name: str) -> None:
 def test_a_call_of_a_procedure_on_a_node_names_the_rule() -> None:
     (error,) = diagnostics(replaced(STOPPED, ("now := now + 1", "Cache.empty_out()")))
     assert error.code == "Q0111" and "a role's procedure can be called only in that role" in error.hint
+
+
+@pytest.mark.parametrize("member", ["on restart\n        filled := now", "fault crash where now == 1"])
+def test_a_crash_at_a_sync_cannot_read_the_time(member: str) -> None:
+    text = replaced(STOPPED, ("\ninvariant", f"\n        sync\n    {member}\ninvariant"))
+    assert [each.code for each in diagnostics(text)] == ["Q0418"]

@@ -316,6 +316,10 @@ class Bodies:
         if (sent := scope.reads.sent) is not None:
             hint = "store what the node has sent or received in a durable field"
             self.report.add("Q0402", "a fault or a restart cannot use `sent`", sent.at, hint, *sent.notes)
+        if (shared := scope.reads.shared) is not None and scope.role is not None and scope.role.syncs:
+            message = "a fault or a restart cannot read `shared` state, which could change during a `sync` of this role"
+            hint = "read it in an action for the recovery, or split the steps at each `sync`"
+            self.report.add("Q0418", message, shared.at, hint, *shared.notes)
 
     # --- effects ------------------------------------------------------------------------------------
 

@@ -234,6 +234,8 @@ class ActionDecl(Declared, HasOrigin):
     fairness: Fairness | None = None
     interrupts: str | None = None
     one_at_a_time: bool = False
+    within: str | None = field(default=None, compare=False, repr=False, metadata=POSITION)
+    """The step that a crash or stop interrupts."""
 
     @property
     def handles(self) -> bool:

@@ -21,7 +21,7 @@ from quorate.language.analyses.expanded_size import Expansion
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.ir import build
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
-from quorate.language.traverse import freshened, reached
+from quorate.language.traverse import freshened, reached, substitute
 from quorate.source import Span
 
 SLOWING = "timeouts become slow"
@@ -46,12 +46,15 @@ def with_slow_steps(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     span = property_.slow[0].span
     is_early = build.not_(ir.Read(_IS_SLOW, type=t.Bool(), span=span))
     tests = [*_tests(spec, _awaited(without_outcomes(with_fair_copies(spec)), property_), span)]
+    steps = {action.qualified: action for action in spec.actions}
 
     def slowed(action: ir.ActionDecl) -> ir.ActionDecl:
-        if not (lines := [each for each in property_.slow if each.action == action.qualified]):
+        step = steps[action.within] if action.within else action  # a step that cannot begin cannot crash either
+        if not (lines := [each for each in property_.slow if each.action == step.qualified]):
             return action
+        names = {old.uid: build.use(new) for old, new in zip(step.parameters, action.parameters, strict=True)}
         own = tuple(takewhile(lambda statement: isinstance(statement, ir.Require), action.body))
-        required = (ir.Require(each.condition, each.span) for each in lines if each.condition is not None)
+        required = (ir.Require(substitute(x.condition, names), x.span) for x in lines if x.condition is not None)
         added = (replace(x, condition=build.any_of([is_early, freshened(x.condition)])) for x in (*required, *tests))
         return replace(action, body=(*own, *added, *action.body[len(own) :]))
 

@@ -109,4 +109,5 @@ class Interruptions:
             ghost_updates=renamed_body(fault.ghost_updates, uids),
             message=step.message,
             interrupts=step.kind,
+            within=step.qualified,
         )
