@@ -38,20 +38,17 @@ class StatePart(NamedTuple):
 
 Reader: TypeAlias = Callable[[Value], Sequence[StatePart]]
 
-_CACHED = 4096  # values of each variable
+_CACHED = 4096  # members or entries of each type
 
 
 class Facts:
     """Reads the facts of values for some `orders`. They do not depend on the sizes of these, unless a value mentions
-    the last element. Different states have different facts."""
+    the last element. Different states have different facts. `variables` has a reader for each variable."""
 
     def __init__(self, domains: Domains, orders: Sequence[str]) -> None:
         self.domains, self.orders = domains, orders
         self._readers: dict[ty.Type, Reader] = {}
-        self._variables = [
-            lru_cache(_CACHED)(_at(number, self._of_variable(variable)))
-            for number, variable in enumerate(domains.spec.variables)
-        ]
+        self.variables = [self._of_variable(variable) for variable in domains.spec.variables]
 
     def _of_variable(self, variable: ir.VariableDecl) -> Reader:
         """The reader for a variable. A set of messages in transit is read like a bag: an old one can still leave it."""
@@ -68,8 +65,15 @@ class Facts:
     def _as_bag(self, item: ty.Type, messages: Value) -> Value:
         return tuple((message, 1) for message in self.domains.ordered(item)(messages))
 
-    def of_state(self, state: State) -> list[StatePart]:
-        return [fact for read, value in zip(self._variables, state, strict=False) for fact in read(value)]
+    def changed(self, before: State, after: State) -> tuple[frozenset[StatePart], frozenset[StatePart]]:
+        """The facts that a step removes, and those that it adds."""
+        removed, added = set[StatePart](), set[StatePart]()
+        for number, read in enumerate(self.variables):
+            if before[number] != after[number]:
+                old, new = set(read(before[number])), set(read(after[number]))
+                removed.update(_placed(number, old - new))
+                added.update(_placed(number, new - old))
+        return frozenset(removed), frozenset(added)
 
     def of_values(self, binders: Iterable[ir.Binder], values: Iterable[Value]) -> StatePart:
         """One fact for the values of some names, or of the first of them."""
@@ -107,7 +111,7 @@ class Facts:
                 return lambda value: [*length(len(value)), *(entry(*each) for each in enumerate(value, start=1))]
             case ty.Map(_, item) | ty.Seq(_, item):
                 read = self.reader(item)
-                return lambda value: [fact for number, each in enumerate(value) for fact in _at(number, read)(each)]
+                return lambda value: [fact for number, each in enumerate(value) for fact in _placed(number, read(each))]
             case ty.Set(item):
                 return self._set(item)
             case ty.Bag(item):
@@ -149,7 +153,11 @@ class Facts:
 
 
 def _at(place: Hashable, read: Reader) -> Reader:
-    return lambda value: [StatePart((place, f.shape), f.elements, f.kept, f.number) for f in read(value)]
+    return lambda value: _placed(place, read(value))
+
+
+def _placed(place: Hashable, facts: Iterable[StatePart]) -> list[StatePart]:
+    return [StatePart((place, f.shape), f.elements, f.kept, f.number) for f in facts]
 
 
 def _joined(facts: Iterable[StatePart], kept: Kept = Kept.HELD) -> StatePart:

@@ -94,10 +94,9 @@ def period(run: RepeatedRun) -> Period | None:
 
 def _changes(run: RepeatedRun) -> list[_Change]:
     facts = run.system.facts
-    states = [frozenset(facts.of_state(state)) for state in run.states]
     return [
-        _Change(step.action, frozenset([facts.of_choices(step)]), before - after, after - before)
-        for step, before, after in zip(run.steps, states, states[1:], strict=False)
+        _Change(step.action, frozenset([facts.of_choices(step)]), *facts.changed(before, step.state))
+        for step, before in zip(run.steps, run.states, strict=False)
     ]
 
 

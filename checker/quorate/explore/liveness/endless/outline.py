@@ -6,7 +6,7 @@ Outlines only guide the search. No verdict of a violation depends on them.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Collection, Hashable, Iterable, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from typing import NamedTuple
 
 from quorate.explore.liveness.endless.facts import Element, Kept, StatePart
@@ -44,30 +44,51 @@ class StateOutline(NamedTuple):
         return tuple(marks[-1] if marks else -1 for marks in self.marks)
 
 
-def outline(facts: Sequence[StatePart], fixed: Iterable[Element], stepped: Sequence[bool], detail: int) -> StateOutline:
+class VariableFacts:
+    """The facts of one value of a variable. A step changes few variables, so many states share them."""
+
+    def __init__(self, facts: Sequence[StatePart], detail: int) -> None:
+        self._facts, self._detail = facts, detail
+        self.held = {element for fact in facts if fact.kept is Kept.HELD for element in fact.elements}
+        self.elements = {element for fact in facts for element in fact.elements}
+        self.numbers = [fact.number for fact in facts if fact.number]
+        self._ranked: dict[tuple[int, ...], tuple[Hashable, Hashable]] = {}
+
+    def ranked(self, rank: Callable[[Element], int]) -> tuple[Hashable, Hashable]:
+        """Its part of the pattern, and what that omits."""
+        key = tuple(map(rank, self.elements))
+        if key not in self._ranked:
+            pattern, omitted = set(), set()
+            for shape, elements, kept, number in self._facts:
+                ranks = tuple(map(rank, elements))
+                if self._detail or kept is not Kept.STORED or any(ranks):
+                    pattern.add((shape, ranks, min(number, 2 + self._detail)))
+                else:
+                    omitted.add(shape)
+            self._ranked[key] = frozenset(pattern), frozenset(omitted)
+        return self._ranked[key]
+
+
+def outline(
+    variables: Sequence[VariableFacts], fixed: frozenset[Element], stepped: Sequence[bool], detail: int
+) -> StateOutline:
     """The outline of a state. `fixed` are marks in each state. For the orders that are `stepped`, the pattern also
     records which marks are neighbours.
 
     If `detail` is above 0, it includes the values below all marks, and distinguishes more distances and copies.
     """
-    held = {*fixed, *(element for fact in facts if fact.kept is Kept.HELD for element in fact.elements)}
-    every = held.union(*(fact.elements for fact in facts))
+    held = fixed.union(*[each.held for each in variables])
+    every = held.union(*[each.elements for each in variables])
     marks = tuple(_marks(order, held, every) for order in range(len(stepped)))
     rank = {(order, position): _rank(marks[order], position) for order, position in every}.__getitem__
-    pattern, omitted, most = set(), set(), 2 + detail
-    for shape, elements, kept, number in facts:
-        ranks = tuple(map(rank, elements))
-        if detail or kept is not Kept.STORED or any(ranks):
-            pattern.add((shape, ranks, min(number, most)))
-        else:
-            omitted.add(shape)
+    ranked, most = [each.ranked(rank) for each in variables], 2 + detail
+    numbers = [number for each in variables for number in each.numbers]
     gaps = [[b - a for a, b in zip((0, *each), each, strict=False)] for each in marks]
     near = (tuple(min(gap, most if exact else 1) for gap in each) for each, exact in zip(gaps, stepped, strict=True))
-    waiting = sum(fact.number for fact in facts)
-    extent = (*(gap for each in gaps for gap in each), waiting)
+    extent = (*(gap for each in gaps for gap in each), sum(numbers))
     far = (tuple(gap > most for gap in each) for each, exact in zip(gaps, stepped, strict=True) if exact)
-    copies = any(fact.number > most for fact in facts)
-    return StateOutline((frozenset(pattern), tuple(near)), marks, extent, hash((frozenset(omitted), copies, *far)))
+    omitted = hash((*(part for _, part in ranked), max(numbers, default=0) > most, *far))
+    return StateOutline((*(part for part, _ in ranked), *near), marks, extent, omitted)
 
 
 def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:

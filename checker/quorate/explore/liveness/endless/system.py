@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
-from functools import cached_property
+from functools import cached_property, lru_cache
 
 from quorate.explore.liveness.endless.facts import Element, Facts, StatePart
 from quorate.explore.liveness.endless.larger import larger
-from quorate.explore.liveness.endless.outline import StateOutline, outline
+from quorate.explore.liveness.endless.outline import StateOutline, VariableFacts, outline
 from quorate.explore.liveness.endless.start import Start
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.interpret.closures import Env
@@ -18,6 +18,8 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import counted_types, stepped_orders
 from quorate.language.passes.limits import LIMITED, message_count
 from quorate.support.frozen import frozen
+
+_CACHED = 4096  # values of variables
 
 
 @frozen
@@ -83,6 +85,8 @@ class System:
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(sizes))
         self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
+        readers = self.facts.variables
+        self._variable = lru_cache(_CACHED)(lambda number, value: VariableFacts(readers[number](value), detail))
         self._enabled: dict[State, Enabled] = {}
         self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
         self._groups: dict[Group, StatePart] = {}
@@ -114,7 +118,8 @@ class System:
     def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
         found = self._outlines.get((state, fixed))
         if found is None:
-            found = outline(self.facts.of_state(state), fixed, self._stepped, self.detail)
+            variables = [self._variable(number, value) for number, value in enumerate(state[:-1])]
+            found = outline(variables, fixed, self._stepped, self.detail)
             found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
             self._outlines[state, fixed] = found
             self.work += 1
