@@ -112,6 +112,7 @@ LIVENESS: Mapping[Check, int] = {
     liveness.larger_bounds_agree: 1,
     liveness.bounds_hide_nothing: 1,
     slow_steps_wait: 3,
+    liveness.leads_show_nothing_false: 2,
     liveness.fair_runs_agree: 3,
     evaluator.evaluator_agrees: 3,
     export.export_agrees: 1,

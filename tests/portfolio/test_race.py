@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from itertools import permutations
+from unittest.mock import patch
 
 import pytest
 import quorate
@@ -9,6 +10,7 @@ from quorate import engines
 from quorate.explore.check import check
 from quorate.explore.engine import UNREPEATABLE
 from quorate.explore.interpreted.reference import INTERPRETER
+from quorate.explore.liveness.endless.find import EndlessRuns
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.native import kernels
@@ -20,7 +22,10 @@ from quorate.portfolio.race import Handicap
 from quorate.support.budget import Budget
 from quorate.verdict import Outcome
 
-from tests.portfolio.portfolios import AtOnce, late
+from tests.edits import replaced
+from tests.explore.exploring import first, spec_of
+from tests.explore.test_endless_runs import DUEL, NEXT
+from tests.portfolio.portfolios import AtOnce, in_turns, late
 from tests.portfolio.test_turns import COUNTER, FINDS, LOW, PROVES, verdict
 
 FALSE = "invariant A\n    x < 3\ninvariant B\n    x < 4\ninvariant C\n    x < 5\ninvariant D\n    x < 6"
@@ -146,3 +151,31 @@ def test_the_work_and_the_violation_are_the_same_with_any_threads(solve):
 def test_the_reduced_search_alone_reports_the_same_with_any_threads():
     first, *others = (quorate.loads(SIDES).check(engine="reduced", threads=threads) for threads in (1, 3, 8))
     assert first.failures and all(each.failures == first.failures for each in others)
+
+
+def doubted(plain, more=""):
+    """The verdict if only a member sees the run that may violate L."""
+    spec = spec_of(replaced(DUEL, (NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}")) + more)
+    doubt = check(spec, replace(first(spec), only=("L",)))
+    member = replace(HUNT, solve=lambda *_: doubt, handicap=Handicap(5, 1))
+    with patch.object(EndlessRuns, "find", return_value=None):
+        return in_turns(spec, first(spec), Options(), plain, member)
+
+
+def test_a_run_that_may_be_a_violation_ends_the_check():
+    def explore(problem, options, progress):
+        options.count_work(6)
+        return late(INTERPRETER).answer(problem, options, progress)
+
+    found = doubted(replace(INTERPRETER, explore=explore))
+    assert (found.outcome, found.reason) == (Outcome.UNKNOWN, "the search ended with a run that may violate L")
+    assert found.doubts and found.census.frontier
+
+
+def test_such_a_run_outweighs_holds_within_the_bounds():
+    found = doubted(late(INTERPRETER))
+    assert found.outcome is Outcome.UNKNOWN and found.doubts and not found.census.frontier
+
+
+def test_a_violation_outweighs_such_a_run():
+    assert named(doubted(late(plain_with(9)), "invariant Open\n    not chosen\n")) == ["Open"]

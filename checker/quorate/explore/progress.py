@@ -67,6 +67,8 @@ class Progress:
     open: tuple[str, ...] = ()
     is_brief: bool = False
     """The search will end or hand over before another engine could have compiled the spec."""
+    is_confirming: bool = False
+    """Whether the interpreter is testing a run that will probably end the search."""
 
 
 OnProgress: TypeAlias = Callable[[Progress], None] | None

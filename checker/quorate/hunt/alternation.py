@@ -22,6 +22,7 @@ def with_liveness(
     """The answer for the question, with the end and the counts of the whole hunt, and the results for liveness.
 
     The hunt ends with an unexpected violation, or when it has found all that was `asked` for, if that is anything.
+    Otherwise it also ends with a run that may be a violation.
     """
     decl = question.interpreter.instance.decl
     fair = LivenessHunt(spec, decl, plan, options, progress)
@@ -29,7 +30,7 @@ def with_liveness(
     expected = options.known | decl.expected_violations
 
     def has_enough(*, of_safety: bool) -> bool:
-        if options.stop_at_first and fair.violated.keys() - expected:
+        if options.stop_at_first and (fair.violated.keys() - expected or (not asked and fair.suspected - expected)):
             return True
         return bool(asked) and asked & names <= fair.violated.keys() and (of_safety or asked <= names)
 

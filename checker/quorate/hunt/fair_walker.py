@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import ctypes
+from collections.abc import Iterator
 from ctypes import byref, c_uint32, c_uint64, pointer
 from pathlib import Path
 
-from quorate.explore.liveness.questions import FoundRun
+from quorate.explore.liveness.questions import FoundRun, Lead
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.strategies import Strategy
 from quorate.hunt.structures import CHuntedProperty, CLasso, CTarget
+from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.native import fair_runs
 from quorate.native.fair_goals import FairGoals
-from quorate.native.library import Stop
+from quorate.native.library import LEADS, Stop
 from quorate.native.models import state_of
 from quorate.native.walks.walker import Walking, WalkTask
 
@@ -40,9 +42,12 @@ class FairWalking(Walking):
         task: WalkTask,
         strategy: Strategy,
         most: int,
+        *,
+        with_leads: bool,
     ) -> None:
         self._choices = [(clause, each) for clause in property_.clauses for each in goals.choices[id(clause)]]
         self._lassos = (CLasso * most)()
+        self._leads = (CLasso * LEADS)() if with_leads else None
         self._undefined = c_uint32()
         targets = (
             CTarget(_finding(each.premise), _finding(each.goal), c.premise is None, c.form == "eventually always")
@@ -58,12 +63,13 @@ class FairWalking(Walking):
             strong=bytes(fair_runs.strong_actions(goals.interpreter)),
             excluded=bytes(action.qualified in property_.excluded for action in actions),
             loses=bytes(action.kind == "lose" for action in actions),
+            faults=bytes(action.kind in ("crash", "stop", "partition") for action in actions),
             undefined=pointer(self._undefined),
             target_count=len(self._choices),
             first_assumed=_finding(assumed) if assumed else 0,
             assumed_count=assumed.bit_count(),
         )
-        arguments = byref(walker.for_c(strategy)), byref(hunted), self._lassos, most
+        arguments = byref(walker.for_c(strategy)), byref(hunted), self._lassos, most, self._leads
         super().__init__(walker, task, walker.searches.fair_lassos, *arguments)
 
     @property
@@ -73,15 +79,21 @@ class FairWalking(Walking):
 
     def runs(self) -> list[tuple[ir.LeadsTo, FoundRun]]:
         """The runs that the search has found, each with the clause that it violates. Call it once, after `run`."""
-        program, found = self.walker.program, []
+        found = ((each, *self._choices[each.target]) for each in self._lassos if each.states)
+        return [(c, FoundRun(tuple(self._states(each)), each.loop_from, choice.names)) for each, c, choice in found]
+
+    def leads(self) -> list[Lead]:
+        """The leads that the search has found. Call it once, after `run`."""
+        found = ((each, *self._choices[each.target]) for each in self._leads or () if each.states)
+        return [Lead(clause, choice.names, each.passes, self._states(each)) for each, clause, choice in found]
+
+    def _states(self, lasso: CLasso) -> Iterator[State]:
+        """The states of a lasso, whose memory is freed at once."""
+        program = self.walker.program
         size = 8 * program.layout.state_words
-        for lasso in (lasso for lasso in self._lassos if lasso.states):
-            packed = ctypes.string_at(lasso.states, lasso.length * size)
-            self.walker.searches.forget_lasso(byref(lasso))
-            states = tuple(state_of(program, packed[at : at + size]) for at in range(0, len(packed), size))
-            clause, choice = self._choices[lasso.target]
-            found.append((clause, FoundRun(states, lasso.loop_from, choice.names)))
-        return found
+        packed = ctypes.string_at(lasso.states, lasso.length * size)
+        self.walker.searches.forget_lasso(byref(lasso))
+        return (state_of(program, packed[at : at + size]) for at in range(0, len(packed), size))
 
 
 def _finding(goals: int) -> int:

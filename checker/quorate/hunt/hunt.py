@@ -15,6 +15,7 @@ from quorate.explore.interpreted.declared import replay_declared
 from quorate.explore.interpreted.history_errors import unchecked_history
 from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults
+from quorate.explore.liveness.results import doubt_reason
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.reporting.terminal_advice import terminal_advice
@@ -95,6 +96,8 @@ def hunted(
         replay_declared(spec, verdict.properties)
     notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     verdict = replace(verdict, notes=(*notes, *terminal_advice(question.interpreter, answer, verdict)))
+    if verdict.doubts and answer.end is End.FOUND and verdict.assurance is Assurance.INCONCLUSIVE:
+        verdict = replace(verdict, reason=doubt_reason([p.name for p in verdict.doubts]))
     if liveness:
         return verdict, results
     checked = for_instance(spec, decl)

@@ -7,11 +7,11 @@ the runs that it finds. As in `rounds`, results count in order, so a seed repeat
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, partial
 from random import Random
 from typing import TypeAlias
 
@@ -19,7 +19,9 @@ from quorate.explore.engine import Unavailable
 from quorate.explore.interpreted.simulate import WalkProgress
 from quorate.explore.liveness.check import LivenessResults, graphs_of, unknown, unsupported
 from quorate.explore.liveness.confirmation import Confirmation
-from quorate.explore.liveness.questions import FoundRun
+from quorate.explore.liveness.endless.confirm import EndlessRun
+from quorate.explore.liveness.endless.larger import larger
+from quorate.explore.liveness.questions import FoundRun, Lead
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.hunt.fair_walker import FairWalker, FairWalking
@@ -33,17 +35,21 @@ from quorate.hunt.rounds import (
     WALK_FACTOR,
     Hunt,
 )
-from quorate.hunt.strategies import draw_strategy, usual_strategy
+from quorate.hunt.strategies import draw_strategy, of_each_field, usual_strategy
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import State
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import checked_liveness
+from quorate.language.ir import build
 from quorate.native.engine import EVERY, step_work
 from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MOST_CAPACITY, compiling
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
+from quorate.source import SpecError
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.verdict import PropertyResult, Status
@@ -58,24 +64,38 @@ IDLE_ROUNDS = 8
 """After so many rounds in a row have run out of new states, a property has nothing more to offer."""
 
 BEYOND_ROUNDS = 12
-"""After so many rounds, the interpreter looks once for a run that the bounds of the instance hide."""
+"""After so many rounds, the interpreter looks once near the initial states for a run that the bounds hide."""
+
+MORE_ELEMENTS = 8
+"""Those of each endless order in a round that only looks for leads."""
 
 MOST_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
 
 _UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
 
-_Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]]]
+_Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[Lead]]
 
 
 class _Graph:
     """A spec of `graphs_of`, which is compiled when a round first needs it. Its methods may raise Unavailable."""
 
-    def __init__(self, confirmation: Confirmation) -> None:
-        self.confirmation, self.interpreter = confirmation, confirmation.steps.interpreter
+    def __init__(self, confirmation: Confirmation, interpreter: Interpreter, capacity: int) -> None:
+        self.confirmation, self.interpreter = confirmation, interpreter
         self._walker: FairWalker | None = None
+        self._starts: dict[str, list[State]] = {}
         self.step_work = 0
-        self._capacity, self._rounds, self._may_grow_from = first_capacity(self.interpreter.spec), 0, TURN
+        self._capacity, self._rounds, self._may_grow_from = capacity, 0, TURN
+
+    @cached_property
+    def longer(self) -> _Graph:
+        """The graph with longer orders, which only gives leads. Raises SpecError and EvaluationError.
+
+        In a short order, a run that recovers can last longer than one that needs some elements to get stuck.
+        """
+        spec, orders = self.interpreter.spec, self.confirmation.endless.bounds.orders
+        interpreter = larger(self.interpreter.instance, spec, {name: n + MORE_ELEMENTS for name, n in orders.items()})
+        return _Graph(self.confirmation, interpreter, min(2 * self._capacity, MOST_CAPACITY))
 
     @cached_property
     def goals(self) -> FairGoals:
@@ -86,14 +106,24 @@ class _Graph:
     def _all_starts(self) -> list[State] | None:
         return self.interpreter.few_initial(MOST_STARTS)
 
-    def starts(self, chance: Random) -> Sequence[State]:
-        few = self._all_starts
-        return self.interpreter.some_initial(SAMPLED_STARTS, chance) if few is None else few
+    def starts(self, property_: ir.Liveness, chance: Random) -> Sequence[State]:
+        """Initial states. If possible, only those from which a run can violate the property."""
+        if self._all_starts is None:
+            return self._relevant(property_, self.interpreter.some_initial(SAMPLED_STARTS, chance))
+        if property_.name not in self._starts:
+            self._starts[property_.name] = self._relevant(property_, self._all_starts)
+        return self._starts[property_.name]
+
+    def _relevant(self, property_: ir.Liveness, states: list[State]) -> list[State]:
+        tests = [_may_be_violated(self.interpreter, clause) for clause in property_.clauses]
+        with suppress(EvaluationError):  # a round reports it
+            return [state for state in states if any(test(state) for test in tests)] or states
+        return states
 
     def walker(self, starts: Sequence[State]) -> FairWalker:
         if self._walker is None or self._walker.program.capacity < self._capacity:
             problem = Problem(self.interpreter, tuple(self.goals.goals))
-            self._walker = FairWalker.compiled(problem, self._capacity, starts)
+            self._walker = FairWalker.compiled(problem, self._capacity, self._all_starts or starts)
             self.step_work = step_work(self._walker.program)
         return self._walker
 
@@ -120,6 +150,14 @@ class _HuntedProperty:
     """The last rounds that have run out of new states."""
     has_doubts: bool = False
     has_looked_beyond: bool = False
+    leads: list[Lead] = field(default_factory=list)
+    """Those of this turn."""
+    can_lengthen: bool = True
+
+    @property
+    def is_suspected(self) -> bool:
+        """Whether a run may violate it."""
+        return self.result is not None and self.result.trace is not None
 
 
 @dataclass
@@ -161,6 +199,11 @@ class LivenessHunt:
         return TURN if most is None else min(TURN, most - self.rounds)
 
     @property
+    def suspected(self) -> set[str]:
+        """The properties with a run that may violate them."""
+        return {each.property_.name for each in self._open() if each.is_suspected}
+
+    @property
     def is_idle(self) -> bool:
         """Whether the rounds have long found no new states."""
         return self._hunted is not None and all(each.idle >= IDLE_ROUNDS for each in self._open())
@@ -189,8 +232,10 @@ class LivenessHunt:
                 for _, walking in rounds:
                     walking.stop()
         for hunted in self._open():
-            if not hunted.has_looked_beyond and (hunted.rounds >= BEYOND_ROUNDS or hunted.idle >= IDLE_ROUNDS):
-                self._look_beyond(hunted)
+            if run := self._endless_run(hunted, memory):
+                hunted.result = hunted.graph.confirmation.beyond(run)
+                if hunted.result.status is Status.VIOLATED:
+                    self.violated[hunted.result.name] = hunted.result
 
     def results(self) -> LivenessResults:
         """A result for each property. One without a violation is unknown."""
@@ -198,7 +243,7 @@ class LivenessHunt:
         known = {result.name: result for result in reversed(others)} | self.violated
         found = tuple(known.get(p.name) or unknown(p, "not violated so far") for p in self.properties)
         results = LivenessResults(found, states=self.states, unseen=frozenset(p.name for p in found).difference(known))
-        hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds)
+        hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds and not each.is_suspected)
         if self.violated or not hunted:
             return results
         note = f"the hunt found no fair run that violates {', '.join(hunted)}, which proves nothing"
@@ -210,7 +255,8 @@ class LivenessHunt:
             return []
         _, specs, self._refused = graphs_of(self.spec, self.decl)
         without_end = endless_orders(self.spec)
-        graphs = (_Graph(Confirmation.of(each, self.decl, without_end, self.options.budget)) for each in specs)
+        judges = (Confirmation.of(each, self.decl, without_end, self.options.budget) for each in specs)
+        graphs = (_Graph(j, j.steps.interpreter, first_capacity(j.steps.interpreter.spec)) for j in judges)
         return [_HuntedProperty(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
 
     def _open(self) -> list[_HuntedProperty]:
@@ -233,7 +279,7 @@ class LivenessHunt:
     def _walking(self, hunted: _HuntedProperty, chance: Random, memory: int) -> FairWalking | None:
         """None if the clauses are about no initial state, or have no choice of their names."""
         graph, property_, number = hunted.graph, hunted.property_, hunted.rounds
-        starts = graph.starts(chance)
+        starts = graph.starts(property_, chance)
         if not starts or not any(graph.goals.choices[id(clause)] for clause in property_.clauses):
             return None
         walker = graph.walker(starts)
@@ -242,26 +288,35 @@ class LivenessHunt:
         facts = walker.facts
         strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
         task = WalkTask(starts, chance.getrandbits(64), steps, memory)
-        return FairWalking(walker, graph.goals, property_, task, strategy, MOST_RUNS if hunted.has_doubts else 1)
+        with_leads = number % TURN == TURN - 1 and graph.confirmation.endless.can_search(property_)
+        most = MOST_RUNS if hunted.has_doubts else 1
+        return FairWalking(walker, graph.goals, property_, task, strategy, most, with_leads=with_leads)
 
     def _finds(self, hunted: _HuntedProperty, walking: FairWalking, future: Future[_Outcome]) -> bool:
         """Wait for a round, and count it. The result is whether it has a violation."""
         try:
-            while not wait([future], EVERY).done:
-                self.options.budget.check_time()
-                self._show(walking.counts.states, walking.counts.steps)
+            result, runs, leads = self._awaited(walking, future)
         except STOPS:
-            walking.stop()
-            self._count(hunted, *future.result())
+            self._count(hunted, *future.result()[:2])
             raise
         if walking.is_undefined:
             hunted.result = hunted.result or unknown(hunted.property_, _UNDEFINED)
-        return self._count(hunted, *future.result())
+        hunted.leads += leads
+        return self._count(hunted, result, runs)
 
-    def _show(self, states: int = 0, steps: int = 0) -> None:
+    def _awaited(self, walking: FairWalking, future: Future[_Outcome]) -> _Outcome:
+        try:
+            while not wait([future], EVERY).done:
+                self.options.budget.check_time()
+                self._show(walking.counts.states, walking.counts.steps)
+        finally:
+            walking.stop()
+        return future.result()
+
+    def _show(self, states: int = 0, steps: int = 0, *, is_confirming: bool = False) -> None:
         if self.report is not None:
             counts = max(self.states, states), self.steps + steps, self.depth
-            self.report(WalkProgress(*counts, 0, self.clock.seconds, stage="fair runs"))
+            self.report(WalkProgress(*counts, 0, self.clock.seconds, stage="fair runs", is_confirming=is_confirming))
 
     def _count(self, hunted: _HuntedProperty, result: WalkResult, runs: Sequence[tuple[ir.LeadsTo, FoundRun]]) -> bool:
         if result.ending is SearchEnd.MEMORY and not result.steps:
@@ -285,14 +340,54 @@ class LivenessHunt:
             hunted.has_doubts = True
         return False
 
-    def _look_beyond(self, hunted: _HuntedProperty) -> None:
+    def _endless_run(self, hunted: _HuntedProperty, memory: int) -> EndlessRun | None:
+        """A run that the bounds hide. If the leads of the turn have none, a round with longer orders gives others."""
+        graph, endless, leads, hunted.leads = hunted.graph, hunted.graph.confirmation.endless, hunted.leads, []
         self._show()
-        if hunted.property_.clauses[0].form != "always":
-            hunted.result = hunted.graph.confirmation.beyond(hunted.property_) or hunted.result
-        hunted.has_looked_beyond = True
-        if hunted.result is not None and hunted.result.status is Status.VIOLATED:
-            self.violated[hunted.result.name] = hunted.result
+        if not hunted.has_looked_beyond and (hunted.rounds >= BEYOND_ROUNDS or hunted.idle >= IDLE_ROUNDS):
+            hunted.has_looked_beyond = True
+            if run := endless.find(hunted.property_):
+                return run
+        if not leads or hunted.is_suspected:
+            return None
+        on_loop = partial(self._show, is_confirming=True)
+        run = endless.follow(hunted.property_, leads, graph.interpreter, self.states, on_loop)
+        if run is None and endless.bounds.orders and hunted.can_lengthen and not hunted.idle:
+            try:
+                leads = self._longer_leads(hunted, memory)
+            except (Unavailable, SpecError, EvaluationError):  # a domain is too large, or a constant is undefined
+                hunted.can_lengthen = False
+            else:
+                run = endless.follow(hunted.property_, leads, graph.longer.interpreter, self.states, on_loop)
+        return run
+
+    def _longer_leads(self, hunted: _HuntedProperty, memory: int) -> list[Lead]:
+        graph, property_ = hunted.graph.longer, hunted.property_
+        chance = Random(f"leads {self.plan.seed} {hunted.rounds}")
+        if not (starts := graph.starts(property_, chance)):
+            return []
+        walker, task = graph.walker(starts), WalkTask(starts, chance.getrandbits(64), self.plan.steps // 2, memory)
+        strategy = draw_strategy(of_each_field, walker.facts, chance)
+        walking = FairWalking(walker, graph.goals, property_, task, strategy, 0, with_leads=True)
+        with ThreadPoolExecutor(1) as pool:
+            result, _, leads = self._awaited(walking, pool.submit(_outcome, walking))
+        graph.count(result)
+        return leads
+
+
+def _may_be_violated(interpreter: Interpreter, clause: ir.LeadsTo) -> Callable[[State], bool]:
+    """A test of initial states. It fails if the goal is reached at once, or if the constants exclude the premise."""
+    if clause.premise is None:
+        needed = [build.not_(clause.goal)] * (clause.form == "eventually")
+    else:
+        variables, analysis = {variable.name for variable in interpreter.spec.variables}, Analysis(interpreter.spec)
+        parts = clause.premise.operands if isinstance(clause.premise, ir.And) else (clause.premise,)
+        needed = [part for part in parts if variables.isdisjoint(analysis.reads(part))]
+    return lambda state: any(
+        all(interpreter.evaluate(each, state, names) for each in needed)
+        for names in bindings(interpreter, clause.binders, state, {})
+    )
 
 
 def _outcome(walking: FairWalking) -> _Outcome:
-    return walking.run(), walking.runs()
+    return walking.run(), walking.runs(), walking.leads()

@@ -160,6 +160,13 @@ def _of_few_fields(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]
     return *singles, *(_pairs(facts.some(3, _CORE, chance)) for _ in range(2))
 
 
+def of_each_field(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+    """The ways in which two nodes can differ in one field. A livelock often keeps such a disagreement."""
+    return tuple(_pairs(frozenset([field])) for field in sorted(facts.some(8, _CORE, chance))) or _of_pairs(
+        facts, chance
+    )
+
+
 PORTFOLIO: tuple[ViewChoice | None, ...] = (
     *(None, _of_goals, _near_goals, _of_nodes, _of_goals, _of_few_fields, _near_goals),
     *(_of_pairs, _of_goals, _of_nodes, _of_few_fields, _near_goals, _of_details, _of_disks),

@@ -43,11 +43,14 @@ class CHuntedProperty(ctypes.Structure):
     _fields_ = (
         ("targets", POINTER(CTarget)),
         ("observed", POINTER(c_uint64)),
-        *((name, c_char_p) for name in ("fair", "strong", "excluded", "loses")),
+        *((name, c_char_p) for name in ("fair", "strong", "excluded", "loses", "faults")),
         ("undefined", POINTER(c_uint32)),
         *((name, c_uint32) for name in ("target_count", "first_assumed", "assumed_count")),
     )
 
 
 class CLasso(ctypes.Structure):
-    _fields_ = (("states", POINTER(c_uint64)), *((name, c_uint32) for name in ("length", "loop_from", "target")))
+    _fields_ = (
+        ("states", POINTER(c_uint64)),
+        *((name, c_uint32) for name in ("length", "loop_from", "target", "passes")),
+    )

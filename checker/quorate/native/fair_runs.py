@@ -6,14 +6,14 @@ of the names that a clause binds. Symmetry reduction does not rename the chosen 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import dataclass, replace
 from functools import cache, partial
 
 from quorate.explore.answer import TooManyStates
 from quorate.explore.engine import GOALS, Unavailable, require
-from quorate.explore.liveness.questions import FoundRun, Question, counting
+from quorate.explore.liveness.questions import FoundRun, Lead, Question, counting
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import Progress
 from quorate.interpret.interpreter import Interpreter
@@ -81,6 +81,23 @@ class NativeRuns:
     notes: tuple[str, ...] = ()
 
     def find(self, question: Question) -> FoundRun | None:
+        for choice, wanted in self._questions(question):
+            found = self.graph.find(wanted)
+            self._check_answer()
+            if found is not None:
+                states, loop_from = found
+                return FoundRun(tuple(map(self.model.state, states)), loop_from, choice.names)
+        self.compare()
+        return None
+
+    def leads(self, property_: ir.Liveness) -> Iterator[Lead]:
+        for clause in property_.clauses:
+            for choice, wanted in self._questions(Question(property_, clause)):
+                found = self.graph.leads(wanted)
+                self._check_answer()
+                yield from (Lead(clause, choice.names, passes, map(self.model.state, run)) for passes, run in found)
+
+    def _questions(self, question: Question) -> Iterator[tuple[GoalChoice, NativeQuestion]]:
         spec, property_, clause = self.goals.interpreter.spec, question.property_, question.clause
         excluded = [action.qualified in property_.excluded for action in spec.actions]
         for choice in self._choices(clause):
@@ -89,17 +106,14 @@ class NativeRuns:
             wanted = NativeQuestion(choice.premise, choice.goal, assumed, initial, question.within_bounds, excluded)
             if clause is not None and clause.form == "eventually always":
                 wanted = replace(wanted, avoid=0, missed=choice.goal)
-            found = self.graph.find(wanted)
-            _check(self.search, self.graph)
-            try:
-                self.confirm()
-            except Unavailable:  # renaming needs nothing but memory
-                raise Stopped("memory") from None
-            if found is not None:
-                states, loop_from = found
-                return FoundRun(tuple(map(self.model.state, states)), loop_from, choice.names)
-        self.compare()
-        return None
+            yield choice, wanted
+
+    def _check_answer(self) -> None:
+        _check(self.search, self.graph)
+        try:
+            self.confirm()
+        except Unavailable:  # renaming needs nothing but memory
+            raise Stopped("memory") from None
 
     def begins(self, clause: ir.LeadsTo) -> bool:
         return any(self.graph.occurs(choice.premise) for choice in self.goals.choices[id(clause)])

@@ -404,6 +404,13 @@ def _question(wanted: NativeQuestion) -> _Question:
     return _Question(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, excluded, wanted.missed)
 
 
+LEADS = 64  # as in leads.h
+
+
+class _FairLead(ctypes.Structure):
+    _fields_ = tuple((name, ctypes.c_uint32) for name in ("passes", "state", "first", "end"))
+
+
 class _FairNode(ctypes.Structure):
     _fields_ = (
         ("first", ctypes.c_uint64),
@@ -460,12 +467,21 @@ class NativeFairGraph:
         status = self._search.call(lambda: self._c.fair_run(self._graph, ctypes.byref(question)))
         if FairStatus(status) is not FairStatus.RUN:
             return None
-        loop_from, states = ctypes.c_uint32(), []
-        for place in range(self._c.fair_path(self._graph, ctypes.byref(loop_from))):
-            packed = (ctypes.c_uint8 * self._state_bytes)()
-            self._c.fair_state(self._graph, place, packed)
-            states.append(bytes(packed))
-        return states, loop_from.value
+        loop_from = ctypes.c_uint32()
+        length = self._c.fair_path(self._graph, ctypes.byref(loop_from))
+        return [*map(self._state, range(length))], loop_from.value
+
+    def leads(self, wanted: NativeQuestion) -> list[tuple[int, list[bytes]]]:
+        """The passes and the packed states of each lead; see leads.h. Check `status` afterwards."""
+        question, leads = _question(wanted), (_FairLead * LEADS)()
+        self._search.call(lambda: self._c.fair_leads(self._graph, ctypes.byref(question), leads))
+        found = (lead for lead in leads if lead.passes and self.status is FairStatus.NONE)
+        return [(lead.passes, [*map(self._state, range(lead.first, lead.end))]) for lead in found]
+
+    def _state(self, place: int) -> bytes:
+        packed = (ctypes.c_uint8 * self._state_bytes)()
+        self._c.fair_state(self._graph, place, packed)
+        return bytes(packed)
 
     def node(self, packed: bytes) -> FairNode | None:
         """What the graph has for a canonical state, or None if it is not stored."""

@@ -170,10 +170,11 @@ def _is_complete(part: Verdict) -> bool:
 def _decided(parts: Sequence[Verdict]) -> dict[str, tuple[PropertyResult, Verdict]]:
     """The shortest run wins, or else the later verdict: that of the plain search, or one about more properties."""
     found: dict[str, tuple[PropertyResult, Verdict]] = {}
+    doubted = {p.name for part in parts for p in part.doubts}
     for part in parts:
         for result in (p for p in part.properties if p.status is not Status.UNKNOWN and not p.is_error):
             before, other = found.get(result.name, (result, part))
-            if result.only_within_bounds and before.status is Status.VIOLATED:
+            if result.only_within_bounds and (before.status is Status.VIOLATED or result.name in doubted):
                 continue  # the run goes beyond the bounds
             if before.status is not result.status:
                 raise Contradiction(

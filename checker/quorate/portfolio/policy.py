@@ -3,14 +3,16 @@
 1. The plain search begins alone. If it passes in a `moment`, its verdict is the whole answer. The moment
    begins after a brief search of the evaluator.
 2. Then the members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
-   progress. So they cost little if it wins, and get most of the time if it is far from its end.
+   progress. So they cost little if it wins, and get most of the time if it is far from its end, or if one
+   of them is confirming a run.
 3. The members divide their time by their `weight`, which is greater for one that seems near its end.
 4. The members use the memory that the plain search does not need yet. If it is short, the largest one must wait until
    the plain search has ended.
 5. If the plain search runs out of memory, the members continue. A hunt does not end by itself, so if it is the last
    one, it stops when it has had half of all time.
 6. All engines stop when every property is decided and errors are excluded.
-7. After an unexpected violation, the engine with the least counted work has the turn, until the `race` is decided.
+7. After an unexpected violation, or a run that may be one, the engine with the least counted work has the turn, until
+   the `race` is decided.
 """
 
 from __future__ import annotations
@@ -81,9 +83,11 @@ class Policy:
         is still growing fast, and seldom ends soon. Walks have no frontier, so their weight stays 1.
         """
         least = sqrt(self.bias) if member.is_exhaustive and seconds < self.trial else 1 / self.bias
-        if now is None or not (now.found or now.frontier):
+        if now is not None and (now.found or now.is_confirming):
+            return self.bias
+        if now is None or not now.frontier:
             return max(least, 1.0)
-        promise = self.bias if now.found else ((now.states - now.frontier) / now.frontier) ** 2
+        promise = ((now.states - now.frontier) / now.frontier) ** 2
         return min(self.bias, max(least, promise))
 
 

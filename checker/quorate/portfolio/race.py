@@ -27,20 +27,34 @@ class Handicap:
 
 @dataclass
 class Race:
-    """The `names` of the unexpected violations with the least `position` so far."""
+    """The `names` of the unexpected violations with the least `position` so far.
+
+    A run that only may be a violation also ends the check, which cannot pass any more. While it leads, the race
+    `is_doubtful`, and each violation beats it.
+    """
 
     position: float = inf
     names: tuple[str, ...] = ()
+    is_doubtful: bool = False
 
     def enter(self, position: float, failures: tuple[PropertyResult, ...]) -> None:
         """Note the unexpected results of one search. Without a run, they come after all others."""
         entry = position, tuple(p.name for p in failures)
         if any(p.status is Status.VIOLATED for p in failures):
-            self.position, self.names = min(entry, (self.position, self.names)) if self.names else entry
+            self.position, self.names = min(entry, (self.position, self.names)) if self.has_violation else entry
+            self.is_doubtful = False
+
+    def enter_doubts(self, position: float, doubts: tuple[PropertyResult, ...]) -> None:
+        if doubts and not self.names:
+            self.position, self.names, self.is_doubtful = position, tuple(p.name for p in doubts), True
+
+    @property
+    def has_violation(self) -> bool:
+        return bool(self.names) and not self.is_doubtful
 
     def without_losers(self, verdict: Verdict, failures: tuple[PropertyResult, ...]) -> Verdict:
         """The verdict without those of its `failures` that another run might not have found."""
-        losers = [p for p in failures if self.names and p.name not in self.names]
+        losers = [p for p in failures if self.has_violation and p.name not in self.names]
         results = (
             PropertyResult(p.name, p.kind, Status.UNKNOWN, p.place) if p in losers else p
             for p in verdict.properties

@@ -77,6 +77,10 @@ class Team:
     def seconds(self) -> float:
         return sum(seat.seconds for seat in self.seats)
 
+    @property
+    def is_confirming(self) -> bool:
+        return any(seat.pulse.progress and seat.pulse.progress.is_confirming for seat in self.seats)
+
     def ready(self, open_: Collection[str]) -> list[Seat]:
         """The members that can work on these properties, with the next one first. Other attempts are ended.
 
@@ -165,7 +169,8 @@ class Team:
             seat.decided |= decided
             failures = self.results.failures(self.results.parts[-1])
             self.race.enter(seat.position, failures)
-            seat.has_given_up |= any(p.status is Status.VIOLATED for p in failures)
+            self.race.enter_doubts(seat.position, end.doubts if self.results.options.stop_at_first else ())
+            seat.has_given_up |= bool(end.doubts) or any(p.status is Status.VIOLATED for p in failures)
             seat.work += seat.pulse.work
         seat.close()
 

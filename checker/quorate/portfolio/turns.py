@@ -11,6 +11,7 @@ from quorate.explore.answer import DEADLOCK, ERROR, Answer, End
 from quorate.explore.check import check
 from quorate.explore.engine import UNREPEATABLE, Engine
 from quorate.explore.interpreted.left_out import left_out
+from quorate.explore.liveness.results import doubt_reason
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import Decision, OnProgress, Progress
 from quorate.interpret.instance import instantiate
@@ -27,6 +28,8 @@ def take_turns(
 ) -> Verdict:
     """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
     results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
+    if any(p.kind == "liveness" for p in results.wanted):
+        policy = replace(policy, trial=0)  # no exhaustive member can spare the plain search, so none gets a head start
     with closing(Team(spec, results, policy)) as team:
         return _Turns(team, results, options, progress, plain).verdict()
 
@@ -61,6 +64,8 @@ class _Turns:
         cut = self._without_plain(plain.cut) if is_contested or (plain.cut and not alone.has_failed) else plain.cut
         late = f"out of time after {self.clock.seconds:.1f} s"
         reason = late if cut == "time" else plain.reason if cut == plain.cut else cut_text(cut)
+        if race.is_doubtful and cut != "interrupted":
+            cut, reason = "", doubt_reason(race.names)
         replace(self.results, parts=[*self.results.parts, plain]).require_agreement()
         plain, *parts = (
             race.without_losers(each, self.results.failures(each)) for each in (plain, *self.results.parts)
@@ -132,7 +137,8 @@ class _Turns:
         self._report(now)
         if not self.has_begun:
             return
-        due = (searching.seconds - self.team.seconds) * self.team.policy.share(now)
+        share = self.team.policy.most if self.team.is_confirming else self.team.policy.share(now)
+        due = (searching.seconds - self.team.seconds) * share
         while not self._is_over():
             ready, race, seconds = self.team.ready(self._open()), self.team.race, self.team.policy.turn
             if not race.names:
@@ -194,7 +200,7 @@ class _Turns:
     def _report(self, now: Progress) -> None:
         if self.progress is None or self._is_over():
             return
-        if self.team.race.names:
+        if self.team.race.has_violation:
             now = replace(now, seconds=self.clock.seconds, stage="found a violation, looking for an earlier one")
         elif self.has_begun:
             now = replace(now, seconds=self.clock.seconds, decided=(*self._decisions().values(),), open=self._open())

@@ -6,9 +6,11 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
+from unittest.mock import patch
 
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import up_to
+from quorate.explore.liveness.endless.find import EndlessRuns
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
 from quorate.verdict import PropertyResult, Status, Verdict
@@ -149,6 +151,22 @@ def bounds_hide_nothing(case: Case) -> Finding | None:
             return Finding("bounds", "holds", f"`{name}` holds if each bound grows by {room}, but not without bounds")
         if p.status is Status.HOLDS and any(_has(verdict, name, Status.VIOLATED) for verdict in verdicts):
             return Finding("bounds", "violated", f"`{name}` is violated, but holds without bounds")
+    return None
+
+
+def leads_show_nothing_false(case: Case) -> Finding | None:
+    """No lead is continued to a run, not even a doubtful one, for a property that holds without bounds.
+
+    The search from the initial states is left out, since it finds the runs of such small specs first.
+    """
+    endless = _without_bounds(case)
+    if endless is None or not endless.written.complete or not case.written.complete:
+        return case.skip(NO_ENDLESS if endless is None else INCOMPLETE)
+    with patch.object(EndlessRuns, "find", return_value=None):
+        found = check(case.spec, case.decl, ALL_FINDINGS, engine=engine_named("evaluator"))
+    for name, p in _liveness(found).items():
+        if p.trace is not None and _has(endless.written.verdict, name, Status.HOLDS):
+            return Finding("leads", "", f"`{name}` has a run, but holds without bounds")
     return None
 
 

@@ -236,7 +236,7 @@ class _Checker:
             yield of_error(self.confirmation.steps.interpreter, undefined.run, undefined.error)
 
     def result(self) -> PropertyResult:
-        property_, endless = self.property_, self.confirmation.endless
+        property_, endless, runs = self.property_, self.confirmation.endless, self.runs
         found = self.violation()
         if found is not None and (result := self.confirmation.confirmed(property_, *found)):
             return result
@@ -249,8 +249,10 @@ class _Checker:
             if found is not None and (result := self.confirmation.confirmed(property_, *found)):
                 return result
         all_runs = self.covers_all_runs()
-        if not all_runs and (result := self.confirmation.beyond(property_)):
-            return result
+        if not all_runs:
+            leads = runs.leads(property_)
+            if run := endless.find(property_) or endless.follow(property_, leads, endless.instance, runs.states):
+                return self.confirmation.beyond(run)
         return self.without_violation(all_runs=all_runs) if found is None else self.confirmation.doubted(property_)
 
     def covers_all_runs(self) -> bool:

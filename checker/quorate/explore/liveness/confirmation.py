@@ -5,16 +5,13 @@ The interpreter replays each run and checks that it is fair, and that it does no
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
-from itertools import islice
 
 from quorate.explore.liveness import scope
 from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.assumptions import listed
+from quorate.explore.liveness.endless.confirm import EndlessRun
 from quorate.explore.liveness.endless.find import EndlessRuns
-from quorate.explore.liveness.endless.larger import initial_states
-from quorate.explore.liveness.endless.search import ClauseChoice
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.questions import FoundRun
@@ -22,7 +19,6 @@ from quorate.explore.liveness.replay import loop_of, violation_of
 from quorate.explore.liveness.results import beyond_bounds, known, violated
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
-from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.passes.limits import with_limits
 from quorate.support.budget import Budget
@@ -65,24 +61,13 @@ class Confirmation:
         why = f"a run violates it, but may be fair only because of the end of {orders}"
         return known(property_, Status.UNKNOWN, why)
 
-    def beyond(self, property_: ir.Liveness) -> PropertyResult | None:
-        """The result for a run that the bounds hide, if the heuristic finds one. Raises Stopped."""
-        run = self.endless.find(lambda: self._targets(property_)) if self.endless.can_search(property_) else None
-        if run is None:
-            return None
+    def beyond(self, run: EndlessRun) -> PropertyResult:
+        """The result for a run that the bounds hide."""
+        property_ = run.target.property_
         if run.invented:
             names = listed([f"`{name}`" for name in run.invented])
             return known(property_, Status.UNKNOWN, f"a run violates it if longer orders repeat the pattern of {names}")
         return beyond_bounds(run) if run.is_fair_with_more else self.doubted(property_)
-
-    def _targets(self, property_: ir.Liveness) -> Iterator[ClauseChoice]:
-        """Each clause for each world of the instance and each choice of its names."""
-        interpreter = self.endless.instance
-        for world in range(len(interpreter.instance.worlds)):
-            for state in islice(initial_states(interpreter, world), 1):
-                for clause in property_.clauses:
-                    for names in bindings(interpreter, clause.binders, state, {}):
-                        yield ClauseChoice(property_, clause, world, names)
 
     def _violated(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
         interpreter = self.steps.interpreter

@@ -35,6 +35,20 @@ class FoundRun:
     names: Env
 
 
+@frozen
+class Lead:
+    """A run that keeps the goal of a clause pending until a bound stops it. It may go on like this without the bound.
+
+    `passes` says how often all fair steps had their turn on some way to its last state. Most leads are never followed,
+    so the `states` are unpacked when they are read.
+    """
+
+    clause: ir.LeadsTo
+    names: Env
+    passes: int
+    states: Iterator[State]
+
+
 class Undefined(Exception):
     """A formula is undefined in the last state of a run."""
 
@@ -71,6 +85,9 @@ class FairRuns(Protocol):
 
     def find(self, question: Question) -> FoundRun | None:
         """A run that the question describes: one that stops if there is any. None if there is no run."""
+
+    def leads(self, property_: ir.Liveness) -> Iterator[Lead]:
+        """Some leads for the search beyond the bounds, or none."""
 
     def begins(self, clause: ir.LeadsTo) -> bool:
         """Whether the premise of a clause is true in some state."""

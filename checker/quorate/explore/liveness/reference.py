@@ -8,7 +8,7 @@ from math import inf
 
 from quorate.explore.liveness.fair_runs import Wanted, fair_run, shortest
 from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.liveness.questions import FoundRun, Question, Undefined
+from quorate.explore.liveness.questions import FoundRun, Lead, Question, Undefined
 from quorate.explore.liveness.state_space import state_space
 from quorate.explore.progress import OnProgress
 from quorate.interpret.closures import Env
@@ -64,6 +64,9 @@ class ReferenceRuns:
             run = fair_run(graph, self._space.initial.intersection(world), world, wanted)
             if run is not None:
                 yield FoundRun(tuple(self._space.states[number] for number in run.states), run.loop_from, names)
+
+    def leads(self, property_: ir.Liveness) -> Iterator[Lead]:
+        return iter(())
 
     def begins(self, clause: ir.LeadsTo) -> bool:
         return any(any(map(self._violation(clause, names)[0], world)) for names, world in self._choices(clause))

@@ -31,6 +31,11 @@ def why_undecided(result: PropertyResult) -> str:
     return result.message.partition("; ")[0]
 
 
+def doubt_reason(names: Sequence[str]) -> str:
+    """Why a search has ended that has a run for each of these properties, but no violation."""
+    return f"the search ended with a run that may violate {', '.join(names)}"
+
+
 def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
     name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)

@@ -2,25 +2,29 @@
  *
  * A novelty search finds rare states. From these, and after some losses, walks try to close a loop (schedule.h). Then
  * the search for fair runs looks at all that they have passed (subgraph.h). A fair run is made shorter by more walks,
- * which leave out some of its steps.
+ * which leave out some of its steps. The same graph gives the leads for a run beyond the bounds.
  */
 #include "schedule.h"
+
+#include "liveness/leads.h"
 
 #define WORK_FACTOR 20       /* the states that walks compute, for each step of the novelty search */
 #define LEAST_IDLE 20000     /* work without a new state, after which a round can end early */
 #define MEMORY_SHARE 3       /* the walks leave room for growing vectors, and for the search for fair runs */
 #define AGAIN_PERCENT 30     /* of the walks, which begin where an earlier one has passed */
 #define LOSING_PERCENT 60    /* of the walks, before which messages are lost */
+#define FAULT_PERCENT 50     /* of the walks in a round for leads alone, before which a fault happens */
 #define MOST_RANDOM_STEPS 24 /* before a walk, to make a goal pending */
 #define SHORT_WALK 250       /* steps; some walks are longer, because a protocol can take long to settle */
 #define LONG_WALK 4000
 #define SHORTENING_WORK 4000000
 #define MOST_FAILURES 5 /* attempts in a row that find no shorter run */
 
-/* A fair run: its states, the place at which its loop begins, and the target that it violates. See `forget_lasso`. */
+/* A fair run: its states, the place at which its loop begins, and the target that it violates. See `forget_lasso`.
+ * A lead has `passes` in place of a loop. */
 typedef struct {
     uint64_t *states;
-    uint32_t length, loop_from, target;
+    uint32_t length, loop_from, target, passes;
 } Lasso;
 
 /* A vertex in which the goal of a target is pending. */
@@ -30,7 +34,7 @@ typedef struct {
 
 typedef struct {
     Subgraph subgraph;
-    Lasso *lassos;
+    Lasso *lassos, *leads;
     uint32_t most_lassos;
 
     uint8_t *pending; /* for each target, whether the run to the current state has begun to violate it */
@@ -128,6 +132,20 @@ static void lose_messages(Round *r)
             step_on(r);
 }
 
+/* Take a random fault, if one is enabled. */
+static void take_fault(Round *r)
+{
+    Walk *walk = walk_of(&r->subgraph);
+    uint32_t actions = walk->model->actions, first = below(walk, actions);
+    walk->worker.choice = ANY;
+    walk->worker.admitted = walk->everyone;
+    for (uint32_t i = first; i < first + actions; i++)
+        if (r->subgraph.hunted->faults[i % actions] && walk->model->act(&walk->worker, i % actions)) {
+            step_on(r);
+            return;
+        }
+}
+
 static void try_to_close(Round *r, uint32_t target)
 {
     Walk *walk = walk_of(&r->subgraph);
@@ -149,6 +167,7 @@ static void take_fair_walk(Round *r)
     } else
         go_to_rare_state(r);
     take_random_steps(r);
+    if (!r->most_lassos && chance(walk, FAULT_PERCENT)) take_fault(r);
     if (chance(walk, LOSING_PERCENT)) lose_messages(r);
     uint32_t target = pending_target(r);
     if (target != NONE) try_to_close(r, target);
@@ -212,15 +231,34 @@ static void shorten(Round *r, uint32_t target)
 
 /* --- results ------------------------------------------------------------------------------------------------------ */
 
+/* Replace a lasso by one that has the states of the path of the graph, from a place on. */
+static void keep_path(Subgraph *s, Lasso *kept, uint32_t first, Lasso lasso)
+{
+    uint64_t words = walk_of(s)->words;
+    if (!(lasso.states = calloc(lasso.length, 8 * words))) end_search(walk_of(s), STOPPED_MEMORY);
+    for (uint32_t i = 0; i < lasso.length; i++) memcpy(lasso.states + i * words, state_at(s, s->graph.path[first + i]), 8 * words);
+    free(kept->states);
+    *kept = lasso;
+}
+
 static void keep_lasso(Round *r, Lasso *lasso, uint32_t target)
 {
+    const FairGraph *g = &r->subgraph.graph;
+    keep_path(&r->subgraph, lasso, 0, (Lasso){.length = g->path_length, .loop_from = g->loop_from, .target = target});
+}
+
+/* The leads for the target of some walk. */
+static void collect_leads(Round *r)
+{
     Subgraph *s = &r->subgraph;
-    const FairGraph *g = &s->graph;
-    uint64_t words = walk_of(s)->words, *states = calloc(g->path_length, 8 * words);
-    if (!states) end_search(walk_of(s), STOPPED_MEMORY);
-    for (uint32_t i = 0; i < g->path_length; i++) memcpy(states + i * words, state_at(s, g->path[i]), 8 * words);
-    free(lasso->states);
-    *lasso = (Lasso){states, g->path_length, g->loop_from, target};
+    uint32_t target = r->pending_goals.items[below(walk_of(s), r->pending_goals.count)].target;
+    FairQuestion question = question_for(s, target);
+    FairLead leads[LEADS] = {0};
+    fair_leads(&s->graph, &question, leads);
+    for (uint32_t i = 0; i < LEADS && going(&s->graph); i++) {
+        Lasso lead = {.length = leads[i].end - leads[i].first, .target = target, .passes = leads[i].passes};
+        if (lead.passes) keep_path(s, &r->leads[i], leads[i].first, lead);
+    }
 }
 
 /* Exclude the loop of the last fair run. With `thinning`, also half of the others, so that the next run is less like it. */
@@ -270,14 +308,17 @@ static int seek_lassos(Walk *walk)
         if (s->growth > before) last_new = s->work;
         idle = s->work > 2 * last_new + LEAST_IDLE;
     }
-    return collect_lassos(r) ? STOPPED_FOUND : idle ? COMPLETE : STOPPED_STEPS;
+    bool has_lasso = collect_lassos(r);
+    if (r->leads && r->pending_goals.count) collect_leads(r);
+    return has_lasso ? STOPPED_FOUND : idle ? COMPLETE : STOPPED_STEPS;
 }
 
-/* `lassos` are zeroed. Those that get states are results, however the round ends. */
+/* `lassos` are zeroed, and so are the `leads`, unless NULL. Those that get states are results, however the round ends. */
 int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, const HuntedProperty *hunted, Lasso *lassos,
-                uint32_t most)
+                uint32_t most, Lasso *leads)
 {
-    Round r = {.subgraph = {.novelty.strategy = strategy, .hunted = hunted}, .lassos = lassos, .most_lassos = most};
+    Round r = {.subgraph = {.novelty.strategy = strategy, .hunted = hunted}, .lassos = lassos, .leads = leads,
+               .most_lassos = most};
     int end = perform(walk_of(&r.subgraph), task, counts, seek_lassos);
     free_arrays(&r.subgraph.graph, 0);
     free(r.subgraph.graph.path);

@@ -24,9 +24,9 @@ typedef struct {
 /* What a round looks for: a fair run that violates one property. */
 typedef struct {
     const Target *targets;
-    const uint64_t *observed;                        /* as in `FairGraph` */
-    const uint8_t *fair, *strong, *excluded, *loses; /* for each action */
-    uint32_t *undefined;                             /* set if a formula or a `fair where` has no value in a state */
+    const uint64_t *observed;                                 /* as in `FairGraph` */
+    const uint8_t *fair, *strong, *excluded, *loses, *faults; /* for each action */
+    uint32_t *undefined;                                      /* set if a formula or a `fair where` has no value in a state */
     uint32_t target_count, first_assumed, assumed_count;
 } HuntedProperty;
 
@@ -242,20 +242,27 @@ static void build_graph(Subgraph *s)
     for (uint32_t vertex = 0; vertex < g->states; vertex++) g->first[vertex + 1] += g->first[vertex];
     FOR_EACH_ITEM(arc, s->arcs) {
         uint32_t target = arc->target ? probe(&s->numbers, arc->target)->value - 1 : NONE; /* an empty slot gives NONE */
+        if (!arc->target) g->bounded[arc->source] = CUTS_FAIR_STEP;
         g->edges[--g->first[arc->source]] = (Edge){target, arc->label};
     }
 }
 
-/* Whether `graph` has a fair run that violates a target. It is then the path of the graph. */
-static bool has_fair_run(Subgraph *s, uint32_t number)
+/* The question for the runs that violate a target. It gives `graph` the formulas of that target. */
+static FairQuestion question_for(Subgraph *s, uint32_t number)
 {
     FairGraph *g = &s->graph;
     const Target *t = &s->hunted->targets[number];
     for (uint32_t vertex = 0; vertex < g->states; vertex++)
         g->goals[vertex] = formulas_at(s, vertex, number) & (s->vertices.items[vertex].lasting ? ~0 : ~ASSUMED);
-    FairQuestion question = {.begin = PREMISE, .avoid = t->again ? 0 : GOAL, .lasting = ASSUMED, .initial = t->initial,
-                             .excluded = s->hunted->excluded, .missed = t->again ? GOAL : 0};
-    return fair_run(g, &question) == FOUND_RUN;
+    return (FairQuestion){.begin = PREMISE, .avoid = t->again ? 0 : GOAL, .lasting = ASSUMED, .initial = t->initial,
+                          .excluded = s->hunted->excluded, .missed = t->again ? GOAL : 0};
+}
+
+/* Whether `graph` has a fair run that violates a target. It is then the path of the graph. */
+static bool has_fair_run(Subgraph *s, uint32_t target)
+{
+    FairQuestion question = question_for(s, target);
+    return fair_run(&s->graph, &question) == FOUND_RUN;
 }
 
 #endif

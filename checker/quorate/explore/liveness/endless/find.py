@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import cached_property
 from itertools import chain, islice
@@ -10,16 +10,19 @@ from itertools import chain, islice
 from quorate.explore.liveness.endless.confirm import EndlessRun, confirmed
 from quorate.explore.liveness.endless.counterparts import Counterparts
 from quorate.explore.liveness.endless.headroom import headroom
+from quorate.explore.liveness.endless.larger import initial_states, retaken
 from quorate.explore.liveness.endless.loops import candidates
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, Node, ShiftEdge
 from quorate.explore.liveness.endless.system import System, bounds_of
 from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.labelling import labelled
-from quorate.explore.liveness.questions import FoundRun
+from quorate.explore.liveness.questions import FoundRun, Lead
 from quorate.explore.liveness.replay import violation_of
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.runs import Run
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses import expanded_size
@@ -44,6 +47,10 @@ _FINEST = 2  # the most detail
 _FIRST = 128  # states in the first turn
 _DEEP = 40  # steps of the first walk of a further search
 _TRIES = 12  # candidates
+_FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the states of their graph that add one to it
+_REFUTED = 100  # work that a loop counts as if no real run follows it
+_PARTS = 5  # of a lead; the run that is shown has as few of them as possible
+_LONGER = 2  # times that the orders are doubled for a lead
 
 
 class EndlessRuns:
@@ -93,51 +100,103 @@ class EndlessRuns:
         return longer is not None and longer.has_fair_run(steps, run.loop_from, excluded)
 
     def can_search(self, property_: ir.Liveness) -> bool:
-        """Whether the property means the same with longer orders."""
+        """Whether a bound can hide an endless run, and the property means the same with longer orders."""
+        if not self.bounds.names or self.obstacle or property_.clauses[0].form == "always":
+            return False
         return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
 
-    def find(self, targets: Callable[[], Iterator[ClauseChoice]]) -> EndlessRun | None:
-        """A run for one of the targets. None says nothing about the property. Raises Stopped.
+    def find(self, property_: ir.Liveness) -> EndlessRun | None:
+        """A run that begins to repeat near the initial states. None says nothing about the property. Raises Stopped.
 
         If a search ends early, but has dropped or merged states, another one has longer orders and finer outlines.
         """
-        if not self.bounds.names or self.obstacle:
+        if not self.can_search(property_):
             return None
         spent, far, end = 0, _BEYOND, MOST_STATES_AND_STEPS
         with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
             system = self.system
             while True:
-                start, rounds = system.work, _Rounds(system, self.budget)
-                if (found := rounds.find(targets(), start + far, start + end)) is not None:
-                    return found
+                start = system.work
+                found, searches = self._in_turns(system, property_, start + far, start + end)
                 spent += system.work - start
-                if spent + _AGAIN > _BEYOND or system.detail == _FINEST or not rounds.may_miss_states:
-                    break
+                is_coarse = all(each.ended for each in searches) and any(each.has_lost_states for each in searches)
+                if found or spent + _AGAIN > _BEYOND or system.detail == _FINEST or not is_coarse:
+                    return found
                 system, far, end = system.finer(), _AGAIN, _AGAIN
         return None
 
+    def follow(
+        self,
+        property_: ir.Liveness,
+        leads: Iterable[Lead],
+        source: Interpreter,
+        states: int,
+        on_loop: Callable[[], None] = lambda: None,
+    ) -> EndlessRun | None:
+        """A run that continues one of the best leads. Raises Stopped.
 
-class _Rounds:
-    """The searches for all targets in one system."""
+        They come from a graph with so many `states` of the `source`, which is the instance or has longer orders.
+        `on_loop` is called before a loop is confirmed, which can take seconds.
+        """
+        if not self.can_search(property_):
+            return None
+        given, systems = source.instance.worlds[0].domains.sizes, dict[tuple[int, ...], System]()
+        sizes = tuple(max(given[name] + 1, _LEAST) + 2 * SPARE for name in self.bounds.orders)
+        left = min(_FOR_LEADS + states // _STATES_PER_WORK, MOST_STATES_AND_STEPS)
+        for lead in sorted(leads, key=lambda each: -each.passes):
+            run = Run.from_states(source, [*lead.states])
+            target = ClauseChoice(property_, lead.clause, source.world(run.start), lead.names)
+            with suppress(SpecError, EvaluationError):
+                if whole := self._continued(target, run, sizes, systems):
+                    on_loop()
+                    stems = (Run(run.start, run.steps[: len(run.steps) * n // _PARTS]) for n in range(_PARTS))
+                    shorter = (self._continued(target, stem, sizes, systems) for stem in stems)
+                    for search in filter(None, chain(shorter, [whole])):
+                        if found := _Turns(search, self.budget).run(last=True):
+                            return found
+                        left -= _REFUTED
+            left -= len(run.states)
+            if left <= sum(system.work for system in systems.values()):
+                break
+        return None
 
-    def __init__(self, system: System, budget: Budget) -> None:
-        self._system, self._budget = system, budget
-        self._begun: list[_Turns] = []
+    def _continued(
+        self, target: ClauseChoice, run: Run, sizes: tuple[int, ...], systems: dict[tuple[int, ...], System]
+    ) -> LoopSearch | None:
+        """The search after a run, if it has a fair loop. An order grows if the search uses it up."""
+        for _ in range(1 + _LONGER):
+            system = systems[sizes] = systems.get(sizes) or self.system.with_sizes(sizes)
+            if (stem := retaken(run, system.interpreter)) is None:
+                return None
+            search = LoopSearch(ClauseView(system, target), stem)
+            for node in search.onwards():
+                self.budget.check()
+                tops = zip(search.view.outline(node.state).tops, system.sizes, strict=True)
+                sizes = tuple(size * (1 + (top + 1 + SPARE >= size)) for top, size in tops)
+            if any(candidates(search, lambda *_: True)):
+                return search
+            if sizes == system.sizes:
+                break
+        return None
 
-    @property
-    def may_miss_states(self) -> bool:
-        """Whether all searches have ended, but one with more detail could find other states."""
-        searches = [each.search for each in self._begun]
-        return all(search.ended for search in searches) and any(search.has_lost_states for search in searches)
+    def _targets(self, property_: ir.Liveness) -> Iterator[ClauseChoice]:
+        """Each clause for each world of the instance and each choice of its names."""
+        for world in range(len(self.instance.instance.worlds)):
+            for state in islice(initial_states(self.instance, world), 1):
+                for clause in property_.clauses:
+                    for names in bindings(self.instance, clause.binders, state, {}):
+                        yield ClauseChoice(property_, clause, world, names)
 
-    def find(self, targets: Iterator[ClauseChoice], far: int, end: int) -> EndlessRun | None:
-        """A run for some target. They take turns, with twice as many states each time, until the work reaches `end`.
-        From `far` on, they continue only for states within the bounds.
+    def _in_turns(
+        self, system: System, property_: ir.Liveness, far: int, end: int
+    ) -> tuple[EndlessRun | None, list[LoopSearch]]:
+        """A run for some target, or else their searches. They take turns, with twice as many states each time, until
+        the work reaches `end`. From `far` on, they continue only for states within the bounds.
 
         Endless faults are the last resort, since they say least about a protocol.
         """
-        system, begun, quota = self._system, self._begun, _FIRST
-        new = (_Turns(LoopSearch(ClauseView(system, target)), self._budget) for target in targets)
+        begun, quota = list[_Turns](), _FIRST
+        new = (_Turns(LoopSearch(ClauseView(system, target)), self.budget) for target in self._targets(property_))
         while system.work < end:
             for each in chain(tuple(begun), new):
                 if quota == _FIRST:
@@ -145,11 +204,11 @@ class _Rounds:
                 if system.work >= end:
                     break
                 if (found := each.take(quota, end)) is not None:
-                    return found
+                    return found, []
             if all(each.search.has_left_bounds if system.work >= far else each.search.ended for each in begun):
                 break
             quota *= 2
-        return next(filter(None, (each.run(last=True) for each in begun)), None)
+        return next(filter(None, (each.run(last=True) for each in begun)), None), [each.search for each in begun]
 
 
 class _Turns:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import assert_never
 
+from quorate.interpret.connecting import steps_of
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance, World
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -47,7 +48,15 @@ def retaken(run: Run, target: Interpreter) -> Run | None:
     free = [number for number, variable in enumerate(target.spec.variables) if variable.initial is None]
     starts = initial_states(target, run.start[-1])
     first = next((each for each in starts if all(each[number] == run.start[number] for number in free)), None)
-    return None if first is None else Run.following(target, first, map(label_of, run.steps), label_of)
+    if first is None:
+        return None
+    steps: list[Taken] = []
+    for wanted in run.steps:
+        enabled = steps_of(target, steps[-1].state if steps else first, wanted.action)
+        if (step := next((each for each in enabled if label_of(each) == label_of(wanted)), None)) is None:
+            return None
+        steps.append(step)
+    return Run(first, tuple(steps))
 
 
 def label_of(step: Taken) -> tuple[int, tuple[Value, ...]]:

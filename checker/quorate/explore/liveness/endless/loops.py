@@ -117,7 +117,7 @@ def _ancestors(node: Node) -> list[Node]:
 
 def _shortest(search: LoopSearch, goals: set[Node]) -> list[Node]:
     """A shortest path to one of the goals, on which no step grows."""
-    paths = {node: [node] for node in search.initial}
+    paths = {node: _ancestors(node) for node in search.initial}
     todo = deque(paths)
     while (node := todo.popleft()) not in goals:
         for edge in node.edges or ():

@@ -7,9 +7,10 @@ and Miller (1969), the graph is finite.
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
+from math import inf
 from operator import ge
 from random import Random
 from typing import NamedTuple
@@ -21,7 +22,8 @@ from quorate.explore.liveness.fair_steps import FairStep, Group
 from quorate.explore.liveness.replay import Violation, violation_of
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import State
+from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.support.frozen import frozen
 
@@ -29,7 +31,9 @@ SPARE = 2
 """The number of elements of each order that the search never uses, so that no step sees the end."""
 
 _MORE = 2  # timeouts and messages beyond the limit, for each level of detail
-_WALK = 80  # steps
+_WALK, _LONG_WALK = 80, 240  # steps from an initial state, and after a stem
+_PATIENCE = 8  # steps after a stem that pass over the same oldest fair step
+_VISITS = 4  # of one node after a stem
 
 
 @frozen
@@ -105,9 +109,12 @@ class Node:
 
 
 class LoopSearch:
-    """The graph for one target. `has_lost_states`: a search with more detail could find others."""
+    """The graph for one target. `has_lost_states`: a search with more detail could find others.
 
-    def __init__(self, view: ClauseView) -> None:
+    It begins in the initial states, or at the end of a `stem`.
+    """
+
+    def __init__(self, view: ClauseView, stem: Run | None = None) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
         self.has_lost_states = False
@@ -118,6 +125,7 @@ class LoopSearch:
         self.limits = [self.bounds.limits_of(action) for action in range(len(self.bounds.spec.actions))]
         self.initial: list[Node] = []
         self._begun = False
+        self._stem, self._extra = stem, inf if stem else _MORE * (1 + self.system.detail)
 
     @property
     def has_left_bounds(self) -> bool:
@@ -152,25 +160,53 @@ class LoopSearch:
             self._expand((self._inside or self._outside).popleft())
             yield
 
-    def by_walks(self) -> Iterator[None]:
+    def by_walks(self) -> Iterator[object]:
         """Explores along random runs that try to be fair and to avoid the goal. Yields after each state."""
         while self.initial:
-            node, waiting = self._random.choice(self.initial), list[Group]()
-            for _ in range(_WALK):
-                edges = self._expand(node)
-                yield
-                if not edges:
-                    break
-                groups = dict.fromkeys(edge.step.group for edge in edges if edge.step.group is not None)
-                waiting = [*dict.fromkeys([*(group for group in waiting if group in groups), *groups])]
-                edge = self._choice(node, edges, waiting)
-                node, waiting = edge.target, [group for group in waiting if group != edge.step.group]
+            yield from self._walk(self._random.choice(self.initial), _WALK, 0.7)
 
-    def _choice(self, node: Node, edges: Sequence[ShiftEdge], waiting: Sequence[Group]) -> ShiftEdge:
-        """Often the step that has waited longest, of those after which the goal is still pending."""
+    def onwards(self) -> Iterator[Node]:
+        """Explores along one run after the stem, until it meets the goal, is unfair or goes in circles.
+
+        It always takes the step that has waited longest, so it soon repeats itself.
+        """
+        assert self._stem is not None
+        node, used = None, (0,) * len(self.bounds.limits)
+        for state, step in zip(self._stem.states, (*self._stem.steps, None), strict=True):
+            key = self.view.key(state, None if node is None else node.key)
+            node = Node(state, key, (*self.view.outline(state).extent, *used), used, False, node)
+            used = used if step is None else self._counted(node, step) or used
+        assert node is not None
+        if not node.key.assumed:
+            return
+        self.initial.append(node)
+        visits, oldest = Counter[Node](), deque[Group | None](maxlen=_PATIENCE)
+        for at, group in self._walk(node, _LONG_WALK, 1):
+            visits[at] += 1
+            oldest.append(group)
+            if not at.key.assumed or visits[at] > _VISITS or (group and oldest.count(group) == _PATIENCE):
+                return
+            yield at
+
+    def _walk(self, node: Node, steps: int, strictness: float) -> Iterator[tuple[Node, Group | None]]:
+        """The nodes of a run, each with the enabled group that has waited longest, if one has waited."""
+        waiting: list[Group] = []
+        for _ in range(steps):
+            edges = self._expand(node)
+            groups = dict.fromkeys(edge.step.group for edge in edges if edge.step.group is not None)
+            yield node, next((group for group in waiting if group in groups), None)
+            if not edges:
+                return
+            kept = (group for group in waiting if group in groups or (self._stem and self.system.steps.strong(group)))
+            waiting = [*dict.fromkeys([*kept, *groups])]
+            edge = self._choice(node, edges, waiting, strictness)
+            node, waiting = edge.target, [group for group in waiting if group != edge.step.group]
+
+    def _choice(self, node: Node, edges: Sequence[ShiftEdge], waiting: Sequence[Group], strictness: float) -> ShiftEdge:
+        """With this probability the step that has waited longest, of those after which the goal is still pending."""
         excluded = self.view.violation.excluded
         good = [edge for edge in edges if edge.target.key.assumed and edge.step.taken.action not in excluded]
-        if node.key.assumed and self._random.random() < 0.7:
+        if node.key.assumed and self._random.random() < strictness:
             oldest = next((edge for group in waiting for edge in good if edge.step.group == group), None)
             if oldest is not None:
                 return oldest
@@ -184,17 +220,17 @@ class LoopSearch:
             node.edges = []
             try:
                 for step in self.system.enabled(node.state).steps:
-                    used = self._counted(node, step)
+                    used = self._counted(node, step.taken)
                     if used is not None and (found := self._add(step.taken.state, node, used)) is not None:
                         node.edges.append(ShiftEdge(step, *found))
             except EvaluationError:
                 node.edges, node.failed = [], True
         return node.edges
 
-    def _counted(self, node: Node, step: FairStep) -> tuple[int, ...] | None:
+    def _counted(self, node: Node, step: Taken) -> tuple[int, ...] | None:
         """The counts after a step. None if a limit of 0 excludes it, or if it chooses a spare element."""
-        limits, sizes = self.limits[step.taken.action], self.system.sizes
-        if any(at >= sizes[order] - SPARE for order, at in self.system.facts.of_choices(step.taken).elements):
+        limits, sizes = self.limits[step.action], self.system.sizes
+        if any(at >= sizes[order] - SPARE for order, at in self.system.facts.of_choices(step).elements):
             return None
         if not limits:
             return node.used
@@ -219,7 +255,7 @@ class LoopSearch:
         # More faults than the limit would be another model of failures, in which the property need not hold.
         if any(count > most for (name, most), count in counts if name != "timeouts"):
             return None
-        more, extra = self.bounds.excess(self.system.interpreter, state), _MORE * (1 + self.system.detail)
+        more, extra = self.bounds.excess(self.system.interpreter, state), self._extra
         if (
             any(count > most + extra for (_, most), count in counts)
             or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))

@@ -24,6 +24,7 @@
 #define OUTSIDE (OPEN - 1)       /* the component of states that do not matter */
 
 enum { REGION = 1, BARRED = 2, FAIR = 4 }; /* `BARRED`: a run cannot visit the state after it has begun */
+enum { CUTS_STEP = 1, CUTS_FAIR_STEP = 2 };
 enum { FOUND_NONE = 0, FOUND_RUN = 1, FAIR_STOPPED = 2, FAIR_MEMORY = 3, FAIR_UNSUPPORTED = 4 };
 
 typedef struct {
@@ -53,7 +54,7 @@ typedef struct {
     uint32_t group_count, status;
     Tally tally; /* empty between two uses */
     uint8_t *mark;
-    uint8_t *bounded; /* for each state, whether a bound disables a step, fair or not */
+    uint8_t *bounded; /* for each state, what a bound does there: `CUTS_STEP`, `CUTS_FAIR_STEP` */
     uint32_t *component, *path; /* `path`: the run that was found last */
     uint32_t path_length, path_capacity, loop_from;
     void *arrays[24]; /* see `new_array` */

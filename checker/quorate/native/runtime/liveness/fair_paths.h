@@ -46,11 +46,11 @@ static bool put(FairGraph *g, uint32_t s)
     return true;
 }
 
-/* Puts the path to a node into `path`, without the first node if the path is not empty. A node is a state times 2, plus
- * one if the run has begun. */
-static void put_path(FairGraph *g, const uint32_t *before, uint32_t node)
+/* Adds the path to a node to `path`, with `skip` without its first node. A node is a state times 2, plus one if the run
+ * has begun. */
+static void put_path(FairGraph *g, const uint32_t *before, uint32_t node, bool skip)
 {
-    uint32_t start = g->path_length, skip = start > 0;
+    uint32_t start = g->path_length;
     for (uint32_t n = node;; n = before[n]) {
         if (!(skip && before[n] == n)) put(g, n / 2);
         if (before[n] == n) break;
@@ -62,35 +62,47 @@ static void put_path(FairGraph *g, const uint32_t *before, uint32_t node)
     }
 }
 
-/* A shortest path from an initial state to a fair state, on which the run begins. */
-static void put_stem(FairGraph *g, const FairQuestion *q, uint32_t *before, uint32_t *queue)
+/* Begins a breadth-first search of the nodes. Returns the size of the queue. */
+static uint32_t queue_initial(const FairGraph *g, const FairQuestion *q, uint32_t *before, uint32_t *queue)
 {
-    uint32_t size = 0, from = 0;
+    uint32_t size = 0;
     memset(before, 0xff, 2 * (size_t)g->states * sizeof *before);
     for (uint32_t s = 0; s < g->initial; s++) {
         uint32_t node = 2 * s + begins(g, q, s);
         before[node] = node;
         queue[size++] = node;
     }
+    return size;
+}
+
+/* Adds the new successors of a node to a queue of this size. Returns the new size. */
+static uint32_t queue_successors(const FairGraph *g, const FairQuestion *q, uint32_t *before, uint32_t *queue, uint32_t size,
+                                 uint32_t from)
+{
+    for (uint64_t e = g->first[from / 2]; e < g->first[from / 2 + 1]; e++) {
+        uint32_t t = g->edges[e].target;
+        if (t == NONE) continue;
+        uint32_t node = 2 * t + ((from & 1 && during(g, q, t)) || begins(g, q, t));
+        if (before[node] != NONE) continue;
+        before[node] = from;
+        queue[size++] = node;
+    }
+    return size;
+}
+
+/* A shortest path from an initial state to a fair state, on which the run begins. */
+static void put_stem(FairGraph *g, const FairQuestion *q, uint32_t *before, uint32_t *queue)
+{
+    uint32_t size = queue_initial(g, q, before, queue), from = 0;
     while (from < size) {
         uint32_t end = size;
         sort_level(g, queue + from, end - from);
         for (uint32_t i = from; i < end; i++)
             if (queue[i] & 1 && g->mark[queue[i] / 2] & FAIR) {
-                put_path(g, before, queue[i]);
+                put_path(g, before, queue[i], false);
                 return;
             }
-        for (; from < end; from++) {
-            uint32_t s = queue[from] / 2;
-            for (uint64_t e = g->first[s]; e < g->first[s + 1]; e++) {
-                uint32_t t = g->edges[e].target;
-                if (t == NONE) continue;
-                uint32_t node = 2 * t + ((queue[from] & 1 && during(g, q, t)) || begins(g, q, t));
-                if (before[node] != NONE) continue;
-                before[node] = queue[from];
-                queue[size++] = node;
-            }
-        }
+        for (; from < end; from++) size = queue_successors(g, q, before, queue, size, queue[from]);
     }
     fail(g, FAIR_UNSUPPORTED);
 }
@@ -139,7 +151,7 @@ static void put_next(FairGraph *g, const FairQuestion *q, const Tally *t, bool b
             }
             if (best != NONE) {
                 before[best + 1] = queue[from]; /* an odd node, because the last step may lead to a state on the path */
-                put_path(g, before, best + 1);
+                put_path(g, before, best + 1, true);
                 return;
             }
         }

@@ -6,6 +6,7 @@
 #include "visited.h"
 
 #include "fair_search.h"
+#include "leads.h"
 
 /* A step whose target is in the batch, unless a bound disables it. */
 typedef struct {
@@ -228,7 +229,6 @@ FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *s
     g->initial = (uint32_t)search->levels[1];
     if (search->used >= OUTSIDE) fail(g, FAIR_UNSUPPORTED);
     g->groups = new_array(g, GROUPS, sizeof *g->groups);
-    g->bounded = new_array(g, g->states, 1);
     new_arrays(g);
     if (g->status == FOUND_NONE) take_all_steps(g);
     return g;
@@ -272,7 +272,7 @@ static inline void cut(Worker *w, uint32_t bound UNUSED)
 {
     Part *part = w->batch;
     if (!part->graph) return;
-    part->graph->bounded[part->source] = 1;
+    part->graph->bounded[part->source] |= part->group ? CUTS_FAIR_STEP : CUTS_STEP;
     if (part->group) add_step(w, part->action, NULL);
 }
 

@@ -25,6 +25,7 @@ static void new_arrays(FairGraph *g)
 {
     g->first = new_array(g, g->states, sizeof *g->first);
     g->goals = new_array(g, g->states, sizeof *g->goals);
+    g->bounded = new_array(g, g->states, 1);
     g->mark = new_array(g, g->states, 1);
     g->component = new_array(g, g->states, sizeof *g->component);
     g->tally.number = new_array(g, GROUPS, 4);
@@ -52,7 +53,7 @@ static void look_for_run(FairGraph *g, const FairQuestion *q, Components *c)
     uint32_t *before = new_array(g, g->states, 2 * sizeof *before), *queue = new_array(g, g->states, 2 * sizeof *queue);
     if (g->status == FOUND_NONE) put_stem(g, q, before, queue);
 #ifdef SORTS
-    if (g->status == FOUND_NONE) name_stem(g);
+    if (g->status == FOUND_NONE) name_stem(g, 0);
 #endif
     g->loop_from = g->path_length - 1;
     if (!stops && g->status == FOUND_NONE) put_loop(g, q, before, queue);

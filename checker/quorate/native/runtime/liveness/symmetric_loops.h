@@ -139,10 +139,10 @@ static void put_loop(FairGraph *g, const FairQuestion *q, uint32_t *before, uint
 }
 
 /* Finds the names for a path from an initial state. */
-static void name_stem(FairGraph *g)
+static void name_stem(FairGraph *g, uint32_t first)
 {
-    g->path_names[0] = same_names();
-    for (uint32_t i = 1; i < g->path_length; i++) {
+    g->path_names[first] = same_names();
+    for (uint32_t i = first + 1; i < g->path_length; i++) {
         const Edge *edge = &g->edges[g->first[g->path[i - 1]]];
         while (edge->target != g->path[i]) edge++;
         g->path_names[i] = composed(edge->back, g->path_names[i - 1]);
