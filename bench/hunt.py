@@ -4,7 +4,8 @@ Each hunt is a process with one thread, which loads the spec and compiles its mo
 that expect a hunt, and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its
 file `bugs.tsv` lists them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be
 changed, `set`. Without a property, all are checked. With `--check`, the hunt takes turns with the other engines, as in
-`quorate check`.
+`quorate check`, and times are also given as multiples of T: the CPU time of the plain search of Raft's
+`three_servers_at_length` on one thread. A run that `may be violated` counts as found.
 """
 
 from __future__ import annotations
@@ -122,7 +123,8 @@ def one_check(bug: Bug, seed: int, seconds: float) -> int | None:
 
 
 def steps_of(bug: Bug, verdict: Verdict) -> int | None:
-    return next((len(p.trace.steps) for p in verdict.violations if bug.property in (p.name, "") and p.trace), None)
+    shown = (*verdict.violations, *verdict.doubts)
+    return next((len(p.trace.steps) for p in shown if bug.property in (p.name, "") and p.trace), None)
 
 
 def in_process(bug: Bug, seed: int, seconds: float, warm: Path, *, check: bool) -> Finished:
@@ -131,6 +133,12 @@ def in_process(bug: Bug, seed: int, seconds: float, warm: Path, *, check: bool) 
         cache = shutil.copytree(warm, Path(directory) / "cache")
         task = json.dumps([asdict(bug), seed, seconds, check])
         return run([*python(ROOT, cache), "-m", "bench.hunt", "--task", task], ROOT)
+
+
+def unit_seconds(cache: str) -> float:
+    """T, which makes times comparable between machines."""
+    search = ["check", "specs/raft.spec", "-i", "three_servers_at_length", "--engine", "native", "--threads", "1"]
+    return run([*python(ROOT, cache), "-m", "quorate", *search], ROOT).cpu
 
 
 def speeds() -> tuple[float, float]:
@@ -160,18 +168,22 @@ def main(directory: Path | None, seeds: int, only: str, check: bool, limit: floa
         return
     with tempfile.TemporaryDirectory() as warm:
         run([*python(ROOT, warm), "-c", WARM_UP], ROOT)
-        click.echo(f"{'bug':56}    found  median s  most MB  known  steps")
+        unit = unit_seconds(warm) if check else None
+        click.echo(f"{'bug':56}    found  median s{'  median/T  within T' if unit else ''}  most MB  known  steps")
         every: list[float] = []
         for bug in (bug for bug in (listed_bugs(directory) if directory else own_bugs()) if only in bug.file):
             hunts = [in_process(bug, seed, limit, Path(warm), check=check) for seed in range(1, seeds + 1)]
             lengths = [json.loads(each.output) for each in hunts]
             times = [each.cpu if steps else float("inf") for each, steps in zip(hunts, lengths, strict=True)]
             every += times
+            ratio = f" {median(times) / unit:9.2f} {sum(t <= unit for t in times):9}" if unit else ""
             click.echo(
                 f"{Path(bug.file).stem:56} {sum(t <= limit for t in times):>2} of {seeds:<2} {median(times):9.2f}"
-                f" {max(each.memory for each in hunts) / 1e6:8.0f} {bug.known or '':>6}"
+                f"{ratio} {max(each.memory for each in hunts) / 1e6:8.0f} {bug.known or '':>6}"
                 f"  {' '.join(map(str, sorted(filter(None, lengths))))}"
             )
+    if unit:
+        click.echo(f"T: {unit:.1f} s")
     if every:
         click.echo(f"all: {sum(t <= limit for t in every)} of {len(every)} found, median {median(every):.2f} s")
     native, interpreted = speeds()

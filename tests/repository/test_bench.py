@@ -42,7 +42,7 @@ def test_the_bugs_of_the_hunt_benchmark_fit_the_gallery() -> None:
 @pytest.mark.slow
 def test_a_check_shows_the_bug_of_a_report() -> None:
     bugs = list(hunt.listed_bugs(hunt.ROOT / "bench" / "reports"))
-    assert [bug.loaded()[1].name for bug in bugs] == ["bug"] * 7
+    assert [bug.loaded()[1].name for bug in bugs] == ["bug"] * 10 + ["small"]
     assert hunt.one_check(bugs[0], 0, 600) == bugs[0].known
 
 
