@@ -104,3 +104,10 @@ def test_a_hunt_ends_with_a_run_that_may_repeat_forever() -> None:
     verdict = hunt(spec, first(spec), Hunt(rounds=40, steps=5_000), Options(threads=1))
     assert (verdict.outcome, [p.name for p in verdict.doubts]) == (Outcome.UNKNOWN, ["L"])
     assert verdict.reason == "the search ended with a run that may violate L"
+
+
+@pytest.mark.slow
+def test_a_hunt_finds_a_livelock_that_needs_a_longer_order() -> None:
+    text = replaced(DISKS, ("led and used[w] < 4", "led and used[w] < 4 and (used[w] < 3 or term > zero.next.next)"))
+    spec = spec_of(replaced(text, ("Term = 4", "Term = 3"), ("Worker = 4", "Worker = 8"), ("exists", "forall")))
+    assert hunt(spec, first(spec), Hunt(rounds=8, steps=10_000), Options(threads=1, deadlock=False)).violations

@@ -310,3 +310,13 @@ def test_a_sample_passes_only_if_its_liveness_formulas_are_defined(goal, outcome
 def test_a_sample_has_its_rounds_for_each_property():
     spec = spec_of(replaced(STAIRS.format(goal="eventually x == 1"), ("eventually x == 2", "always eventually x == 0")))
     assert violated(sample(spec, first(spec), 1, Options())) == {"Second"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("clause", ["eventually x == 1", "x == 0 leads to x == 1"])
+def test_a_hunt_leaves_out_the_constants_that_a_property_excludes(clause):
+    text = STAIRS.format(goal=f"forall b in Bool where b and honest: {clause}") + "    check First\n"
+    spec = spec_of(text + "constant honest: Bool\naction cheat\n    require not honest\n    x := 2\n")
+    fair = LivenessHunt(spec, first(spec), PLAN, Options(threads=1))
+    fair.take_turn()
+    assert fair.taken["up"] and not fair.taken["cheat"]

@@ -79,13 +79,13 @@ class FairWalking(Walking):
 
     def runs(self) -> list[tuple[ir.LeadsTo, FoundRun]]:
         """The runs that the search has found, each with the clause that it violates. Call it once, after `run`."""
-        found = ((each, *self._choices[each.target]) for each in self._lassos if each.states)
-        return [(c, FoundRun(tuple(self._states(each)), each.loop_from, choice.names)) for each, c, choice in found]
+        found = ((each, self._choices[each.target]) for each in self._lassos if each.states)
+        return [(c, FoundRun(tuple(self._states(each)), each.loop_from, choice.names)) for each, (c, choice) in found]
 
     def leads(self) -> list[Lead]:
         """The leads that the search has found. Call it once, after `run`."""
-        found = ((each, *self._choices[each.target]) for each in self._leads or () if each.states)
-        return [Lead(clause, choice.names, each.passes, self._states(each)) for each, clause, choice in found]
+        found = ((each, self._choices[each.target]) for each in self._leads or () if each.states)
+        return [Lead(clause, choice.names, each.passes, self._states(each)) for each, (clause, choice) in found]
 
     def _states(self, lasso: CLasso) -> Iterator[State]:
         """The states of a lasso, whose memory is freed at once."""

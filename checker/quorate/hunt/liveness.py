@@ -381,7 +381,7 @@ def _may_be_violated(interpreter: Interpreter, clause: ir.LeadsTo) -> Callable[[
         needed = [build.not_(clause.goal)] * (clause.form == "eventually")
     else:
         variables, analysis = {variable.name for variable in interpreter.spec.variables}, Analysis(interpreter.spec)
-        parts = clause.premise.operands if isinstance(clause.premise, ir.And) else (clause.premise,)
+        parts = clause.premise.items if isinstance(clause.premise, ir.And) else (clause.premise,)
         needed = [part for part in parts if variables.isdisjoint(analysis.reads(part))]
     return lambda state: any(
         all(interpreter.evaluate(each, state, names) for each in needed)

@@ -121,6 +121,7 @@ class LoopSearch:
         self._alike: dict[Key, list[Node]] = {}
         self._inside: deque[Node] = deque()
         self._outside: deque[Node] = deque()
+        self._is_spare: dict[Hashable, bool] = {}
         self._random = Random(0)
         self.limits = [self.bounds.limits_of(action) for action in range(len(self.bounds.spec.actions))]
         self.initial: list[Node] = []
@@ -229,8 +230,11 @@ class LoopSearch:
 
     def _counted(self, node: Node, step: Taken) -> tuple[int, ...] | None:
         """The counts after a step. None if a limit of 0 excludes it, or if it chooses a spare element."""
-        limits, sizes = self.limits[step.action], self.system.sizes
-        if any(at >= sizes[order] - SPARE for order, at in self.system.facts.of_choices(step).elements):
+        limits, label = self.limits[step.action], (step.action, *[(b.uid, value) for b, value in step.choices])
+        if label not in self._is_spare:
+            chosen = self.system.facts.of_choices(step).elements
+            self._is_spare[label] = any(at >= self.system.sizes[order] - SPARE for order, at in chosen)
+        if self._is_spare[label]:
             return None
         if not limits:
             return node.used
