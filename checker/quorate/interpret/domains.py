@@ -12,6 +12,7 @@ from dataclasses import field, replace
 from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
+from quorate.language.analyses.type_sizes import HUGE
 from quorate.language.analyses.unbounded import bound_offsets, unbounded_in
 from quorate.language.ir import Spec, UnionDecl
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
@@ -26,9 +27,6 @@ Value: TypeAlias = Any
 
 MOST_VALUES = 10**6
 """A domain with more values than this is never listed."""
-
-HUGE = 10**18
-"""The greatest size that is computed: larger domains have this size too."""
 
 _CACHED = 4096  # sorted sets that each `ordered` function keeps
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import prod
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.clocks import stopped_clocks
 from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.liveness import bound_names, formulas
+from quorate.language.analyses.type_sizes import HUGE, size_in
 from quorate.language.traverse import binders, everything, expressions, statements, subterms
 from quorate.source import Diagnostic, Severity, Span
 
@@ -16,7 +18,7 @@ from quorate.source import Diagnostic, Severity, Span
 def warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     """All warnings, in order of position."""
     idle = (_nothing_to_check, _unused_state, _unused_names, _idle_messages, _idle_limits, _nothing_fair)
-    parts = (*idle, _idle_crashes, _hidden_members, _merged_messages)
+    parts = (*idle, _idle_crashes, _hidden_members, _merged_messages, _many_lies)
     found = [diagnostic for part in parts for diagnostic in part(spec)]
     return tuple(sorted(found, key=lambda diagnostic: diagnostic.order))
 
@@ -69,6 +71,27 @@ def _merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
             message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
             hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
             yield _warning("Q0818", message, action.span, hint)
+
+
+def _many_lies(spec: ir.Spec) -> Iterator[Diagnostic]:
+    forged = {action.message for action in spec.actions if action.kind == "lie"}
+    for decl in (each for each in spec.messages if each.name in forged):
+        for instance in spec.instances:
+            sizes = {name: size_in(type_, spec, instance) for name, type_ in decl.layout if name != "from"}
+            if (count := min(HUGE, prod(sizes.values()))) > _MOST_LIES:
+                message = (
+                    f"a Byzantine node can send at least {count:,} different `{decl.name}` messages in "
+                    f"`{instance.name}`, so a search will not get far"
+                )
+                hint = (
+                    f"`{max(sizes, key=sizes.__getitem__)}` has the most values. If it is a certificate, remove it, "
+                    "and let the receiver `require` that the signed messages were `sent`; otherwise use a smaller type"
+                )
+                yield _warning("Q0822", message, decl.span if decl.span.source is spec.source else instance.span, hint)
+                break
+
+
+_MOST_LIES = 10_000
 
 
 def _shows_a_violation(spec: ir.Spec) -> bool:

@@ -12,6 +12,34 @@ from quorate.language import types as t
 
 _OPERATORS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": operator.sub, "*": operator.mul}
 
+HUGE = 10**18
+"""The greatest size that is computed: larger domains have this size too."""
+
+
+def size_in(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl) -> int:
+    """A lower bound on the size of any type in an instance, up to `HUGE`."""
+
+    def size(part: t.Type) -> int:
+        return size_in(part, spec, instance)
+
+    def power(base: int, exponent: int) -> int:
+        return min(HUGE, math.prod([base] * min(exponent, HUGE.bit_length())))
+
+    match type_:
+        case t.Map(key, value) | t.Set(t.Entry(key=key, value=value)):
+            return power(size(value), size(key))
+        case t.Set(item):
+            return power(2, size(item))
+        case t.Seq(index, item):
+            return power(size(item), size(index) - 1)
+        case t.Option(item):
+            return min(HUGE, 1 + size(item))
+        case t.Record() | t.Message():
+            cases = union.cases if (union := t.union(spec, type_)) else (t.fields(spec, type_),)
+            return min(HUGE, sum(math.prod(size(field) for _, field in case) for case in cases))
+        case _:
+            return _size(type_, spec, instance)
+
 
 def estimated_size(type_: t.Type, spec: ir.Spec) -> int:
     """The size of a type without collections in the smallest declared instance. An unknown part has one value."""
