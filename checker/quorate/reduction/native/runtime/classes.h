@@ -22,7 +22,6 @@
 /* A local state in Tarjan's algorithm. */
 typedef struct {
     const Edge *next;     /* the edge to follow */
-    const Classes *own;   /* by the effects in this state alone */
     uint32_t order, low;  /* from 1 */
     uint32_t root, depth; /* of its component, once this is complete: its number from 1; for the root, the longest path */
 } Visit;
@@ -33,6 +32,7 @@ typedef struct Analysis {
     uint32_t count;
     uint32_t reached, changed; /* local states in the graphs, and those whose classes differ from the ones in use */
     bool confirms;             /* the classes in use are right for these graphs */
+    bool keeps_own;            /* no slot or mark is new since the last analysis */
 } Analysis;
 
 HOT uint32_t slot_count(const Worker *w, const Local *local)
@@ -77,11 +77,16 @@ static void find_own_classes(Worker *w)
         Local *local = analysis->locals[i];
         if (!GET(local->rank) || local->node == w->centre) continue;
         leave_if_ended(w);
+        if (local->own && analysis->keeps_own) continue;
         w->numbers.count = 0;
         PUSH(w, w->numbers, 0);
-        for (uint32_t slot = 1; slot < slot_count(w, local); slot++)
-            PUSH(w, w->numbers, key_of_effect(w, effect_of(w, local, slot), slot));
-        analysis->visits[i].own = classes_by_keys(w);
+        local->quiet = 1;
+        for (uint32_t slot = 1; slot < slot_count(w, local); slot++) {
+            const Effect *effect = effect_of(w, local, slot);
+            PUSH(w, w->numbers, key_of_effect(w, effect, slot));
+            local->quiet += local->quiet == slot && !batch_size(effect->result->eager);
+        }
+        local->own = classes_by_keys(w);
     }
 }
 
@@ -114,7 +119,7 @@ static void complete_component(Worker *w, Analysis *analysis, const uint32_t *me
 {
     const Classes *classes = NULL;
     for (size_t i = 0; i < count; i++) {
-        classes = meet(w, classes, analysis->visits[members[i]].own);
+        classes = meet(w, classes, analysis->locals[members[i]]->own);
         FOR_EACH_EDGE(edge, analysis->locals[members[i]])
             if (analysis->visits[edge->to->entry.number].root) classes = meet(w, classes, edge->to->latest);
     }
@@ -130,7 +135,7 @@ static void complete_components(Worker *w, Analysis *analysis, uint32_t *finishe
     uint32_t *path = allocate(w, ROUND, analysis->count * sizeof *path), length = 0, time = 0;
     uint32_t *open = allocate(w, ROUND, analysis->count * sizeof *open), open_count = 0;
     for (uint32_t start = 0; start < analysis->count; start++) {
-        if (analysis->visits[start].own && !analysis->visits[start].order) path[length++] = start;
+        if (analysis->locals[start]->own && !analysis->visits[start].order) path[length++] = start;
         while (length) {
             uint32_t here = path[length - 1];
             Visit *visit = &analysis->visits[here];
@@ -168,12 +173,22 @@ static bool refines(const Classes *fine, const Classes *coarse)
     return true;
 }
 
+/* A number that grows with everything that the classes of one local state alone depend on. */
+static uint64_t own_knowledge(const Search *search)
+{
+    uint64_t sum = count_bits(search->known, 0, 64 * search->mark_words);
+    for (uint32_t node = 0; node < search->task->node_count; node++) sum += GET(search->slots[node].count);
+    return sum;
+}
+
 static void begin_analysis(Worker *w)
 {
     Analysis *analysis = w->search->analysis = allocate(w, ROUND, sizeof *analysis);
     analysis->count = count_of(w->search, LOCALS);
     analysis->locals = (Local **)entries_of(w, LOCALS);
     analysis->visits = allocate(w, ROUND, analysis->count * sizeof(Visit));
+    analysis->keeps_own = w->search->own_knowledge == own_knowledge(w->search);
+    w->search->own_knowledge = own_knowledge(w->search);
 }
 
 /* Set the `latest` classes and the ranks, and compare the classes with those in use. */

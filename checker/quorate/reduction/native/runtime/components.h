@@ -101,7 +101,7 @@ HOT bool is_dead_in_centre(Worker *w, Component *const *state, Message *message)
 {
     bool is_live = !message->watchers;
     FOR_EACH_BIT(node, message->watchers)
-        is_live = is_live || class_of(state[node]->local->classes, slot_of(w, message, node));
+        is_live = is_live || class_of(state[node]->local->classes, watched_slot(w, message, node));
     return !is_live || is_shut_out(w, state[w->centre], message);
 }
 
@@ -124,6 +124,12 @@ static void drop_dead_messages(Worker *w, Component **state)
 HOT void add_pending(Worker *w, const Batch *batch)
 {
     APPEND(w, w->pending, batch->messages, batch_size(batch));
+}
+
+/* Add what a node sends eagerly for a message. */
+HOT void add_answers(Worker *w, Local *local, uint64_t slot)
+{
+    if (slot >= local->quiet) add_pending(w, effect_of(w, local, slot)->result->eager);
 }
 
 /* The messages of the eager steps that have no node. */
@@ -155,8 +161,7 @@ static uint64_t deliver_pending(Worker *w, Component **state)
                 APPEND(w, w->drafts[node], state[node]->inbox, inbox_words(state[node]));
                 changed |= BIT(node);
             }
-            if (add_to_draft(w, &w->drafts[node], slot) && node != w->centre)
-                add_pending(w, effect_of(w, local, slot)->result->eager);
+            if (add_to_draft(w, &w->drafts[node], slot) && node != w->centre) add_answers(w, local, slot);
         }
     }
     FOR_EACH_BIT(node, changed) state[node] = component_of(w, &w->drafts[node]);
@@ -195,14 +200,14 @@ static void stamp_eager(Worker *w, const Component *component)
 {
     clear_stamps(&w->sent);
     add_pending(w, effect_of(w, component->local, 0)->result->eager);
-    FOR_EACH_SLOT(slot, component) add_pending(w, effect_of(w, component->local, slot)->result->eager);
+    FOR_EACH_SLOT(slot, component) add_answers(w, component->local, slot);
     while (w->pending.count) stamp(w, &w->sent, w->pending.items[--w->pending.count]->entry.number);
 }
 
 HOT void receive(Worker *w, Local *local, uint64_t slot)
 {
     uint32_t first = class_of(local->classes, slot);
-    if (add_to_draft(w, &w->draft, first)) add_pending(w, effect_of(w, local, first)->result->eager);
+    if (add_to_draft(w, &w->draft, first)) add_answers(w, local, first);
 }
 
 /* The move to a local state. Its news are without the messages in `sent`. */

@@ -93,7 +93,7 @@ static bool has_equivalent(Worker *w, const Component *component, Message *messa
 static bool is_live(Worker *w, const Component *centre, Local *const *locals, Message *message)
 {
     bool has_watcher = !message->watchers;
-    FOR_EACH_BIT(node, message->watchers) has_watcher |= class_of(locals[node]->latest, slot_of(w, message, node)) != 0;
+    FOR_EACH_BIT(node, message->watchers) has_watcher |= class_of(locals[node]->latest, watched_slot(w, message, node)) != 0;
     return has_watcher && !is_shut_out(w, centre, message);
 }
 

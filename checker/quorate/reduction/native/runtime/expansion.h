@@ -26,17 +26,24 @@ static void add_delayed(Worker *w, Component *const *state, Members *members, si
 {
     Component *from = members->items[at].component;
     const Moves *moves = moves_of(w, from);
+    bool is_done = true;
     forget_steps(w);
-    for (const Need *need = moves->needs; need < moves->needs + moves->need_count; need++)
+    for (const Need *need = moves->needs; need < moves->needs + moves->need_count; need++) {
         if (w->task->actions[need->action].delayable) take(w, need->action, from->local, need->message, state[w->centre]);
+        else is_done = false;
+    }
+    for (uint32_t i = 0; i < w->search->mark_words; i++) is_done &= !(w->marks[i] & ~w->search->known[i]);
     w->delayed.count = 0;
     APPEND(w, w->delayed, w->steps.items, w->steps.count);
     FOR_EACH_ITEM(step, w->delayed) {
         step->from = from;
         Move move = shared_move(w, step);
-        if (is_old_news(w, state, from->local->node, move.news) && stamp(w, &w->members_seen, move.to->entry.number))
-            PUSH(w, *members, (Member){move.to, step->centre, step->sent, at});
+        if (!is_old_news(w, state, from->local->node, move.news))
+            is_done = false;
+        else if (stamp(w, &w->members_seen, move.to->entry.number))
+            PUSH(w, *members, (Member){move.to, step->centre, step->sent, at, false});
     }
+    members->items[at].is_done = is_done;
 }
 
 /* Set `members` and `members_seen` to the closure of a node. The other moves are added to `visibles`, unless it is NULL. */
@@ -56,7 +63,7 @@ static void find_closure(Worker *w, Component *const *state, uint32_t node, Memb
         for (const Move *move = moves->moves; move < moves->moves + moves->count; move++) {
             if (lazy && is_old_news(w, state, node, move->news)) {
                 if (stamp(w, &w->members_seen, move->to->entry.number))
-                    PUSH(w, *members, (Member){move->to, NULL, move->sent, i});
+                    PUSH(w, *members, (Member){move->to, NULL, move->sent, i, false});
             } else if (visibles) {
                 PUSH(w, *visibles, (Visible){{from, move->to->local, NULL, move->sent}, *move});
             }
@@ -83,7 +90,7 @@ static void add_shared_steps(Worker *w, Check *check, Component *from)
     }
 }
 
-static void visit_member(Worker *w, Check *check, Component *member)
+static void visit_member(Worker *w, Check *check, Component *member, bool is_done)
 {
     const Component *centre = check->state->components[w->centre];
     if (member == centre) {
@@ -94,7 +101,7 @@ static void visit_member(Worker *w, Check *check, Component *member)
     const Moves *moves = moves_of(w, member);
     if (moves->undefined) report_undefined(w, check->state, member);
     if (w->search->has_steps) check_moves(w, check, member);
-    if (!moves->need_count) return;
+    if (!moves->need_count || (is_done && !w->search->has_steps)) return;
     forget_steps(w);
     for (const Need *need = moves->needs; need < moves->needs + moves->need_count; need++)
         take(w, need->action, member->local, need->message, centre);
@@ -120,16 +127,29 @@ HOT bool same_others(const Worker *w, Component *const *a, Component *const *b, 
     return true;
 }
 
+#define RECENT_STEPS 64
+
+/* Whether one of the `recent` steps has the same successor, as many from one closure do. Otherwise it is added. */
+HOT bool is_repeated(const Visible **recent, const Visible *visible)
+{
+    const Move *move = &visible->move;
+    const Visible **place = &recent[mix(move->to->entry.number, move->news->entry.number) % RECENT_STEPS], *other = *place;
+    *place = visible;
+    return other && other->move.to == move->to && other->move.news == move->news && other->step.centre == visible->step.centre;
+}
+
 /* Set `successors` to the states after the visible steps of a node. `order` gets their positions in its low half, sorted
  * by a hash of the other components in its high half. */
 static void find_successors(Worker *w, const Stored *state, uint32_t node)
 {
     size_t width = w->centre + 1;
+    const Visible *recent[RECENT_STEPS] = {0};
     w->successors.count = w->order.count = 0;
     RESERVE(w, w->successors, w->visibles[node].count * width);
     for (size_t i = 0; i < w->visibles[node].count; i++) {
         Component **next = w->successors.items + i * width;
         uint64_t hash = 0;
+        if (is_repeated(recent, &w->visibles[node].items[i])) continue;
         take_visible(w, state->components, &w->visibles[node].items[i], next);
         for (uint32_t other = 0; other < width; other++)
             if (other != node) hash = mix(hash, next[other]->entry.number);
@@ -200,7 +220,7 @@ static void expand(Worker *w, const Stored *state)
     }
     check_states(w, &check, state);
     for (uint32_t node = 0; node < w->centre + w->search->centre_acts; node++) {
-        FOR_EACH_ITEM(member, w->closures[node]) visit_member(w, &check, member->component);
+        FOR_EACH_ITEM(member, w->closures[node]) visit_member(w, &check, member->component, member->is_done);
         store_successors(w, state, node);
     }
     if (w->task->census) count_product(w, 0, state->components[w->centre]->local->words);

@@ -79,8 +79,9 @@ static void announce(Worker *w, Message *message)
         Message *image = message_image(w, message, r);
         lock(w, &w->search->lock);
         if (!GET(image->slots)) {
-            uint32_t *slots = allocate(w, LASTING, (w->centre + 1) * sizeof *slots);
-            FOR_EACH_BIT(node, image->readers | image->watchers) slots[node] = add_slot(w, node, image);
+            uint32_t *slots = allocate(w, LASTING, (w->centre + 1) * (image->watchers ? 2 : 1) * sizeof *slots);
+            FOR_EACH_BIT(node, image->readers) slots[node] = add_slot(w, node, image);
+            FOR_EACH_BIT(node, image->watchers) slots[w->centre + 1 + node] = add_slot(w, node, image);
             SET(image->slots, slots);
         }
         unlock(w);
@@ -91,6 +92,13 @@ HOT uint32_t slot_of(Worker *w, Message *message, uint64_t node)
 {
     if (!GET(message->slots)) announce(w, message);
     return GET(message->slots)[node];
+}
+
+/* The slot whose effect says whether a watcher can read a message with `sent`. It is in no inbox, so the message can
+ * leave an inbox while the centre still needs it. */
+HOT uint32_t watched_slot(Worker *w, Message *message, uint64_t node)
+{
+    return slot_of(w, message, w->centre + 1 + node);
 }
 
 /* The slot that stands for the class of a slot, or 0 if its message is dead. */
@@ -131,16 +139,10 @@ static const Result *result_of(Worker *w, const Local *from)
     return intern(w, RESULTS, w->result_key.items, w->result_key.count * sizeof(void *));
 }
 
-static const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
+/* The effect of `steps` and `marks`. */
+static const Effect *effect_of_steps(Worker *w, const Local *local)
 {
     Search *search = w->search;
-    const Message *message = slot ? message_at(search, local->node, slot) : NULL;
-    if (!message || message->readers & BIT(local->node))
-        take_all(w, local, message, NULL);
-    else
-        forget_steps(w);
-    if (message && message->watchers & BIT(local->node) && is_watched(w, local, message))
-        put_bit(w->marks, MARK_WATCHED(w->task));
     uint64_t key[1 + search->mark_words];
     key[0] = (uintptr_t)result_of(w, local);
     memcpy(key + 1, w->marks, 8 * search->mark_words);
@@ -148,6 +150,29 @@ static const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
     if (!effect) {
         Effect head = {.needs_centre = any_bit(w->marks, MARK_NEEDS_CENTRE(w->task, 0), w->task->action_count)};
         effect = insert(w, EFFECTS, key, sizeof key, &head, NULL);
+    }
+    return effect;
+}
+
+/* Most effects are one of these two. */
+HOT const Effect *idle_effect(Worker *w, const Local *local, bool watched)
+{
+    if (w->idle[watched]) return w->idle[watched];
+    forget_steps(w);
+    if (watched) put_bit(w->marks, MARK_WATCHED(w->task));
+    return w->idle[watched] = effect_of_steps(w, local);
+}
+
+static const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
+{
+    Search *search = w->search;
+    Message *message = slot ? message_at(search, local->node, slot) : NULL;
+    const Effect *effect;
+    if (message && slot != slot_of(w, message, local->node)) {
+        effect = idle_effect(w, local, is_watched(w, local, message));
+    } else {
+        take_all(w, local, message, NULL);
+        effect = any_bit(w->marks, 0, 64 * search->mark_words) ? effect_of_steps(w, local) : idle_effect(w, local, false);
     }
     Effects *effects = GET(local->effects);
     if (!effects || slot >= effects->capacity) {
@@ -184,6 +209,9 @@ static void learn_edge(Worker *w, Local *from, Local *to)
 {
     reach(w, to, GET(from->rank) + 1);
     if (from == to || from->node == w->centre || !(w->task->reductions & DEAD)) return;
+    uint64_t ends = (uint64_t)from->entry.number << 32 | to->entry.number, *known = &w->edges[mix(1, ends) % KNOWN_EDGES];
+    if (*known == ends) return;
+    *known = ends;
     if (lookup(w, EDGES, (Local *[]){from, to}, 2 * sizeof from)) return;
     for (uint32_t r = 0; r < w->task->renaming_count; r++) {
         Local *key[] = {local_image(w, from, r), local_image(w, to, r)};

@@ -21,6 +21,7 @@
 
 /* The limits of the guess (alone.h). A complete guess saves rounds, but an incomplete one is wasted work. */
 #define GUESS_WORK 512   /* evaluations for each expanded state */
+#define EDGE_WORK 128    /* or for each known edge: with large closures, a few states are much work */
 #define GUESS_SIZE 32768 /* local states, in addition to twice the known ones */
 
 /* A new round begins if more than one in so many local states has better classes. It has fewer states, but repeats work. */
@@ -98,7 +99,9 @@ static void explore(Worker *w)
 
 static void guess(Worker *w)
 {
-    continue_guess(w, GUESS_WORK * w->search->pause_at, GUESS_SIZE + 2 * (uint64_t)w->search->analysis->reached);
+    uint64_t for_states = GUESS_WORK * w->search->pause_at;
+    uint64_t for_edges = EDGE_WORK * (count_of(w->search, EDGES) / w->task->renaming_count);
+    continue_guess(w, for_states > for_edges ? for_states : for_edges, GUESS_SIZE + 2 * (uint64_t)w->search->analysis->reached);
 }
 
 /* Accept what the round has found so far. */
@@ -134,9 +137,7 @@ static bool analyse(Search *search)
 /* A number that grows with everything that the classes depend on. */
 static uint64_t knowledge(const Search *search)
 {
-    uint64_t sum = count_of(search, EDGES) + count_bits(search->known, 0, 64 * search->mark_words);
-    for (uint32_t node = 0; node < search->task->node_count; node++) sum += GET(search->slots[node].count);
-    return sum;
+    return count_of(search, EDGES) + own_knowledge(search);
 }
 
 /* Explore until the search ends, or until other classes are needed or much better. Returns whether it goes on. */

@@ -46,7 +46,7 @@ typedef struct Message {
     bool exact;
     uint64_t readers;                   /* a bit for each node that handles it, and for the centre if it is observed */
     uint64_t watchers;                  /* if not 0, the centre keeps it only while one of these nodes can read it there */
-    const uint32_t *_Atomic slots;      /* for each of all these its bit in an inbox, from 1; NULL until it is announced */
+    const uint32_t *_Atomic slots;      /* for each reader its bit in an inbox, then see `watched_slot`; NULL until announced */
     struct Message **_Atomic images;    /* for each renaming */
     /* key */
     uint64_t kind, code[];
@@ -114,12 +114,14 @@ typedef struct {
 struct Local {
     Entry entry;
     _Atomic uint32_t rank;          /* its depth in the graph of the node, from 1; 0 if it is not in this graph */
+    uint32_t quiet;                 /* no message in a slot below this one has an eager step */
     const Classes *classes;         /* that this round uses; NULL: each message is a class */
     Effects *_Atomic effects;
     Local *_Atomic *_Atomic images; /* for each renaming */
     const Orbit *_Atomic orbit;
     const uint32_t *_Atomic views;  /* for each part */
     Edge *_Atomic edges;
+    const Classes *own;             /* by the effects in this state alone, as of the last analysis */
     const Classes *latest;          /* of the last analysis */
     uint64_t *samples;              /* see coverage.h */
     /* key */
@@ -243,6 +245,7 @@ typedef struct {
     Local *centre; /* as in a Step */
     const Batch *sent;
     size_t before;
+    bool is_done; /* its steps with the centre are all silent, and have only known marks */
 } Member;
 
 typedef VECTOR(Member) Members;
@@ -266,6 +269,8 @@ typedef struct {
         uint64_t hash;
     };
 } Renamed;
+
+#define KNOWN_EDGES (1 << 15) /* few enough for the cache of a processor, unlike the table of all edges */
 
 struct Worker {
     APART Listener listener;
@@ -313,6 +318,8 @@ struct Worker {
     Renamed *image_cache, *hash_cache;
     VECTOR(Waiting) fresh;
     bool has_learnt; /* an edge, in this expansion */
+    const Effect *idle[2];       /* without steps: of a message that is not watched, and of one that is */
+    uint64_t edges[KNOWN_EDGES]; /* some that are learnt, as the numbers of their ends */
 };
 
 struct Search {
@@ -341,6 +348,7 @@ struct Search {
     uint32_t busy;
     uint64_t pause_at; /* this number of expanded states */
     _Atomic uint64_t stored, expanded, waiting, rounds, bytes, cursor;
+    uint64_t own_knowledge; /* when the `own` classes were computed */
     struct Analysis *analysis;
     struct Alone *alone;
     struct Coverage *coverage;
