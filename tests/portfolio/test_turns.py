@@ -4,6 +4,7 @@ import json
 import os
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import jsonschema
 import pytest
@@ -17,7 +18,7 @@ from quorate.explore.progress import Progress
 from quorate.portfolio import team
 from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.portfolio.members import HUNT, REDUCED, SERIAL
-from quorate.portfolio.merge import Contradiction, Results
+from quorate.portfolio.merge import Contradiction, Results, harmless, wanted
 from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.report.formats.cache import is_answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
@@ -251,12 +252,35 @@ def test_a_member_has_worked_only_while_it_had_a_processor():
 
 
 def test_a_member_that_is_near_its_end_has_more_weight():
-    policy = Policy()
+    policy = Policy(small_frontier=0)
     weights = [policy.weight(REDUCED, policy.trial, Progress(900, 0, 0, n, 0.0)) for n in (900, 600, 450, 300, 1)]
     assert weights == [1 / policy.bias, 0.25, 1, 4, policy.bias]
     assert policy.weight(REDUCED, 0, Progress(900, 0, 0, 900, 0.0)) > 1
     assert policy.weight(HUNT, 0, None) == policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0)) == 1
     assert policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0, found=(2,))) == policy.bias
+
+
+def test_a_small_frontier_lowers_the_weight_only_after_a_longer_trial():
+    policy, small, large = Policy(), Progress(900, 0, 0, 900, 0.0), Progress(90_000, 0, 0, 90_000, 0.0)
+    assert policy.weight(REDUCED, policy.trial, small) == 1
+    assert policy.weight(REDUCED, policy.trial, large) == policy.weight(REDUCED, 3 * policy.trial, small) < 1
+
+
+@pytest.mark.parametrize(
+    ("witnessed", "is_safe", "interrupts"), [({"Far"}, True, 1), ({"Far"}, False, 0), ((), True, 0)]
+)
+def test_a_hunt_is_asked_once_for_its_witnesses_when_nothing_else_is_open(witnessed, is_safe, interrupts):
+    spec = quorate.loads(COUNTER.format("", "allow deadlock")).typed
+    decl, options = spec.instances[0], Options()
+    results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
+    if is_safe:
+        results.add(PROVES, check(spec, replace(decl, only=("Small",))))
+    members = team.Team(spec, results, Policy(members=(HUNT,)))
+    (seat,) = members.seats
+    now = Progress(9, 0, 0, 0, 0.0, witnessed=frozenset(witnessed))
+    seat.attempt, seat.names = Mock(pulse=Pulse(progress=now)), ("Small", "Far")
+    assert members.ready(["Far"]) == members.ready(["Far"]) == [seat]
+    assert seat.attempt.interrupt.call_count == interrupts
 
 
 @pytest.mark.parametrize(

@@ -69,6 +69,8 @@ class Progress:
     """The search will end or hand over before another engine could have compiled the spec."""
     is_confirming: bool = False
     """Whether the interpreter is testing a run that will probably end the search."""
+    witnessed: frozenset[str] = frozenset()
+    """The `reachable` properties for which a hunt has a run, which it reports when it ends."""
 
 
 OnProgress: TypeAlias = Callable[[Progress], None] | None

@@ -186,7 +186,9 @@ class _Hunter:
             states = max([self.states, *(each.states for each in counts)])
             depth = max([self.depth, *(each.depth for each in counts)])
             steps = self.steps + sum(each.steps for each in counts)
-            self.report(WalkProgress(states, steps, depth, 0, self.clock.seconds))
+            goals = (goal for i, goal in enumerate(self.question.goals) if i in self.found)
+            witnessed = frozenset(goal.name for goal in goals if goal.kind == "reachable")
+            self.report(WalkProgress(states, steps, depth, 0, self.clock.seconds, witnessed=witnessed))
         return None
 
     def _running(self) -> list[Future[WalkResult]]:

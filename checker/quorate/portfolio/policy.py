@@ -43,6 +43,8 @@ class Policy:
     """The most factor by which the weight of a member differs from 1. So none is ever left without time."""
     trial: float = 4.0
     """The first seconds of an exhaustive member. Each search begins with a large frontier, so this says little then."""
+    small_frontier: int = 10_000
+    """A frontier below this says little for three times as long, since a few costly states can be all there are."""
     turn: float = 0.25
     """The most seconds of one turn."""
     grace: float = 5.0
@@ -87,6 +89,8 @@ class Policy:
             return self.bias
         if now is None or not now.frontier:
             return max(least, 1.0)
+        if now.frontier < self.small_frontier and seconds < 3 * self.trial:
+            least = max(least, 1.0)
         promise = ((now.states - now.frontier) / now.frontier) ** 2
         return min(self.bias, max(least, promise))
 

@@ -34,6 +34,7 @@ class Seat:
     decided: frozenset[str] = frozenset()
     has_given_up: bool = False
     lacks_memory: bool = False
+    is_recalled: bool = False
 
     @property
     def pulse(self) -> Pulse:
@@ -94,12 +95,22 @@ class Team:
                 continue
             if self._open_for(seat, open_).isdisjoint(seat.names):
                 seat.close()
+            elif self._holds_back_witnesses(seat, open_) and seat.attempt is not None:
+                seat.attempt.interrupt()
+                seat.is_recalled, seat.charged = True, 0.0
             if (self.policy.least_memory if seat.attempt is None else seat.memory) > free:
                 seat.close()
                 seat.lacks_memory = True
             free -= seat.memory
         able = (seat for seat in self.seats if self._is_needed(seat, open_) and not seat.lacks_memory)
         return sorted(able, key=lambda seat: seat.position if self.race.names else seat.charged)
+
+    def _holds_back_witnesses(self, seat: Seat, open_: Collection[str]) -> bool:
+        """Whether a hunt has a witness for all that is open, and only goes on for violations that are excluded."""
+        now, results = seat.pulse.progress, self.results
+        if seat.is_recalled or now is None or not results.excludes_errors or self.race.names:
+            return False
+        return bool(open_) and now.witnessed.issuperset(open_)
 
     def _is_needed(self, seat: Seat, open_: Collection[str]) -> bool:
         if self.race.names:
