@@ -55,6 +55,8 @@ CASES = (
          "check LeaderCompleteness"),
     Case("paxos-5-4-2", "specs/paxos_proposers.spec", "Acceptor = 5; Ballot = 4; Value = 2"),
     Case("zab-5-2-1", "specs/zab.spec", "Server = 5; Value = 1; Epoch = 3; Index = 2; timeouts <= 0; crashes <= 1"),
+    Case("dbft-4-3-2", "bench/reports/neo_320.spec", "Node = 4; View = 3; Block = 2; f = 1; faulty = 1 of Node; "
+         "primary = [0 -> n0, 1 -> n1, 2 -> n2]; fixed = true; allow deadlock"),
 )  # fmt: skip
 SMALLEST = Case("smallest", "specs/paxos_proposers.spec", "Acceptor = 1; Ballot = 1; Value = 1")
 

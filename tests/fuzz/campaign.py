@@ -14,9 +14,11 @@ from quorate.source import SpecError
 from tests.fuzz.accounts import Accounts, Skipped
 from tests.fuzz.aggregate_specs import aggregates_text
 from tests.fuzz.case import CLAIMS, Case, Finding
+from tests.fuzz.certificate_specs import certificates_text
 from tests.fuzz.checks import (
     centre,
     counting,
+    dead_fields,
     deadlock,
     disk,
     evaluator,
@@ -267,6 +269,7 @@ KINDS = {
     "protocols": (protocol_text, PROTOCOLS),
     "aggregates": (aggregates_text, {reduction.summaries_agree: 1}),
     "guards": (guards_text, {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
+    "certificates": (certificates_text, {dead_fields.resets_change_nothing: 1, **PROTOCOLS}),
     "counting": (counting_text, COUNTING),
     "counters": (counters_text, {counting.counts_hold: 1, validation.formulas_agree: 3}),
     "sums": (sums_text, {counting.counts_hold: 1, validation.formulas_agree: 2}),

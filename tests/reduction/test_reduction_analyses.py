@@ -9,6 +9,7 @@ from quorate.explore.problem import Options, Problem, problem
 from quorate.reduction.locality import locality
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
 from quorate.reduction.split import obstacles, split
+from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
 
 from tests.edits import replaced
@@ -84,6 +85,12 @@ STEPS = {
     "require forall n in Node: the n.last == zero and asked(n) and n.round.next == a.round": Cause.PARTIAL,
     "require not exists n in Node: the n.last == zero or not asked(n) or n.round.next == a.round": Cause.PARTIAL,
     "require forall n in Node: asked(n) and the n.last == zero": None,
+    # A test protects the use of an option.
+    "require asked(b) or (a.last != none and the a.last == zero)": None,
+    "require asked(b) or (b.last != none and the a.last == zero)": Cause.PARTIAL,
+    "require many({n in Node | asked(n) and (n.last == none or the n.last == zero)})": None,
+    "let known = asked(b) and a.last != none and the a.last == zero\nrequire known": None,
+    "let k = asked(a) and a.last != none\na.last := none\nrequire asked(b) or k and the a.last == zero": Cause.PARTIAL,
 }
 
 
@@ -132,6 +139,23 @@ def test_a_lie_that_is_repeated_keeps_its_kind_monotone() -> None:
     asked = problem_with("", base)
     assert [each.exact for each in split(asked).observed] == [True]
     assert split(with_repeated_lies(asked)).observed == ()
+
+
+@pytest.mark.parametrize(
+    ("assumption", "guard", "is_observed"),
+    [
+        ("fixed", "fixed or asked(a)", False),
+        ("fixed", "signed(a)", False),
+        ("not fixed", "fixed => asked(a)", False),
+        ("not fixed", "signed(a)", True),
+        ("true", "signed(a)", True),
+        ("fixed", "(asked(a) and a.round.prev == zero) or fixed", True),
+    ],
+)
+def test_messages_behind_a_switch_that_is_off_are_not_observed(assumption: str, guard: str, is_observed: bool) -> None:
+    text = f"constant fixed: Bool\nassume {assumption}\ndefine signed(n in Node) = if fixed then true else asked(n)\n"
+    asked = problem_with(f"{text}action look(a in Node)\n    require {guard}\n    a.round := zero")
+    assert bool(split(without_switches(asked)).observed) is is_observed
 
 
 GHOST = "ghost best: Map[Node, Round] = [n in Node -> zero]\ninvariant P\n    forall n in Node: best[n] <= n.round\n"

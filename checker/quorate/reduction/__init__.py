@@ -15,7 +15,7 @@ Why no verdict changes
 
 A *component* is the fields of one node with its *inbox*: the messages sent so far for which it has a handler, with
 those of `initially`. The centre has all other variables, and the messages that some `sent` can match. `links`,
-`local_constraints` and `counters` make it smaller first.
+`local_constraints`, `counters` and `switches` make it smaller first, and `dead_fields` gives the nodes fewer states.
 
 Write `s <= t` if two states have the same variables and exact messages (`polarity`), and each inbox of `t` contains
 that of `s`. Then `t` can take every step of `s` with the same effect, and violates each property that `s` violates.
@@ -23,6 +23,7 @@ All reductions rely on this. Each keeps the reachable values of the variables, a
 
 **Eager sends.** A step is *eager* if it changes no variable and sends no exact message, such as a heartbeat. After each
 step, the search takes all eager steps until no message is new. The result is reachable, and is `>=` the state before.
+A lie is eager too, unless its message is exact or it updates a ghost. So all these lies exist in the first state.
 
 **Subsumption.** A state `s` is dropped if a stored state is `>= s`. States are expanded in the order of their nodes'
 progress, so a state is seldom expanded before a larger one is found. The counter of a limit may be lower in the larger

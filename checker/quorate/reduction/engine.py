@@ -17,6 +17,7 @@ from quorate.language.analyses import expanded_size
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps
+from quorate.reduction.dead_fields import with_dead_fields_reset
 from quorate.reduction.deadlock import guesses
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
@@ -24,6 +25,7 @@ from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import as_declared, sliced
 from quorate.reduction.split import obstacles, split
+from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import differences, widened, with_repeated_lies, with_smaller_ghosts
 from quorate.support import machine
 from quorate.support.budget import Stopwatch
@@ -92,6 +94,7 @@ def _solve(
 ) -> Answer:
 
     def solved(declared: Problem, wider: Problem) -> ReducedAnswer:
+        wider = with_dead_fields_reset(without_switches(wider))
         searched = search(wider, split(wider), options, progress, reductions=reductions, clock=clock)
         return _answer(declared, wider, searched, options)
 
