@@ -103,6 +103,8 @@ GUARDS_WITHOUT_MUTANT = {
         "require correct",
         "require n.correct and n.decided == none",
     },
+    # Each receiver verifies the certificate again.
+    "signed_broadcast": {"require proposed[s] == v and certified(s, v)"},
     "floodset": {"require round < rounds"},
     "byzantine_generals": {"require round == 0"},
     "ticket_lock": {"require phase[p] == outside"},

@@ -14,7 +14,7 @@ _SPECS = ROOT / "specs"
 _GROUPS = {
     "Locks and mutual exclusion": "bakery* chubby* dining_* lease lock_* peterson* ricart_* spin_* ticket_* token_*",
     "Atomic commit": "two_phase_* three_phase_*",
-    "Consensus and broadcast": "paxos* fast_paxos* flexible_* multi_paxos* floodset* byzantine_* reliable_* tender*",
+    "Consensus and broadcast": "paxos* fast_* flexible_* multi_* floodset* byzantine_* reliable_* signed_* tender*",
     "Replicated logs": "raft* classic/raft* viewstamped_* zab*",
     "Replicated stores": "abd_* cap cap_* chain_* dynamo* gossip_* isr_* primary_backup* sharded_*",
     "Elections and routing": "election* ring_election* learning_switch*",
