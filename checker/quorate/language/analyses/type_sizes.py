@@ -37,8 +37,10 @@ def size_in(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl) -> int:
         case t.Record() | t.Message():
             cases = union.cases if (union := t.union(spec, type_)) else (t.fields(spec, type_),)
             return min(HUGE, sum(math.prod(size(field) for _, field in case) for case in cases))
-        case _:
+        case t.Bool() | t.Int() | t.Range() | t.Sort() | t.Order() | t.Enum() | t.Quorum() | t.Bag() | t.Queue():
             return _size(type_, spec, instance)
+        case _:
+            assert_never(type_)
 
 
 def estimated_size(type_: t.Type, spec: ir.Spec) -> int:
