@@ -33,6 +33,8 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
     before, here = line[i - 1].text, line[i].text
     if {before, here} == {"=", ".."}:  # an unbounded type
         return 1
+    if line[i - 1].kind == "directory":
+        return 0
     if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in words(", : ? . .."):
         return 0
     if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):

@@ -42,8 +42,7 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
     try:
         source = read(name)
     except SpecError as error:
-        directory = "parent" if word.text.startswith("../") else "same"
-        hint = f"the abstract spec must be a file `{Path(name).name}` in the {directory} directory"
+        hint = f"the abstract spec must be the file `{name}`: its path starts at the directory of this spec"
         messages = (f"`{word.text}` cannot be refined: {each.message}" for each in error.diagnostics)
         raise SpecError([Diagnostic("Q0460", message, word.span, hint) for message in messages]) from None
     try:

@@ -67,30 +67,34 @@ def _in_order(before: list[Source], read: Reader, known: dict[str, list[Source]]
     found: list[Source] = []
     for word in head.extends.bases if head is not None and head.extends is not None else ():
         base = _base(word, before, read)
-        if base.name not in known:
+        if (key := _identity(base.name)) not in known:
             try:
-                known[base.name] = _in_order([*before, base], read, known)
+                known[key] = _in_order([*before, base], read, known)
             except RecursionError:
                 if len(before) > 1:
                     raise
                 message = f"the chain of `extends` is too long: {stack_limit()}"
                 raise SpecError([Diagnostic("Q0215", message, word.span, "merge some of these files")]) from None
-        found += [source for source in known[base.name] if source.name not in [other.name for other in found]]
+        found += [source for source in known[key] if source.name not in [other.name for other in found]]
     return [*found, before[-1]]
+
+
+def _identity(name: str) -> str:
+    """The same text for all paths to one entry of a directory."""
+    return str(Path(realpath(Path(name).parent), Path(name).name))
 
 
 def _base(word: s.Word, before: list[Source], read: Reader) -> Source:
     """The source that a spec extends."""
     name = base_file(word, before[-1])
-    if name in (str(Path(source.name)) for source in before):
+    if _identity(name) in (_identity(source.name) for source in before):
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
         hint = f"{around} extends `{word.text}`: remove one of these `extends`"
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
     try:
         return read(name)
     except SpecError as error:
-        directory = "parent" if word.text.startswith("../") else "same"
-        hint = f"the base must be a file `{Path(name).name}` in the {directory} directory"
+        hint = f"the base must be the file `{name}`: its path starts at the directory of this spec"
         found = [
             Diagnostic("Q0214", f"`{word.text}` cannot be extended: {d.message}", word.span, hint)
             for d in error.diagnostics
@@ -184,6 +188,7 @@ def _lines(files: Sequence[s.File]) -> dict[str, frozenset[str]]:
 def _line_of(base: s.Word, source: Source, lines: Mapping[str, frozenset[str]]) -> frozenset[str]:
     """The entry of a base. A reader can find it in another directory than the one that it was asked for."""
     path = normpath(base_file(base, source))
+    path = next((name for name in lines if _identity(name) == _identity(path)), path)
     elsewhere = (line for name, line in lines.items() if Path(name).stem == Path(path).stem)
     return lines.get(path) or next(elsewhere, frozenset())
 

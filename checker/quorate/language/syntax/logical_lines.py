@@ -23,12 +23,12 @@ MAX_NESTING = 100  # brackets within brackets, and blocks within blocks
 MAX_DIGITS = 18  # a number fits 64 bits
 MAX_LEXEMES = 20_000  # in one logical line
 
-LexemeKind = Literal["word", "number", "symbol"]
+LexemeKind = Literal["word", "number", "symbol", "directory"]
 
 
 @frozen
 class Lexeme:
-    """A word, number or symbol of the text."""
+    """A word, number or symbol of the text, or the directory of another spec."""
 
     kind: LexemeKind
     text: str
@@ -93,6 +93,10 @@ _LEXEME = re.compile(
       | (?P<alien>"[^"]*"?|(?<=[A-Za-z0-9_])'|'[^']*'?|&&?|/\\|\\/|[^\x00-\x7f]+|[\x00-\x1f\x7f]+|.)""",
     re.VERBOSE | re.DOTALL,
 )
+_DIRECTORY = r"(?<![\w./-])(?P<directory>(?:\.\./)*(?:(?!\.\./)[A-Za-z0-9_.-]+/)+|(?:\.\./)+)(?![/*])"
+_LEXEME_OR_DIRECTORY = re.compile(f"{_DIRECTORY}|{_LEXEME.pattern}", _LEXEME.flags)
+_NAMES_FILES = re.compile(r"\ufeff?(spec|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
+_LONGEST_HEAD = 50  # lines
 
 # Symbols of other languages, and the equivalent here.
 _HABITS = {
@@ -124,7 +128,8 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
     row = _Row()
     text = plain(source.line(number))
     known: set[str] = set()  # the same mistake is reported once for each line
-    for match in islice(_LEXEME.finditer(text), 3 * MAX_LEXEMES):  # enough to detect a line that is too long
+    lexeme = _LEXEME_OR_DIRECTORY if "/" in text and _names_files(source, number) else _LEXEME
+    for match in islice(lexeme.finditer(text), 3 * MAX_LEXEMES):  # enough to detect a line that is too long
         kind = match.lastgroup
         if kind == "blank" or kind == "comment":
             continue
@@ -135,7 +140,7 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
             continue
         if not row.lexemes:
             row.column = len(text[:start].lstrip(_MARK).expandtabs(4)) + 1
-        if kind == "word" or kind == "symbol":
+        if kind in ("word", "symbol", "directory"):
             row.lexemes.append(Lexeme(cast(LexemeKind, kind), found, span))
             continue
         problem = _problem(kind, found, span)
@@ -145,6 +150,17 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
             known.add(found)
         row.lexemes.append(Lexeme("number" if kind == "number" else "symbol", _HABITS.get(found, found), span))
     return row
+
+
+def _names_files(source: Source, number: int) -> bool:
+    """Whether the line is an `extends` or the head of a refinement, or continues one. There, `/` does not divide."""
+    for above in range(number, max(0, number - _LONGEST_HEAD), -1):
+        code = source.line(above).partition("#")[0].rstrip()
+        if above < number and code and not code.endswith(","):
+            break
+        if _NAMES_FILES.match(code):
+            return True
+    return False
 
 
 def _tabs(rows: list[_Row]) -> Diagnostic | None:

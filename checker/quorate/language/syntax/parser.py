@@ -275,7 +275,8 @@ def _symbols(lines: Iterable[LogicalLine]) -> Iterator[_Symbol]:
     """The lexemes of lines and their blocks, with the layout tokens of the grammar between them."""
     for line in lines:
         for index, lexeme in enumerate(line.lexemes):
-            yield _Symbol(Leaf(lexeme.kind, lexeme.text, lexeme.span), line, index)
+            kind, text = ("symbol", "../") if lexeme.kind == "directory" else (lexeme.kind, lexeme.text)
+            yield _Symbol(Leaf(kind, text, lexeme.span), line, index)
         count = len(line.lexemes)
         yield _Symbol(Leaf("_NL", "", _after(line)), line, count)
         if line.children:

@@ -155,8 +155,8 @@ class Builder(Transformer[Any, Any]):
     def explicit_lemma(self, span: Span, name: s.Word, clauses: Trees) -> s.PropertyItem:
         return s.PropertyItem(span, "lemma", name, clauses, explicit=True)
 
-    def base_in_parent(self, span: Span, name: s.Word) -> s.Word:
-        return s.Word(span, f"../{name.text}")
+    def base_in_directory(self, span: Span, name: s.Word) -> s.Word:
+        return s.Word(span, f"{span.text.rpartition('/')[0]}/{name.text}")
 
     def extends(self, span: Span, bases: Words, with_proof: s.WithProof | None, without: Trees | None) -> s.Extends:
         *left_out, kept = without or (None,)
