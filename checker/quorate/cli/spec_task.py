@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any
 
 import click
@@ -25,11 +25,11 @@ class SpecTask:
     states: int
     timeout: float | None
 
-    def load(self, console: Console) -> Spec:
-        """Loads the spec. Raises SpecError if it has errors."""
+    def load(self, console: Console, irrelevant: Collection[str] = ()) -> Spec:
+        """Loads the spec, and prints the warnings that are not `irrelevant`. Raises SpecError if it has errors."""
         with ResourceGuard(self.timeout):
             found = read([self.path])
-        console.diagnose(found.warnings)
+        console.diagnose(each for each in found.warnings if each.code not in irrelevant)
         if found.errors:
             raise SpecError(found.errors)
         return found.loaded[0][1].spec

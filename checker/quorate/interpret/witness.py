@@ -310,8 +310,9 @@ class _Reasons:
         """The source text with values in place of bound names, and with `not` before it if `verdict` is false."""
         domains = self.interpreter.domains(self.state)
         names: dict[str, str] = {}
+        outer = free(expr) & env.keys()  # `env` also has the last values of names that the expression itself binds
         for part in subterms(expr):
-            if isinstance(part, ir.Local) and part.uid in env:
+            if isinstance(part, ir.Local) and part.uid in outer:
                 names[part.name] = show(to_value(domains, part.type, env[part.uid]))
         short = {name: value for name, value in names.items() if len(value) <= _LONGEST}
         shown = "none" if isinstance(expr, ir.NoneValue) else _replaced(text(expr.span), short)

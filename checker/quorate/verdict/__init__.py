@@ -6,7 +6,7 @@ reports can display and compare them without the spec.
 
 from quorate.verdict.census import ActionCount, Census, Contribution
 from quorate.verdict.check import Expectation, PropertyResult, Verdict
-from quorate.verdict.conformance import Conformance, Conforms, Deviation, EventAtFault, Obstacle
+from quorate.verdict.conformance import Conformance, Conforms, Deviation, EarlierEvent, EventAtFault, Obstacle
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status, cut_text
 from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult, ProofGraph, Validation
@@ -38,6 +38,7 @@ __all__ = [
     "Cut",
     "Deviation",
     "Diagnosis",
+    "EarlierEvent",
     "Edge",
     "EventAtFault",
     "Expectation",

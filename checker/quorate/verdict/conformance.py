@@ -12,13 +12,23 @@ from quorate.verdict.values import ShownValue
 
 
 @frozen
+class EarlierEvent:
+    """An event before a rejected one, and its `effect` on what that one depends on, such as "changed `term`"."""
+
+    file: str
+    line: int
+    text: str
+    effect: str
+
+
+@frozen
 class Obstacle:
     """The reason why a step of the spec does not match a recorded event.
 
     `guard`: the `clause` of the action was false. `message`: the message was not available. `effect`: the step was
     enabled, but its result has `differences` from the recorded one. `undefined`: the step contains an undefined
     operation. `others` is the number of other choices of the action that failed for the same reason. `fields` has
-    the names of the fields and messages that differ.
+    the names of the fields and messages that differ. `earlier` has the events that it conflicts with.
     """
 
     action: str
@@ -29,6 +39,7 @@ class Obstacle:
     others: int = 0
     place: Place | None = None
     fields: tuple[str, ...] = ()
+    earlier: tuple[EarlierEvent, ...] = ()
 
 
 @frozen

@@ -13,6 +13,9 @@ from quorate.cli.spec_task import SpecTask, spec_task
 from quorate.support.resource_limits import ResourceGuard
 from quorate.verdict import Conformance, Conforms, Deviation
 
+_ABOUT_CHECKS = ("Q0802", "Q0803", "Q0804")
+"""Warnings about missing properties and instances, which this command does not use."""
+
 
 @click.command("conform", cls=JsonCommand)
 @click.option(
@@ -87,7 +90,7 @@ def command(
 
     if not (traces := (*traces, *more_traces)):
         raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
-    spec = task.load(console)
+    spec = task.load(console, _ABOUT_CHECKS)
     renaming = read_map(map_file) if map_file is not None else None
     options = ConformanceOptions(
         most_states=task.states,

@@ -203,7 +203,7 @@ class Tape:
         self._events, self._resolve, self._counts = events, resolve, lanes
         self._after, self._is_sent, self._open = after, is_sent, open_order
         self._ordered: dict[int, OrderedEvent] = {}
-        self._kept, self._read = 0, 0  # the first position that is kept, and the first that was not read
+        self.kept, self._read = 0, 0  # the first position that is kept, and the first that was not read
         self._senders: dict[str, int] = {}
         self._places: dict[Nth, int] = {}
         self._awaited = {before for each in after.values() for before in each}
@@ -216,6 +216,12 @@ class Tape:
             if not self._read_next():
                 return None
         return self._ordered[place]
+
+    def rest(self) -> dict[int, ResolvedEvent]:
+        """All events that are not forgotten, by position."""
+        while self._read_next():
+            pass
+        return {place: ordered.resolved for place, ordered in self._ordered.items()}
 
     def heads(self, first: int, ahead: Collection[int]) -> Iterator[int]:
         """The positions of the events that may come next.
@@ -237,12 +243,12 @@ class Tape:
 
     def forget(self, first: int) -> None:
         """Drop the events before this position."""
-        for place in range(self._kept, first):
+        for place in range(self.kept, first):
             ordered = self._ordered.pop(place)
             if self._open:
                 places = self._lanes[ordered.resolved.event.lane]
                 del places[: bisect_left(places, first)]
-        self._kept = max(self._kept, first)
+        self.kept = max(self.kept, first)
 
     def _head(self, lane: EventSource, places: list[int], first: int, ahead: Collection[int]) -> int | None:
         i = bisect_left(places, first)

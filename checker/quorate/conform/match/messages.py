@@ -10,9 +10,10 @@ from dataclasses import field, replace
 from itertools import islice
 from typing import Final, NamedTuple, TypeVar
 
+from quorate.conform.match.differences import describe
 from quorate.conform.match.event_matching import EventMatcher, SentMessages
 from quorate.conform.match.partial_order_reduction import looked_up
-from quorate.conform.match.trace_instance import Survey
+from quorate.conform.match.trace_instance import Survey, received_by
 from quorate.conform.match.transit import GONE, AwaitedMessages, Copy, Transit, marked_gone
 from quorate.conform.resolve.actions import Candidate, message_parameter
 from quorate.conform.resolve.events import ResolvedEvent
@@ -118,12 +119,25 @@ class MessageMatcher:
             return ""
         if name not in self.survey.sent and name not in self.survey.sent_before:
             return f"no {'recent ' * self.survey.is_piece}event sends the message {name}"
-        known = [copies for hypothesis in here if (copies := hypothesis.copies(name)) is not None]
+        known = [(run.state, copies) for run in here if (copies := run.copies(name)) is not None]
         if not known:
             return f"the message {name} was not sent before"
-        if all(place == GONE for copies in known for _, _, place in copies):
+        there = [(state, *copy) for state, copies in known for copy in copies]
+        if all(place == GONE for *_, place in there):
             return f"the message {name} was already received or lost"
-        return f"{name} is a {next(copies[0][0] for copies in known if copies)}, which this step does not receive"
+        kind, actions = there[0][1], self.driver.spec.actions
+        ours = [
+            self._any_to(resolved, c, kind) for c in resolved.candidates if kind in received_by([actions[c.action]])
+        ]
+        if not ours:
+            return f"{name} is a {kind}, which this step does not receive"
+        there = [each for each in there if any(pattern.fits(each[2]) for pattern in ours)]
+        for state, _, message, place in there:
+            if place > 0:
+                first, fields = self.transit.queue(state, kind, message)[0]
+                head = describe(self.matcher, Pattern(first, tuple(enumerate(fields))))
+                return f"{name} waits in its queue behind {head}"
+        return f"the message {name} {'was already received or lost' if there else 'is for another node'}"
 
     # --- receiving ----------------------------------------------------------------------------------
 

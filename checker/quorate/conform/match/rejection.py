@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
+from quorate.conform.match.conflicts import at_fault, contradicted, last_changes, last_use
 from quorate.conform.match.differences import describe, differences, distance
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.search import Rejection
@@ -34,30 +35,19 @@ def rejected_event(steps: Successors, rejection: Rejection) -> EventAtFault:
     if rejection.ordered.order_error:
         obstacles = (Obstacle(action, "message", differences=(rejection.ordered.order_error,)),)
     else:
-        states, why_not = [run.state for run in rejection.runs], steps.messages.why_not(rejection.runs, resolved)
         with suppress(Undecided):
-            obstacles = _obstacles(steps.matcher, resolved, states, rejection.tried, why_not)
+            obstacles = _obstacles(steps, rejection)
     where, node = event.where, None if event.node is None else str(event.node)
     return EventAtFault(where.file, where.line, where.text, node, event.action, obstacles, event.code)
 
 
-def _obstacles(
-    matcher: EventMatcher,
-    resolved: ResolvedEvent,
-    states: Sequence[State],
-    tried: Iterable[tuple[State, Done | Blocked]],
-    received: str,
-) -> tuple[Obstacle, ...]:
-    """The obstacles, without repetitions. Attempts that came closest to the event are first.
-
-    `states` are the possible states before the event. `received` is the reason why the message with the event's id
-    cannot be received.
-    """
+def _obstacles(steps: Successors, rejection: Rejection) -> tuple[Obstacle, ...]:
+    """The obstacles, without repetitions. Attempts that came closest to the event are first."""
     alike: dict[tuple[object, ...], list[tuple[State, Done | Blocked]]] = {}
-    for state, result in tried:
+    for state, result in rejection.tried:
         alike.setdefault(_key(result), []).append((state, result))
-    found = [_obstacle(matcher, resolved, attempts) for attempts in islice(alike.values(), _MOST)]
-    found = found or [_nothing(matcher, resolved, states, received)]
+    found = [_obstacle(steps, rejection, attempts) for attempts in islice(alike.values(), _MOST)]
+    found = found or [_without_attempt(steps, rejection)]
     closest = {"effect": 0, "guard": 1, "message": 2, "undefined": 3}
     return tuple(sorted(found, key=lambda obstacle: (closest[obstacle.kind], len(obstacle.fields))))
 
@@ -73,17 +63,30 @@ def cause(obstacle: Obstacle) -> str:
     return "no such message or step" if obstacle.kind == "message" else "the step cannot be evaluated"
 
 
-def _obstacle(
-    matcher: EventMatcher, resolved: ResolvedEvent, attempts: Sequence[tuple[State, Done | Blocked]]
-) -> Obstacle:
+def _obstacle(steps: Successors, rejection: Rejection, attempts: Sequence[tuple[State, Done | Blocked]]) -> Obstacle:
     """The obstacle of attempts that failed in the same way. Of steps with other effects, it shows the closest one."""
-    _, result = attempts[0]
+    matcher, resolved, (state, result) = steps.matcher, rejection.ordered.resolved, attempts[0]
     if isinstance(result, Blocked):
         found = obstacle(matcher.driver, result, _absent(matcher, resolved, result))
     else:
-        steps = [(state, done) for state, done in attempts if isinstance(done, Done)]
-        found = _unlike(matcher, resolved, *min(steps, key=lambda step: distance(matcher, resolved, *step)))
-    return replace(found, others=len(attempts) - 1)
+        taken = [(state, done) for state, done in attempts if isinstance(done, Done)]
+        state, result = min(taken, key=lambda step: distance(matcher, resolved, *step))
+        found = _unlike(matcher, resolved, state, result)
+    trail = rejection.trails.get(id(result), rejection.point.trail)
+    earlier = last_changes(steps.driver.spec, trail, at_fault(steps.cells, resolved, (state, result)))
+    return replace(found, others=len(attempts) - 1, earlier=earlier)
+
+
+def _without_attempt(steps: Successors, rejection: Rejection) -> Obstacle:
+    resolved, state, trail = rejection.ordered.resolved, rejection.point.run.state, rejection.point.trail
+    found = _nothing(steps.matcher, resolved, state, steps.messages.why_not(rejection.runs, resolved))
+    if isinstance(resolved.received, str):
+        return replace(found, earlier=last_use(trail, resolved.received))
+    with suppress(Undecided):
+        return replace(
+            found, earlier=last_changes(steps.driver.spec, trail, contradicted(steps.cells, resolved, state))
+        )
+    return found
 
 
 def _key(result: Done | Blocked) -> tuple[object, ...]:
@@ -113,17 +116,22 @@ def _absent(matcher: EventMatcher, resolved: ResolvedEvent, blocked: Blocked) ->
         return ""
     message = describe(matcher, Pattern(binder.type.name, tuple(enumerate(blocked.env[binder.uid]))))
     name = f" ({resolved.received})" if isinstance(resolved.received, str) else ""
-    return f"{message}{name} is not in transit"
+    return f"{message}{name} {_unavailable(matcher, binder.type.name)}"
 
 
-def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, states: Sequence[State], received: str) -> Obstacle:
+def _unavailable(matcher: EventMatcher, kind: str) -> str:
+    queued = kind in matcher.carried and matcher.driver.spec.network_of(kind).kind == "fifo"
+    return "is not in transit" + ", or not first in its queue" * queued
+
+
+def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, state: State, received: str) -> Obstacle:
     """The obstacle if no step could be tried: there is no candidate action, or no such message."""
     names = [matcher.driver.spec.actions[c.action].qualified for c in resolved.candidates]
     if resolved.idle:
-        fields, sentences = differences(matcher, resolved, states[0], None)
+        fields, sentences = differences(matcher, resolved, state, None)
         return Obstacle(resolved.event.action or "no step", "effect", differences=sentences, fields=fields)
-    if resolved.candidates and not matcher.possible(resolved, states[0]):
-        changed, kinds = matcher.required(resolved, states[0])
+    if resolved.candidates and not matcher.possible(resolved, state):
+        changed, kinds = matcher.required(resolved, state)
         fields = tuple(matcher.driver.spec.variables[i].short_name for i in sorted(changed))
         effects = [*(f"changes `{name}`" for name in fields), *(f"sends {kind}" for kind in sorted(kinds))]
         reason = f"no action that fits the event {' and '.join(effects)}"
@@ -131,7 +139,7 @@ def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, states: Sequence[St
     if isinstance(resolved.received, str):
         reason = received
     elif resolved.received is not None:
-        reason = f"{describe(matcher, resolved.received)} is not in transit"
+        reason = f"{describe(matcher, resolved.received)} {_unavailable(matcher, resolved.received.kind)}"
     else:
         reason = "no step of the spec matches the event"
     return Obstacle(", ".join(names) or (resolved.event.action or "no step"), "message", differences=(reason,))

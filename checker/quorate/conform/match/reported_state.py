@@ -101,7 +101,7 @@ class Reported:
 
     def _unguarded(self, run: Hypothesis, resolved: ResolvedEvent) -> Iterator[Done]:
         for candidate, given in self.messages.candidates(run, resolved):
-            for step in self.driver.attempt(run.state, candidate.action, given, False):
+            for step in self.driver.attempt(run.state, candidate.action, given, lambda *_: True):
                 if isinstance(step, Done) and self.driver.folded_choice(step) is None:
                     yield step
 

@@ -8,17 +8,24 @@ fails. It visits each point once. So a result is a behaviour, and if there is no
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
+from quorate.conform.match.conflicts import Trail, at_fault, contradicted
 from quorate.conform.match.event_order import OrderedEvent, Tape
 from quorate.conform.match.messages import Hypothesis, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
+from quorate.conform.match.slices import Slicer, Writers
 from quorate.conform.match.successors import MOST_TRIED, Attempt, Successors
-from quorate.conform.read.events import EventSource
+from quorate.conform.read.events import Event, EventSource
+from quorate.conform.stepping.cells import Cell
 from quorate.conform.stepping.folding import Undecided
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
+
+_PATIENCE = 200
+"""The search tries slices after this many points without progress, and then ever more rarely."""
 
 
 @frozen
@@ -36,6 +43,10 @@ class SearchPoint:
     hidden: int = 0
     gaps: tuple[tuple[EventSource, int], ...] = ()
     closed: bool = field(default=False, compare=False)
+    trail: Trail | None = field(default=None, compare=False, repr=False)
+
+    def is_pending(self, place: int) -> bool:
+        return place >= self.next and place not in self.ahead
 
     @property
     def accepted(self) -> int:
@@ -52,6 +63,8 @@ class Rejection:
     ordered: OrderedEvent
     runs: list[Hypothesis]
     tried: list[Attempt]
+    trails: dict[int, Trail | None] = field(default_factory=dict)  # by the identity of an attempt's result
+    is_refuted: bool = False  # by a slice, so other orders were not tried
 
     @property
     def accepted(self) -> int:
@@ -78,6 +91,7 @@ class BehaviourSearch:
         self.accepted = 0  # events of the longest run
         self.longest: Hypothesis | None = None
         self._next_round = next((i for i, a in enumerate(self.spec.actions) if a.origin is ir.Origin.NEXT_ROUND), None)
+        self._writers: Writers | None = None
         self._missing = {lane: gap.node for (lane, _), gap in self.survey.gaps.items()}
 
     def first_points(self, runs: Iterable[Hypothesis]) -> list[SearchPoint]:
@@ -101,6 +115,7 @@ class BehaviourSearch:
         todo: list[SearchPoint | Iterator[SearchPoint]] = list(reversed(points))
         known: set[SearchPoint] = set()
         sure = points[0].accepted  # the number of accepted events when there were no alternatives left
+        patience = min(_PATIENCE, self.steps.most_states)
         while todo and (self.rejection is None or unfoldable.isdisjoint(self.steps.undecided)):
             point = todo.pop()
             if not isinstance(point, SearchPoint):
@@ -111,15 +126,19 @@ class BehaviourSearch:
                 point = following
             elif not todo:
                 known.clear()
-                sure = point.accepted
+                sure, points = point.accepted, [point]
                 if self.rejection is None or self.rejection.accepted < sure:
                     self.tape.forget(point.next)
             if todo:
                 if point in known:
                     continue
                 known.add(point)
-                if len(known) > self.steps.most_states + point.accepted - sure:
-                    raise self.steps.too_many()
+                if len(known) > patience + point.accepted - sure:
+                    if self._is_refuted(points):
+                        return
+                    if patience == self.steps.most_states:
+                        raise self.steps.too_many()
+                    patience = min(4 * patience + 1, self.steps.most_states)
             if self.tape.at(point.next) is None:
                 yield point.run
                 continue
@@ -127,6 +146,59 @@ class BehaviourSearch:
                 self.accepted, self.longest = point.accepted, point.run
             self.progress(point.accepted)
             todo += self._after(point)
+
+    def blamed(self) -> Rejection:
+        """The rejection after a search without a result. If its event only waits for one that fails, it is that one."""
+        assert self.rejection is not None
+        if not self.rejection.is_refuted and not self.commuting.is_free(self.rejection.ordered.resolved):
+            self.rejection = next((each for each, _ in self._suspects()), self.rejection)
+        return self.rejection
+
+    # --- the event at fault ---------------------------------------------------------------------------
+
+    def _is_refuted(self, first: Sequence[SearchPoint]) -> bool:
+        """Whether a slice shows that no behaviour continues these points, which differ only in their states."""
+        for rejection, cells in self._suspects():
+            slicer = Slicer(self.steps, self._all_writers(), [each.run.state for each in first], first[0].is_pending)
+            if first[0].is_pending(rejection.place) and slicer.refutes(rejection.place, cells):
+                self.rejection = replace(rejection, is_refuted=True)
+                return True
+        return False
+
+    def _suspects(self) -> list[tuple[Rejection, set[Cell]]]:
+        """The events that fail after the longest run, with the cells at fault. Those that may only wait are last."""
+        known = self.rejection
+        if known is None or not self.survey.open_order or known.point.next < self.tape.kept:
+            return []
+        point, found = known.point, [known]
+        for place in self.tape.heads(point.next, point.ahead):
+            ordered, runs, tried = self._tried(point, place)
+            if not runs and place != known.place:
+                found.append(Rejection(point, place, ordered, [point.run], tried))
+        return sorted(((each, self._at_fault(each)) for each in found), key=lambda each: self._may_wait(*each))
+
+    def _at_fault(self, rejection: Rejection) -> set[Cell]:
+        resolved, cells = rejection.ordered.resolved, self.steps.cells
+        found = {cell for attempt in rejection.tried for cell in at_fault(cells, resolved, attempt)}
+        with suppress(Undecided):
+            found |= contradicted(cells, resolved, rejection.point.run.state) if resolved.idle else set()
+        return found
+
+    def _may_wait(self, rejection: Rejection, cells: Iterable[Cell]) -> bool:
+        """Whether a later event of another lane may change one of the cells."""
+        writers = self._all_writers()
+        later = (place for cell in cells for place in writers.of(cell) if rejection.point.is_pending(place))
+        return any(writers.lane(place) != writers.lane(rejection.place) for place in later)
+
+    def _all_writers(self) -> Writers:
+        if self._writers is None:
+            unlogged = [
+                i
+                for i, action in enumerate(self.spec.actions)
+                if self.survey.gaps or action.kind == "lose" or i in (*self.unseen.hidden, self._next_round)
+            ]
+            self._writers = Writers(self.steps, self.tape.rest(), unlogged)
+        return self._writers
 
     # --- what comes next ------------------------------------------------------------------------------
 
@@ -171,12 +243,19 @@ class BehaviourSearch:
                 for new in self._by_unseen(each):
                     if new not in reached:
                         reached.add(new)
-                        following.append(new)
+                        following.append(new := replace(new, trail=self._trail(each, new.run)))
                         yield new
             edge = following
 
     def _by_event(self, point: SearchPoint, place: int) -> list[SearchPoint]:
         """The points after the event at a position."""
+        ordered, runs, tried = self._tried(point, place)
+        if not runs:
+            self._note(point, place, ordered, tried)
+        return self._points(point, place, ordered, self._likely_first(distinct(runs)))
+
+    def _tried(self, point: SearchPoint, place: int) -> tuple[OrderedEvent, list[Hypothesis], list[Attempt]]:
+        """The event at a position, the runs after it, and the failed attempts."""
         ordered = self.tape.at(place)
         assert ordered is not None
         tried: list[Attempt] = []
@@ -186,9 +265,7 @@ class BehaviourSearch:
             runs += () if ordered.order_error else self.steps.after_event(point.run, ordered.resolved, tried)
         except Undecided as reason:
             self.steps.doubt(reason)
-        if not runs:
-            self._note(point, place, ordered, tried)
-        return self._points(point, place, ordered, self._likely_first(distinct(runs)))
+        return ordered, runs, tried
 
     def _likely_first(self, runs: list[Hypothesis]) -> list[Hypothesis]:
         """If a guard limits a choice from an order, try the greatest first: programs send and commit all they can."""
@@ -211,7 +288,14 @@ class BehaviourSearch:
             ahead -= {first}
             first += 1
         gaps = self._gaps(point, ordered) if self.survey.gaps else ()
-        return [SearchPoint(first, ahead, run, 0, gaps) for run in runs]
+        event = ordered.resolved.event
+        return [SearchPoint(first, ahead, run, 0, gaps, trail=self._trail(point, run, event)) for run in runs]
+
+    def _trail(self, point: SearchPoint, run: Hypothesis, event: Event | None = None) -> Trail:
+        changed = self.steps.cells.changed(point.run.state, run.state)
+        if event is None:
+            return Trail(point.trail, None, changed)
+        return Trail(point.trail, event.where, changed, event.ids, event.received)
 
     def _gaps(self, point: SearchPoint, ordered: OrderedEvent) -> tuple[tuple[EventSource, int], ...]:
         lane, nth = ordered.resolved.place
@@ -229,7 +313,8 @@ class BehaviourSearch:
             and len(self.rejection.runs) < MOST_TRIED
         ):
             self.rejection.runs.append(point.run)
-            self.rejection.tried += tried[: MOST_TRIED - len(self.rejection.tried)]
+            self.rejection.tried += (kept := tried[: MOST_TRIED - len(self.rejection.tried)])
+            self.rejection.trails |= {id(result): point.trail for _, result in kept}
 
     # --- steps without an event -----------------------------------------------------------------------
 

@@ -13,8 +13,9 @@ from quorate.conform.read.events import Nth
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.cells import Cells
 from quorate.conform.stepping.folding import Undecided, same
-from quorate.conform.stepping.single_step import Blocked, Done
+from quorate.conform.stepping.single_step import Blocked, Done, Passes
 from quorate.conform.stepping.trace_values import sorts_in
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff
@@ -55,6 +56,7 @@ class Successors:
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
         self.assumed: set[Nth] = set()
+        self.cells = Cells(self.driver, self.matcher.domains)
         self.reported = Reported(messages)
         self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
         self._choices = [list(self._chosen(action, growing)) for action in self.driver.spec.actions]
@@ -105,7 +107,7 @@ class Successors:
         for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates]):
             for candidate, given in self.messages.candidates(before, resolved):
                 accepted = None
-                for result in self._attempt(before.state, candidate, given):
+                for result in self.attempt(before.state, candidate, given):
                     if accepted is not None and isinstance(result, Done) and self._is_alike(result, accepted):
                         continue
                     if isinstance(result, Done) and (runs := self._by_step(before, resolved, result)):
@@ -145,11 +147,14 @@ class Successors:
             and (resolved.event.lane, resolved.nth + 1) in self.survey.restarts
         )
 
-    def _attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done | Blocked]:
+    def attempt(
+        self, state: State, candidate: Candidate, given: Mapping[int, Value], passes: Passes | None = None
+    ) -> Iterator[Done | Blocked]:
+        """Like `Driver.attempt`, and notes where the instance is too small."""
         for key, names in self._choices[candidate.action]:
             if key not in given and key not in candidate.picks:
                 self.free |= names
-        for result in self.driver.attempt(state, candidate.action, given):
+        for result in self.driver.attempt(state, candidate.action, given, passes):
             self.budget.check_time()
             if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
                 if isinstance(result.stop.bound, EndOf):
@@ -159,7 +164,7 @@ class Successors:
             yield result
 
     def _exact_attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done]:
-        return (s for s in self._attempt(state, candidate, given) if isinstance(s, Done) and self._is_exact(s))
+        return (s for s in self.attempt(state, candidate, given) if isinstance(s, Done) and self._is_exact(s))
 
     # --- steps without an event -----------------------------------------------------------------------
 
@@ -173,7 +178,7 @@ class Successors:
     def after_round(self, run: Hypothesis, number: int) -> Iterator[Hypothesis]:
         """The runs after the end of the round, in which the messages that can be lost are lost."""
         run = self._after_all_losses(run)
-        for step in self._attempt(run.state, Candidate(number, {}), {}):
+        for step in self.attempt(run.state, Candidate(number, {}), {}):
             if isinstance(step, Done):
                 yield from self.messages.unseen(run, step, count=False)
 
@@ -219,7 +224,7 @@ class Successors:
         """The runs after the loss of one message of these kinds (None: of any), with its sender and receiver."""
         for number, action in enumerate(self.driver.spec.actions):
             if action.kind == "lose" and (kinds is None or action.message in kinds):
-                for step in self._attempt(run.state, Candidate(number, {}), {}):
+                for step in self.attempt(run.state, Candidate(number, {}), {}):
                     if isinstance(step, Done) and (lost := consumed(action, step.taken)) is not None:
                         layout = self.matcher.resolver.reader.fields(ty.Message(lost[0]))
                         ends = tuple((type_, end) for (_, type_), end in zip(layout[-2:], lost[1][-2:], strict=True))

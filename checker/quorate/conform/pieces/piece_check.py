@@ -282,14 +282,13 @@ class _Task:
         try:
             ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
-                rejection = self.search.rejection
-                assert rejection is not None
+                rejection = self.search.blamed()
                 if self.grown():
                     return None
                 self._reject(rejection)
                 if not self.job.all_deviations:
                     return self._with(rejection.point.run, rejection.accepted + 1)
-                if len(rejection.runs) > 1 or self.steps.undecided_since < rejection.accepted:
+                if len(rejection.runs) > 1 or rejection.is_refuted or self.steps.undecided_since < rejection.accepted:
                     self.doubts.earlier = self.doubts.earlier or UNCHECKED
                 ends = self.search.behaviours(self.search.past_rejection(), self.unfoldable)
             end = None if last else self._checkpoint(run, ends)

@@ -28,17 +28,19 @@ from quorate.verdict import (
 
 _TONES: dict[Conforms, Tone] = {Conforms.YES: "good", Conforms.NO: "bad", Conforms.UNKNOWN: "warn"}
 _LONGEST = 240  # characters of an event that is quoted
+_MOST_CHANGES = 6  # of one variable in one step
 
 
 def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
-    """The complete report: the answer, the last accepted steps, the rejected event with the reasons, and statistics."""
+    """The complete report: the answer, the rejected event with the reasons, the last accepted steps, and statistics."""
     blocks = [_title(found, style), "\n".join(_answer(found, style))]
+    if found.fault is not None:
+        blocks.append("\n".join(_fault(found.fault, style)))
     if found.trace is not None:
+        view = view if view.full else replace(view, most_changes=_MOST_CHANGES)
         earlier = f"after {count(found.earlier, 'step')}, " if found.earlier else ""
         last = f"  {earlier}the last accepted steps:"
         blocks.append(style.paint(last, "soft") + "\n\n" + render_trace(found.trace, style, view))
-    if found.fault is not None:
-        blocks.append("\n".join(_fault(found.fault, style)))
     if _rejected(found) > 1:
         blocks += _deviations(found, style)
     if found.actions and found.answer is Conforms.YES:
@@ -132,8 +134,7 @@ def _fault(fault: EventAtFault, style: Style) -> Iterator[str]:
     what = " ".join(part for part in (fault.node, fault.action) if part) or "an event"
     code = f", logged at {fault.code}" if fault.code else ""
     yield style.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")
-    text = fault.text if len(fault.text) <= _LONGEST else fault.text[: _LONGEST - 1] + style.dots
-    yield from style.indented(printable(text), 4, "soft", hanging=0)
+    yield from _quoted(fault.text, 4, style)
     for obstacle in fault.obstacles:
         yield ""
         yield from obstacle_lines(obstacle, style)
@@ -159,6 +160,14 @@ def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
         yield from witnesses(obstacle.clause, style, 13)
     elif obstacle.place is not None:
         yield f"    at {obstacle.place.file}:{obstacle.place.line}"
+    for each in obstacle.earlier:
+        yield from style.indented(printable(f"earlier: {each.file}:{each.line} {each.effect}"), 4)
+        yield from _quoted(each.text, 13, style)
+
+
+def _quoted(line: str, indent: int, style: Style) -> list[str]:
+    text = line if len(line) <= _LONGEST else line[: _LONGEST - 1] + style.dots
+    return style.indented(printable(text), indent, "soft", hanging=0)
 
 
 def _short(text: str) -> str:

@@ -27,6 +27,7 @@ class View:
     full: bool = False
     only: frozenset[str] = frozenset()
     hide: frozenset[str] = frozenset()
+    most_changes: int | None = None  # of one variable in one step
 
     def shows(self, variable: Variable, mentioned: str = "") -> bool:
         """Whether to show a variable. Networks and ghosts are shown on request, or if `mentioned` contains their
@@ -193,7 +194,10 @@ def effects(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW) -> li
 def _changed(trace: Trace, n: int, shown: tuple[int, ...], style: Style, view: View) -> Iterator[str]:
     for i in shown:
         if view.only or not trace.variables[i].network:  # shown as sent messages
-            yield from changed(trace, n, i, style.arrow)
+            texts = list(changed(trace, n, i, style.arrow))
+            yield from (first := texts[: view.most_changes])
+            if len(first) < len(texts):
+                yield f"and {len(texts) - len(first):,} more (--full)"
 
 
 def changed(trace: Trace, n: int, i: int, arrow: str = "→") -> Iterator[str]:

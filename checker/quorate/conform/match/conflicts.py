@@ -1,0 +1,79 @@
+"""The earlier events that a rejected one conflicts with: the last ones that changed what it depends on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from quorate.conform.match.successors import Attempt
+from quorate.conform.read.events import TraceLine
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.places import KnownValue, get
+from quorate.conform.stepping.cells import Cell, Cells, overlap
+from quorate.conform.stepping.single_step import Done
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import State
+from quorate.language import ir
+from quorate.verdict import EarlierEvent
+
+_MOST = 3  # earlier events for one obstacle
+
+
+class Trail(NamedTuple):
+    """The steps of a run, as a list from the last to the first. `where` is None for a step without an event."""
+
+    before: Trail | None
+    where: TraceLine | None
+    changed: Sequence[Cell]
+    sent: Sequence[str] = ()
+    received: object = None
+
+
+def cell_of(cells: Cells, value: KnownValue) -> Cell:
+    return cells.at(value.variable, (at.number for at in value.path))
+
+
+def contradicted(cells: Cells, resolved: ResolvedEvent, state: State) -> set[Cell]:
+    """The cells for which the event gives other values than the state has. Raises Undecided."""
+    values = (*resolved.set, *resolved.present)
+    return {cell_of(cells, each) for each in values if get(state[each.variable], each.path) != each.value}
+
+
+def at_fault(cells: Cells, resolved: ResolvedEvent, attempt: Attempt) -> set[Cell]:
+    """The cells because of which an attempt has failed."""
+    _, result = attempt
+    with suppress(EvaluationError):
+        if isinstance(result, Done):
+            names = {binder.uid: value for binder, value in result.taken.choices}
+            return contradicted(cells, resolved, result.taken.state) or cells.effect(result.taken.action, names).inputs
+        if result.condition is not None:
+            return cells.deciding(result.condition, False, result.state, result.env)
+        if result.binder is not None:
+            return cells.reads([result.binder.domain], result.env)
+    return set()
+
+
+def last_changes(spec: ir.Spec, trail: Trail | None, cells: Iterable[Cell]) -> tuple[EarlierEvent, ...]:
+    """The events that have last changed these cells, the latest first."""
+    left, found = {cell for cell in cells if not spec.variables[cell[0]].holds_messages}, list[EarlierEvent]()
+    while trail is not None and left and len(found) < _MOST:
+        changed = {cell for cell in left for other in trail.changed if overlap(cell, other)}
+        if changed and trail.where is not None:
+            names = sorted({f"`{spec.variables[cell[0]].short_name}`" for cell in changed})
+            found.append(_earlier(trail.where, f"changed {', '.join(names)}"))
+        left, trail = left - changed, trail.before
+    return tuple(found)
+
+
+def last_use(trail: Trail | None, message: str) -> tuple[EarlierEvent, ...]:
+    """The last event that has sent or received the message with this id, if there is one."""
+    while trail is not None:
+        if trail.where is not None and (message == trail.received or message in trail.sent):
+            return (_earlier(trail.where, f"{'sent' if message in trail.sent else 'received'} {message}"),)
+        trail = trail.before
+    return ()
+
+
+def _earlier(where: TraceLine, effect: str) -> EarlierEvent:
+    return EarlierEvent(where.file, where.line, where.text, effect)

@@ -1,0 +1,171 @@
+"""Refutation by slicing: a few events that fit in no order show that the whole trace does not conform.
+
+A slice *watches* some cells for some events. It has these events, and each event that may write a watched cell or an
+input of an event in the slice. So a behaviour gives the watched cells the same values as its events in the slice alone
+do. The other cells have meaningless values, so a guard or a logged value counts only if watched cells refute it. If no
+order of the slice passes, the trace is not a behaviour. If one passes, the slice watches what else was false in it.
+
+A slice never accepts a trace.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import TypeAlias
+
+from quorate.conform.match.conflicts import cell_of, contradicted
+from quorate.conform.match.successors import Successors
+from quorate.conform.read.events import EventSource
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.stepping.cells import ANY, Cell, Effect, overlap
+from quorate.conform.stepping.single_step import Done
+from quorate.interpret.closures import Env
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluate import OLD
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import State
+from quorate.language import ir
+
+_ByEvent: TypeAlias = dict[int, set[Cell]]
+"""Cells, by the position of an event."""
+
+_Suspicions: TypeAlias = tuple[tuple[int, set[Cell]], ...]
+"""Events, each with cells that refuted it but were not watched."""
+
+
+class _NoSlice(Exception):
+    """The slice cannot be evaluated exactly, or has too many states."""
+
+
+class Writers:
+    """The events, by position, that may write each cell. `unlogged` are the actions that can occur without an event."""
+
+    def __init__(self, steps: Successors, events: Mapping[int, ResolvedEvent], unlogged: Iterable[int]) -> None:
+        self.events, self._cells, self._spec = events, steps.cells, steps.driver.spec
+        self.unknown = {cell[0] for number in unlogged for cell in steps.cells.effect(number, {}).writes}
+        self.unknown |= {i for i, variable in enumerate(self._spec.variables) if variable.holds_messages}
+        self.inputs: _ByEvent = defaultdict(set)
+        self._writes: dict[int, dict[Value, list[tuple[Cell, int]]]] = defaultdict(dict)  # by variable and first key
+        for place, resolved in events.items():
+            steps.budget.check_time()
+            for effect in self._effects(resolved):
+                self.inputs[place] |= effect.inputs
+                for cell in effect.writes:
+                    self._writes[cell[0]].setdefault((*cell, ANY)[1], []).append((cell, place))
+
+    def _effects(self, resolved: ResolvedEvent) -> Iterator[Effect]:
+        yield from (self._cells.effect(each.action, each.given) for each in resolved.candidates)
+        if not _is_plain(resolved):  # its values can be applied unchecked
+            yield Effect({cell_of(self._cells, each) for each in (*resolved.set, *resolved.present)}, set())
+        if resolved.restored and resolved.node is not None:  # it can follow lost steps, or give a first state
+            role, node = resolved.node
+            yield Effect({(i, node) for i, v in enumerate(self._spec.variables) if v.role == role}, set())
+            for number, action in enumerate(self._spec.actions):
+                if action.role == role:
+                    yield self._cells.effect(number, {action.parameters[0].uid: node})
+
+    def of(self, cell: Cell) -> set[int]:
+        by_key, key = self._writes[cell[0]], (*cell, ANY)[1]
+        keys = by_key if key is ANY else (key, ANY)
+        return {place for each in keys for other, place in by_key.get(each, ()) if overlap(cell, other)}
+
+    def lane(self, place: int) -> EventSource:
+        return self.events[place].event.lane
+
+
+def _is_plain(resolved: ResolvedEvent) -> bool:
+    """Whether the event is exactly one step of a candidate, or no step if it is `idle`."""
+    return resolved.received is None and not resolved.restored and resolved.event.action != "crash"
+
+
+class Slicer:
+    """Slices of the events that are `pending` in the `first` states. They share `most_states` alternatives."""
+
+    def __init__(
+        self, steps: Successors, writers: Writers, first: Sequence[State], pending: Callable[[int], bool]
+    ) -> None:
+        self._steps, self._writers, self._first, self._pending = steps, writers, first, pending
+        self._left = steps.most_states
+
+    def refutes(self, place: int, cells: set[Cell]) -> bool:
+        """Whether a slice that begins with these cells of an event fits in no order."""
+        watched: _ByEvent = defaultdict(set, {place: set(cells)})
+        with suppress(_NoSlice, EvaluationError):
+            while suspicions := self._order(watched):
+                for other, more in suspicions:
+                    watched[other] |= more
+            return suspicions is None
+        return False
+
+    def _slice(self, watched: _ByEvent) -> tuple[list[list[int]], set[int]]:
+        """The events of the slice by lane, and those that share a cell with another lane."""
+        writers, todo = self._writers, list(watched)
+        inside, users = set(todo), dict[Cell, set[int]]()
+        while todo:
+            self._steps.budget.check_time()
+            place = todo.pop()
+            cells = watched[place] | writers.inputs[place]
+            if not _is_plain(writers.events[place]) or any(cell[0] in writers.unknown for cell in cells):
+                raise _NoSlice
+            for cell in cells:
+                if cell not in users:
+                    users[cell] = set(filter(self._pending, writers.of(cell)))
+                    todo += users[cell] - inside
+                    inside |= users[cell]
+                users[cell].add(place)
+        lanes: dict[EventSource, list[int]] = {}
+        for place in sorted(inside):
+            lanes.setdefault(writers.lane(place), []).append(place)
+        shared = {place for each in users.values() if len(set(map(writers.lane, each))) > 1 for place in each}
+        return list(lanes.values()), shared
+
+    def _order(self, watched: _ByEvent) -> _Suspicions | None:
+        """The suspicions about shared events in an order that passes; None if there is no such order."""
+        lanes, shared = self._slice(watched)
+        todo: list[tuple[tuple[int, ...], State, _Suspicions]] = [((0,) * len(lanes), s, ()) for s in self._first]
+        known = set()
+        while todo:
+            taken, state, suspicions = todo.pop()
+            heads = {lane[n]: i for i, (lane, n) in enumerate(zip(lanes, taken, strict=True)) if n < len(lane)}
+            if not heads:
+                return suspicions
+            self._left -= bool(todo)
+            if self._left < 0:
+                raise _NoSlice
+            for place in sorted(heads.keys() - shared)[:1] or sorted(heads, reverse=True):
+                following = tuple(n + (i == heads[place]) for i, n in enumerate(taken))
+                unwatched: set[Cell] = set()
+                for after in list(self._after(state, self._writers.events[place], watched[place], unwatched)):
+                    if (following, after) not in known:
+                        known.add((following, after))
+                        new = ((place, unwatched),) if unwatched and place in shared else ()
+                        todo.append((following, after, suspicions + new))
+        return None
+
+    def _after(
+        self, state: State, resolved: ResolvedEvent, watched: set[Cell], unwatched: set[Cell]
+    ) -> Iterator[State]:
+        """The states after an event. Cells that refute it, but are not watched, are added to `unwatched`."""
+        steps = self._steps
+
+        def counts(cells: set[Cell]) -> bool:
+            if not any(cell[0] in self._writers.unknown for cell in cells):
+                unwatched.update(cells - watched)
+            return cells <= watched
+
+        def passes(guard: ir.Expr, here: State, names: Env) -> bool:
+            with suppress(EvaluationError):
+                if not steps.driver.evaluate(guard, here, names, names[OLD]):
+                    return not counts(steps.cells.deciding(guard, False, here, names))
+            return True
+
+        found = [state] if resolved.idle else []
+        for candidate in resolved.candidates:
+            for result in steps.attempt(state, candidate, candidate.given, passes):
+                if steps.driver.folded_choice(result) if isinstance(result, Done) else result.stop:
+                    raise _NoSlice
+                if isinstance(result, Done) and not steps.matcher.other_picks(resolved, result):
+                    found.append(result.taken.state)
+        return (s for s in found if not any(counts({cell}) for cell in contradicted(steps.cells, resolved, s)))
