@@ -30,7 +30,7 @@ from quorate.conform.match.trace_instance import (
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
-from quorate.conform.pieces.doubts import CUT_OFF, UNCHECKED, Doubts, of_division
+from quorate.conform.pieces.doubts import CUT_OFF, UNCHECKED, Doubts, of_division, too_few
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
@@ -51,7 +51,10 @@ _MOST_SLACK = 1 << 12
 """The maximal number of elements added to an order because a step needed an element past its end."""
 
 MOST_UNNAMED = 8
-"""A sort or order gets at most this many extra elements for choices that the trace does not name."""
+"""A sort or order gets this many extra elements for choices that the trace does not name."""
+
+_MOST_HELPFUL = 64
+"""It gets up to this many while more elements let the search accept more events, or change a count."""
 
 _MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
 
@@ -93,7 +96,7 @@ class Findings:
 
     Of the `events` that were read, `checked` were accepted or rejected. `stopped` is the reason why the check cannot
     continue, and `cut` the limit behind it.
-    `unnamed`: the sorts and orders of which the search tried elements that the trace does not name.
+    `unnamed`: by sort and order, how many elements the search tried that the trace does not name.
     `remarks` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
     """
 
@@ -108,7 +111,7 @@ class Findings:
     shown: Shown | None = None
     stopped: str = ""
     cut: Cut = ""
-    unnamed: frozenset[str] = frozenset()
+    unnamed: Mapping[str, int] = field(default_factory=dict)
     remarks: frozenset[str] = frozenset()
     sizes: tuple[tuple[str, str], ...] = ()
     margins: Mapping[str, int] = field(default_factory=dict)
@@ -122,6 +125,15 @@ class Findings:
         if isinstance(reason, STOPS):
             return replace(self, stopped=cut_text(cause_of(reason)), cut=cause_of(reason))
         return replace(self, stopped=str(reason), cut="")
+
+
+@frozen
+class _Reach:
+    """How far the search in one instance came: the events before its first rejection, and `Driver.counts` then."""
+
+    accepted: int
+    counts: Mapping[str, frozenset[object]]
+    exhausted: frozenset[str] = frozenset()  # sorts and orders that cannot grow, although it may help
 
 
 class TooLarge(Exception):
@@ -143,13 +155,14 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
     # With two more elements of each sort, the search notices if a piece leaves such a choice open.
     slack = dict.fromkeys(sorted(growing - survey.names.closed - job.overrides.keys()), 2 * survey.is_piece)
     slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
+    reach = None
     while True:
         first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
-        task = _Task(job, before, survey, events, slack)
+        task = _Task(job, before, survey, events, slack, reach)
         found = task.findings(first, last)
         if found is not None:
             return found
-        slack = slack | task.grown()  # the missing step may exist in a larger instance
+        slack, reach = slack | task.grown(), task.reach  # the missing step may exist in a larger instance
 
 
 def _folded(job: PieceJob, survey: Survey) -> Set[str]:
@@ -198,8 +211,16 @@ class _Task:
     """The search for the events in one instance."""
 
     def __init__(
-        self, job: PieceJob, before: Findings, survey: Survey, events: Sequence[Event] | None, slack: Mapping[str, int]
+        self,
+        job: PieceJob,
+        before: Findings,
+        survey: Survey,
+        events: Sequence[Event] | None,
+        slack: Mapping[str, int],
+        smaller: _Reach | None,
     ) -> None:
+        self.smaller = smaller
+        self.reach: _Reach | None = None
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
         made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False)
@@ -264,14 +285,31 @@ class _Task:
         given = {*self.job.trace.header.constants, *self.job.overrides}
         roles = {role.name for role in self.driver.spec.roles}
         looked_for = (chosen_at_first(self.driver.spec, given) | self.driver.endless) - roles
-        return (self.steps.free | looked_for) & self.slack.keys()
+        return (self.steps.free | looked_for | (self.driver.ranged - self._of_nodes)) & self.slack.keys()
+
+    @property
+    def _of_nodes(self) -> Set[str]:
+        """The sorts of nodes, also if only the trace shows this, by the `node` of its events."""
+        names, lanes = self.survey.names, self.survey.lanes.keys()
+        return names.of_nodes | {sort for sort, known in names.elements.items() if not lanes.isdisjoint(known)}
+
+    def _helpful(self) -> Set[str]:
+        """The sorts and orders whose last growth may have changed the search, so that more growth can help."""
+        old, new = self.smaller, self.reach
+        if old is None or new is None:
+            return set()
+        names = (self.steps.short | self._chosen) & (self.slack.keys() - self.survey.names.axes.keys())
+        counted = {name for name in names - self._of_nodes if new.counts.get(name) != old.counts.get(name)}
+        return names if new.accepted > old.accepted else counted | old.exhausted
 
     def grown(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
-        grown = {}
+        grown, helpful = {}, self._helpful()
         for name in (self.steps.short & self.slack.keys()) | self._chosen:
             more = max(1, 2 * self.slack[name])
-            if more <= (_MOST_SLACK if name in self.steps.short else MOST_UNNAMED):
+            if more <= (
+                _MOST_SLACK if name in self.steps.short else _MOST_HELPFUL if name in helpful else MOST_UNNAMED
+            ):
                 grown[name] = more
         return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
 
@@ -283,8 +321,13 @@ class _Task:
             ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
                 rejection = self.search.blamed()
-                if self.grown():
+                counts = {name: frozenset[object](each) for name, each in self.driver.counts.items()}
+                self.reach = self.reach or _Reach(rejection.accepted, counts)
+                if grown := self.grown():
+                    self.reach = replace(self.reach, exhausted=frozenset(self._helpful() - grown.keys()))
                     return None
+                if helpful := self._helpful():
+                    self.doubts.earlier = self.doubts.earlier or too_few(helpful)
                 self._reject(rejection)
                 if not self.job.all_deviations:
                     return self._with(rejection.point.run, rejection.accepted + 1)
@@ -322,7 +365,7 @@ class _Task:
             unseen=found.unseen + run.unseen,
             lost=found.lost + run.lost,
             assumed=found.assumed + len(self.steps.assumed),
-            unnamed=found.unnamed.union(self._chosen),
+            unnamed={**found.unnamed, **{name: self.slack[name] for name in self._chosen}},
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),
