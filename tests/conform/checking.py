@@ -107,3 +107,11 @@ def check(
     for path, lines in zip(paths, files, strict=True):
         path.write_text(text(lines))
     return conform(spec, [str(path) for path in paths], renaming, ConformanceOptions(**options))
+
+
+def spec_of(text: str) -> Spec:
+    return load_source(Source("little.spec", text)).spec
+
+
+def step(action: str, node: str | None = None, **args: object) -> Json:
+    return {"node": node, "action": action, "args": args}

@@ -5,5 +5,6 @@ that is as large as the trace requires, and only what the event leaves open is t
 
 The search is depth-first, with memoisation. It first assumes that nothing happened except the events. If an event is
 impossible, it tries the alternatives, the latest ones first. A step of a role uses only its node's fields and the
-message that it handles, so most events of different nodes commute and one order of them is enough.
+message that it handles, so most events of different nodes commute and one order of them is enough. If they share
+variables, `match/slices.py` can reject a trace without trying all orders.
 """

@@ -13,8 +13,9 @@ from quorate.conform.match.successors import GivenUp
 from quorate.conform.pieces.doubts import CUT_OFF
 from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
-from quorate.conform.read.events import Event, Header, open_trace
+from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
+from quorate.conform.read.text_logs import TextTrace, open_text
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.action_bodies import later_assertions
@@ -27,7 +28,7 @@ from quorate.language.passes.pipelines import for_traces
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
-from quorate.verdict import Conformance, Conforms, Deviation
+from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts
 
 ProgressCallback = Callable[[int, int], None]
 """Called with the number of checked events, and the number of all events or 0 if it is unknown."""
@@ -66,9 +67,8 @@ def conform(
     """
     options = options or ConformanceOptions()
     budget = Budget(options.timeout)
-    renaming = renaming or Renaming()
-    adapter = adapter_for(options.format, spec, options.follow)
-    trace = renaming.trace(open_trace(files, options.follow, adapter, options.ignored))
+    renaming = replace(renaming or Renaming(), used=set())
+    trace = renaming.trace(_opened(spec, files, renaming, options))
     if trace.header.spec is not None and trace.header.spec != spec.name:
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
@@ -90,6 +90,15 @@ def conform(
     answer = _as_a_whole(job) or _in_pieces(job, announce)
     notes = (*answer.notes, *(note for each in trace.translations.values() for note in each.notes()))
     return replace(answer, notes=(*notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
+
+
+def _opened(spec: ir.Spec, files: Sequence[str], renaming: Renaming, options: ConformanceOptions) -> TraceFiles:
+    if renaming.text is None:
+        return open_trace(files, options.follow, adapter_for(options.format, spec, options.follow), options.ignored)
+    if options.format != "quorate":
+        message = f"`--format {options.format}` cannot be combined with `lines` in a map file"
+        raise SpecError([Diagnostic("Q1032", message, hint="remove `--format`")])
+    return open_text(files, renaming.text, options.follow)
 
 
 def _unchecked(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
@@ -206,7 +215,13 @@ def _divided(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool
 
 
 def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
+    logs = job.trace.counts() if isinstance(job.trace, TextTrace) else ()
+    silent = [f"no pattern matches a line of {log.file}" for log in logs if finished and not log.events]
+    unclear = list(filter(None, (found.ambiguity, *silent)))
     shown, reason = found.shown, _reason(found, finished)
+    if unclear and not reason and not found.deviates:
+        reason = unclear[0]
+    unused = (*_unmatched(logs), *job.renaming.unused()) if finished or job.trace.follow else ()
     answer = Conforms.NO if found.deviates else Conforms.UNKNOWN if reason else Conforms.YES
     return Conformance(
         spec=job.spec.name,
@@ -227,7 +242,15 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         started=found.started,
         assumed=found.assumed,
         finished=finished,
+        logs=logs,
+        warnings=(*(each for each in unclear if each not in reason), *found.spellings.values(), *unused),
     )
+
+
+def _unmatched(logs: Sequence[TextLogCounts]) -> Iterator[str]:
+    for row in zip(*(log.matches for log in logs), strict=True):
+        if not any(lines for _, lines in row):
+            yield f"no line matches the pattern `{row[0][0]}`"
 
 
 def _reason(found: Findings, finished: bool) -> str:

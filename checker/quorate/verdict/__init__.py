@@ -6,7 +6,15 @@ reports can display and compare them without the spec.
 
 from quorate.verdict.census import ActionCount, Census, Contribution
 from quorate.verdict.check import Expectation, PropertyResult, Verdict
-from quorate.verdict.conformance import Conformance, Conforms, Deviation, EarlierEvent, EventAtFault, Obstacle
+from quorate.verdict.conformance import (
+    Conformance,
+    Conforms,
+    Deviation,
+    EarlierEvent,
+    EventAtFault,
+    Obstacle,
+    TextLogCounts,
+)
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status, cut_text
 from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult, ProofGraph, Validation
@@ -58,6 +66,7 @@ __all__ = [
     "StateGraph",
     "Status",
     "Step",
+    "TextLogCounts",
     "Trace",
     "Validation",
     "Variable",

@@ -72,6 +72,20 @@ class Deviation:
     doubt: str = ""
 
 
+@frozen
+class TextLogCounts:
+    """A text log: the `nodes` of its events, the `lines` that were read, and how many of them each pattern matched."""
+
+    file: str
+    nodes: tuple[str, ...]
+    lines: int
+    matches: tuple[tuple[str, int], ...]
+
+    @property
+    def events(self) -> int:
+        return sum(lines for _, lines in self.matches)
+
+
 class Conforms(Enum):
     """Whether a recorded run is a behaviour of a spec."""
 
@@ -90,6 +104,7 @@ class Conformance:
     `deviations` has all rejected events that were found. `started`: the trace gives the first state. `assumed` is the
     number of events that could not be checked, because they depend on what happened before that state. `finished`: the
     whole trace was read, so that `events` is its length. `cut` is the limit or interrupt that stopped the check.
+    `warnings` are signs that the trace or the map file was not read as it was meant.
     """
 
     spec: str
@@ -111,3 +126,5 @@ class Conformance:
     assumed: int = 0
     finished: bool = True
     cut: Cut = ""
+    logs: tuple[TextLogCounts, ...] = ()
+    warnings: tuple[str, ...] = ()

@@ -28,7 +28,7 @@ _ABOUT_CHECKS = ("Q0802", "Q0803", "Q0804")
     "It can be compressed, and - is standard input.",
 )
 @click.option(
-    "--map", "map_file", type=click.Path(), metavar="FILE", help="Translate names of the trace to names of the spec."
+    "--map", "map_file", type=click.Path(), metavar="FILE", help="Translate names, or lines of text, for the spec."
 )
 @spec_task(
     overrides="Set a size, quorum or constant that the trace does not determine; repeatable.",
@@ -91,7 +91,9 @@ def command(
     if not (traces := (*traces, *more_traces)):
         raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
     spec = task.load(console, _ABOUT_CHECKS)
-    renaming = read_map(map_file) if map_file is not None else None
+    with ResourceGuard(task.timeout, strict=True):
+        renaming = read_map(map_file) if map_file is not None else None
+    has_patterns = renaming is not None and renaming.text is not None  # only a signal ends a slow match
     options = ConformanceOptions(
         most_states=task.states,
         timeout=task.timeout,
@@ -106,7 +108,7 @@ def command(
     def announce(deviation: Deviation) -> None:
         console.note(headline(deviation), "warn" if deviation.doubt else "bad")
 
-    with CountProgress(console, "events") as progress, ResourceGuard(task.timeout):
+    with CountProgress(console, "events") as progress, ResourceGuard(task.timeout, strict=has_patterns):
         answer = conform(spec, traces, renaming, options, progress, announce)
     if not formats.fill_stdout:
         console.out(quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full)))

@@ -13,6 +13,7 @@ from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFi
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.node_names import node_sorts
 from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.stepping.foldable import Foldable
 from quorate.conform.stepping.trace_values import ElementNames, InvalidValue, ValueReader, as_integer, sorts_in
@@ -288,8 +289,7 @@ def _id_in_use(event: Event, name: str) -> SpecError:
 def _nodes(spec: ir.Spec, header: Header, renaming: Renaming) -> ElementNames:
     """The elements that the header lists. Raises SpecError (Q1002, Q1003)."""
     sorts, orders = {s.name for s in spec.sorts}, {o.name for o in spec.orders}
-    ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
-    names = ElementNames(nodes=renaming.nodes, of_nodes=frozenset({*ends, *(role.name for role in spec.roles)}))
+    names = ElementNames(nodes=renaming.node if renaming.nodes else None, of_nodes=node_sorts(spec, renaming))
     names.single = frozenset(spec.fixed_sizes)
     for sort, nodes in header.nodes.items():
         if sort not in sorts | orders:

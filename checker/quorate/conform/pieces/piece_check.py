@@ -35,6 +35,7 @@ from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
 from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.node_names import ambiguity, spellings
 from quorate.conform.stepping.foldable import Foldable
 from quorate.conform.stepping.folding import Axis, Undecided, same
 from quorate.conform.stepping.single_step import Driver
@@ -116,6 +117,8 @@ class Findings:
     sizes: tuple[tuple[str, str], ...] = ()
     margins: Mapping[str, int] = field(default_factory=dict)
     end: Checkpoint | None = None
+    ambiguity: str = ""  # these two are as in `node_names`
+    spellings: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def deviates(self) -> bool:
@@ -237,8 +240,16 @@ class _Task:
         self.search = BehaviourSearch(self.steps, self._tape(events), commuting, hidden, self._progress)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}
         doubt = of_division(survey, before.end, commuting, unseen) if survey.is_piece else ""
-        self.doubts = Doubts(self.steps, job.side_by_side, doubt)
-        self.found = replace(before, events=before.events + survey.events, started=survey.started, end=None)
+        unclear = before.ambiguity or ambiguity(survey.names, job.renaming)
+        self.doubts = Doubts(self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear))
+        self.found = replace(
+            before,
+            events=before.events + survey.events,
+            started=survey.started,
+            end=None,
+            ambiguity=unclear,
+            spellings={**dict(spellings(survey.names, survey.lanes)), **before.spellings},
+        )
 
     def _hidden(self, name: str) -> int:
         names = [action.qualified for action in self.driver.spec.actions]

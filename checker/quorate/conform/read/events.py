@@ -193,7 +193,7 @@ class TraceFiles:
             if first is None:
                 first = _without_start(data)
             if "trace" not in data:
-                yield _event(where, data)
+                yield event_of(where, data)
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
@@ -233,7 +233,7 @@ def open_trace(
 def _first_header(lines: Iterable[JsonLine | None]) -> Header:
     for line in lines:
         if line is not None:
-            return _header(*line) if "trace" in line[1] else Header()
+            return header_of(*line) if "trace" in line[1] else Header()
         time.sleep(PAUSE)
     return Header()
 
@@ -266,7 +266,8 @@ def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset
                 _check_stray_bytes(where, own)
             yield where, own
     if adapter is not None and number and not events:
-        hint = "check `--format`, and that the program writes its trace to this file"
+        hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
+        hint += "see `quorate examples etcd_info`"
         raise SpecError([Diagnostic("Q1030", f"no line of `{log.name}` is an event of this format", hint=hint)])
 
 
@@ -297,7 +298,9 @@ _JSON = json.JSONDecoder(parse_constant=_refuse)
 def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
     """The JSON object in a line; not `complete`: the line has no line break. Raises SpecError (Q1001)."""
     hint = "a trace has one JSON object per line"
-    if not complete:
+    if not where.text.lstrip().startswith("{"):
+        hint += "; a text log needs `[[lines]]` in a map file: see `quorate explain trace-format`"
+    elif not complete:
         hint = "this is the last line and has no line break; if it was not written completely, remove it"
     try:
         data = _JSON.decode(where.text)
@@ -316,7 +319,7 @@ def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
     return data
 
 
-def _header(where: TraceLine, data: dict[str, Json]) -> Header:
+def header_of(where: TraceLine, data: dict[str, Json]) -> Header:
     _check_members(where, data, _HEADER, "the header")
     if data["trace"] != VERSION or isinstance(data["trace"], bool):
         raise where.error(
@@ -359,7 +362,7 @@ def _start(where: TraceLine, data: dict[str, Json], nodes: Iterable[str | int]) 
     )
 
 
-def _event(where: TraceLine, data: dict[str, Json]) -> Event:
+def event_of(where: TraceLine, data: dict[str, Json]) -> Event:
     _check_members(where, data, MEMBERS, "an event")
     node = data.get("node")
     if node is not None and not is_name(node):

@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate
 from quorate.conform.resolve.patterns import Pattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
@@ -190,7 +191,7 @@ class EventResolver:
         if isinstance(self.roles[role], ty.Order):
             number = as_integer(node)
             return number is not None and (role not in names.closed or 0 <= number <= names.greatest.get(role, 0))
-        return node in names.elements.get(role, {})
+        return names.key(role, str(node)) in names.elements.get(role, {})
 
     def _meant(self, event: Event, known: list[str], owners: Collection[str]) -> list[str]:
         """Of several roles with a node of this name, those that have the action, or else the fields."""
@@ -208,6 +209,9 @@ class EventResolver:
 
         With `late_crashes`, both events have the step as a candidate, and the search takes it at the restart.
         """
+        if isinstance(self.trace, TextTrace) and (event.args or not self.roles):
+            message = f"`{event.action}` is a step of a role, and has no arguments"
+            raise event.where.error("Q1002", message, "use the groups in `set`, or declare this action in the spec")
         if node is None:
             return ResolvedEvent(event, None, (), idle=True, nth=nth)
         crashes = [i for i, a in enumerate(self.spec.actions) if a.kind == "crash" and a.role == node[0]]

@@ -7,11 +7,13 @@ translates the names of nodes within values.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from functools import cached_property
 
-from quorate.conform.read.events import Event, Header, Json, TraceFiles, is_name
+from quorate.conform.read.events import VERSION, Event, Header, Json, TraceFiles, TraceLine, header_of, is_name
+from quorate.conform.read.line_patterns import compiled, line_pattern
+from quorate.conform.read.text_logs import TextFormat
 from quorate.conform.stepping.trace_values import InvalidValue, parts
 from quorate.files import read_toml
 from quorate.source import Diagnostic, SpecError, did_you_mean
@@ -31,7 +33,12 @@ _TABLES = {
     "hidden": list,
     "most_hidden": int,
     "lost_steps": bool,
+    "node_sorts": list,
+    "lines": list,
+    "header": dict,
+    "file": str,
 }
+_TRANSLATING = ("actions", "fields", "messages", "nodes", "none", "node_of", "ignore", "unlogged")
 
 
 @frozen
@@ -40,7 +47,7 @@ class Renaming:
 
     `fields`, `values` and `none` are searched for the name with its scope first, such as `Vote.granted`, and then for
     `granted`. The scope is the action or the message. For a record within a field, it is this field. `node_of` has, by
-    action, the argument that contains the node.
+    action, the argument that contains the node. `used` collects the entries that have applied, by table and key.
     """
 
     actions: Mapping[str, str] = field(default_factory=dict)
@@ -56,6 +63,24 @@ class Renaming:
     hidden: tuple[str, ...] = ()
     most_hidden: int = 1
     lost_steps: bool = True
+    node_sorts: tuple[str, ...] = ()
+    text: TextFormat | None = field(default=None, compare=False)
+    used: set[tuple[str, str]] = field(default_factory=set, compare=False)
+
+    def unused(self) -> Iterator[str]:
+        """A warning for each table with entries that have not applied."""
+        tables = {name: getattr(self, name) for name in _TRANSLATING}
+        tables |= {f"values.{name}": table for name, table in self.values.items()}
+        for name, table in tables.items():
+            if keys := sorted(f"`{key}`" for key in table if (name, key) not in self.used):
+                yield f"nothing in the trace matches {', '.join(keys)} in `{name}` of the map file"
+        if self.most_hidden != 1 and not self.hidden:
+            yield "`most_hidden` in the map file has no effect without `hidden`"
+
+    def _applies(self, table: str, key: str) -> bool:
+        if found := key in getattr(self, table):
+            self.used.add((table, key))
+        return found
 
     def trace(self, trace: TraceFiles) -> TraceFiles:
         """The trace, with headers that use the names of the spec."""
@@ -64,7 +89,7 @@ class Renaming:
 
     def header(self, header: Header) -> Header:
         """The header with the names of the spec, except for the names of nodes."""
-        complete = frozenset(self.fields.get(name, name) for name in header.complete) - self.unlogged
+        complete = frozenset(n for name in header.complete if not self._applies("unlogged", n := self._name("", name)))
         constants = {name: self._value("", name, value) for name, value in header.constants.items()}
         start = tuple(self.event(each) or each for each in header.start)
         return replace(header, complete=complete, constants={**constants, **self.constants}, start=start)
@@ -76,7 +101,7 @@ class Renaming:
         """
         if self._changes_nothing:
             return event
-        if event.action in self.ignore:
+        if event.action is not None and self._applies("ignore", event.action):
             return None
         try:
             return self._event(event)
@@ -86,17 +111,17 @@ class Renaming:
     def _event(self, event: Event) -> Event:
         action = event.action or ""
         args = self._fields(action, event.args)
-        node = None if event.node is None else self._node(event.node)
-        if self.node_of.get(action) in args:
+        node = None if event.node is None else self.node(event.node)
+        if self.node_of.get(action) in args and self._applies("node_of", action):
             node = args.pop(self.node_of[action])
             if not is_name(node):
                 raise InvalidValue(f"`{self.node_of[action]}` must be the name of a node")
-            node = self._node(node)
+            node = self.node(node)
         received = event.received
         return replace(
             event,
             node=node,
-            action=self.actions.get(action, action) or None,
+            action=(self.actions[action] if self._applies("actions", action) else action) or None,
             args=args,
             received=self._message(received) if isinstance(received, Mapping) else received,
             set=self._places(event.set),
@@ -108,17 +133,20 @@ class Renaming:
     def _changes_nothing(self) -> bool:
         return self == Renaming()
 
-    def _node(self, name: str | int) -> str | int:
-        return self.nodes.get(str(name), name)
+    def node(self, name: str | int) -> str | int:
+        """The name of a node in the spec."""
+        return self.nodes[str(name)] if self._applies("nodes", str(name)) else name
 
     def _message(self, message: Mapping[str, Json]) -> dict[str, Json]:
         kind = message["type"]
         renamed: dict[str, Json] = dict(
-            message, type=self.messages.get(kind, kind), fields=self._fields(kind, message.get("fields") or {})
+            message,
+            type=self.messages[kind] if self._applies("messages", kind) else kind,
+            fields=self._fields(kind, message.get("fields") or {}),
         )
         for end in ("from", "to"):
             if renamed.get(end) is not None:
-                renamed[end] = self._node(renamed[end])
+                renamed[end] = self.node(renamed[end])
         return renamed
 
     def _fields(self, scope: str, given: Mapping[str, Json]) -> dict[str, Json]:
@@ -130,8 +158,8 @@ class Renaming:
             owner = max((name for name in self.nodes if place.startswith(f"{name}.")), key=len, default="")
             name, rest = _split(place[len(owner) + 1 :] if owner else place)
             new = self._name("", name)
-            if new not in self.unlogged:
-                front = f"{self._node(owner)}." if owner else ""
+            if not self._applies("unlogged", new):
+                front = f"{self.node(owner)}." if owner else ""
                 changed = front + new + "".join(self._part(name, part) for part in rest)
                 found.append((place, changed, self._value("", name, value)))
         return _distinct(found)
@@ -140,16 +168,19 @@ class Renaming:
         return part if part.startswith("[") else f".{self._name(field, part[1:])}"
 
     def _name(self, scope: str, name: str) -> str:
-        return self.fields.get(f"{scope}.{name}") or self.fields.get(name, name)
+        key = scoped if self.fields.get(scoped := f"{scope}.{name}") else name
+        return self.fields[key] if self._applies("fields", key) else name
 
     def _value(self, scope: str, name: str, value: Json) -> Json:
         for key in (f"{scope}.{name}", name):
             if key in self.none and type(value) is type(self.none[key]) and value == self.none[key]:
+                self.used.add(("none", key))
                 return None
             if key in self.values and isinstance(value, str | int):
                 table = self.values[key]
                 text = str(value).lower() if isinstance(value, bool) else str(value)
                 if text in table:
+                    self.used.add((f"values.{key}", text))
                     return table[text]
         match value:
             case list():
@@ -204,21 +235,44 @@ def read_map(path: str) -> Renaming:
         for key, value in content.get(name, {}).items():
             if not isinstance(value, str) and not (name == "nodes" and type(value) is int):
                 raise _invalid(path, f"`{key}` in `{name}` must be a name")
+    if "constants" in content.get("header", {}):
+        raise _invalid(path, "`header` has `constants`", "move them to the table `[constants]`")
     for key, value in content.get("values", {}).items():
         if not isinstance(value, dict):
             raise _invalid(path, f"`{key}` in `values` must be a table")
-    for name in ("ignore", "unlogged", "hidden"):
+    for name in ("ignore", "unlogged", "hidden", "node_sorts"):
         if not all(isinstance(value, str) for value in content.get(name, ())):
             raise _invalid(path, f"`{name}` must be a list of names")
     if content.get("most_hidden", 0) < 0:
         raise _invalid(path, "`most_hidden` must be 0 or greater")
     for name in ("ignore", "unlogged"):
         content[name] = frozenset(content.get(name, ()))
-    content["hidden"] = tuple(content.get("hidden", ()))
-    return Renaming(**content)
+    for name in ("hidden", "node_sorts"):
+        content[name] = tuple(content.get(name, ()))
+    text = {name: content.pop(name) for name in ("lines", "header", "file") if name in content}
+    return Renaming(**content, text=_text_format(path, text) if text else None)
 
 
-_KINDS = {dict: "a table", list: "a list", int: "an integer", bool: "true or false"}
+def _text_format(path: str, content: Mapping[str, Json]) -> TextFormat:
+    if not content.get("lines"):
+        raise _invalid(path, f"`{min(content)}` is for text logs, but there are no patterns", "add `[[lines]]`")
+    patterns, part = [], "`file`"
+    try:
+        file = compiled(content["file"]) if "file" in content else None
+        if file is not None and set(file.groupindex) != {"node"}:
+            raise ValueError("the pattern needs exactly one named group, `(?P<node>…)`")
+        for number, entry in enumerate(content["lines"], 1):
+            part = f"entry {number} of `lines`"
+            patterns.append(line_pattern(entry))
+    except ValueError as error:
+        raise _invalid(path, f"in {part}, {error}") from None
+    if file is not None and all("node" in each.regex.groupindex for each in patterns):
+        raise _invalid(path, "`file` has no effect, because each pattern has a group `node`", "remove `file`")
+    header = header_of(TraceLine(path, 1, "[header]"), {"trace": VERSION, **content.get("header", {})})
+    return TextFormat(tuple(patterns), header, file)
+
+
+_KINDS = {str: "a string", dict: "a table", list: "a list", int: "an integer", bool: "true or false"}
 
 
 def _invalid(path: str, reason: str, hint: str | None = None) -> SpecError:

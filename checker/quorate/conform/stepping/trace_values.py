@@ -43,7 +43,7 @@ class ElementNames:
     elements: dict[str, dict[str | int, int]] = field(default_factory=dict)
     greatest: dict[str, int] = field(default_factory=dict)
     closed: frozenset[str] = frozenset()  # sorts and orders whose elements the header lists
-    nodes: Mapping[str, str | int] = field(default_factory=dict)
+    nodes: Callable[[Json], Json] | None = None
     of_nodes: frozenset[str] = frozenset()
     keys: dict[str, set[str]] = field(default_factory=dict)  # by sort, the keys of maps, which are always text
     numbers: dict[str, set[int]] = field(default_factory=dict)
@@ -53,7 +53,7 @@ class ElementNames:
 
     def in_spec(self, sort: str, name: Json) -> Json:
         """The name of an element after the translation by the map file."""
-        return self.nodes.get(str(name), name) if self.nodes and sort in self.of_nodes else name
+        return self.nodes(name) if self.nodes and sort in self.of_nodes else name
 
     def key(self, sort: str, text: str) -> str | int:
         """The name of an element that is written as the key of a map: `"1"` can be the element 1."""

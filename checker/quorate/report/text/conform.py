@@ -3,13 +3,13 @@ not steps of it."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
 from quorate.report.formats.json import encode
 from quorate.report.text.exploration import labelled, witnesses
-from quorate.report.text.style import TIED, Style, Tone, named_sentence, printable, seconds, table, wrap
+from quorate.report.text.style import TIED, Cell, Style, Tone, named_sentence, printable, seconds, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -44,11 +44,21 @@ def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
     if _rejected(found) > 1:
         blocks += _deviations(found, style)
     if found.actions and found.answer is Conforms.YES:
-        rows = [[(name, "plain"), (f"{taken:,}", "plain")] for name, taken in found.actions]
-        blocks.append(table([[("action", "soft"), ("taken", "soft")], *rows], style, right=frozenset({1})))  # type: ignore[list-item]
+        blocks.append(_table(("action", "taken"), found.actions, style))
+    if found.logs:
+        patterns = zip(*(log.matches for log in found.logs), strict=True)
+        blocks.append(_table(("lines", "pattern"), [(sum(n for _, n in row), row[0][0]) for row in patterns], style))
+        logs = [(log.lines, log.events, log.file, ", ".join(log.nodes)) for log in found.logs]
+        blocks.append(_table(("lines", "events", "log", "node"), logs, style))
     blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", style.width, indent=4)))
     blocks.append(style.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
     return "\n\n".join(block for block in blocks if block)
+
+
+def _table(head: Sequence[str], rows: Sequence[Sequence[str | int]], style: Style) -> str:
+    cells: list[list[Cell]] = [[(name, "soft") for name in head]]
+    cells += [[(f"{each:,}" if isinstance(each, int) else printable(each), "plain") for each in row] for row in rows]
+    return table(cells, style, right=frozenset(i for i, each in enumerate(rows[0]) if isinstance(each, int)))
 
 
 def quiet_report(found: Conformance, style: Style) -> str:
@@ -57,9 +67,10 @@ def quiet_report(found: Conformance, style: Style) -> str:
 
 
 def _notes(found: Conformance) -> tuple[str, ...]:
+    notes = (*(printable(f"warning: {each}") for each in found.warnings), *found.notes)
     if found.answer is Conforms.NO and found.reason:
-        return (*found.notes, f"there can be more deviations, because the check ended early: {found.reason}")
-    return found.notes
+        return (*notes, f"there can be more deviations, because the check ended early: {found.reason}")
+    return notes
 
 
 def _title(found: Conformance, style: Style) -> str:

@@ -1,0 +1,133 @@
+"""The `[[lines]]` of a map file: a regular expression, and the event that a matching line of text stands for."""
+
+from __future__ import annotations
+
+import re
+import warnings
+from collections.abc import Iterator, Mapping
+
+from quorate.conform.read.events import MEMBERS, Json
+from quorate.source import did_you_mean
+from quorate.support.frozen import frozen
+
+Groups = Mapping[str, str | None]
+
+_REFERENCE = re.compile(r"\{(\w+)(?::([^{}]*))?\}")
+_NUMBERS = {"d": (10, re.compile(r"[-+]?[0-9]{1,40}")), "x": (16, re.compile(r"(0[xX])?[0-9a-fA-F]{1,40}"))}
+_INTEGER = re.compile(r"0|-?[1-9][0-9]{0,39}")
+_TEXTS = ("action", "received", "heard", "code", "note", "id", "type")
+"""The members of events and messages that are never numbers."""
+
+_SHORT = 512  # characters
+
+
+@frozen
+class LinePattern:
+    """In the texts of the `event`, `{name}` stands for a group of the `regex`."""
+
+    regex: re.Pattern[str]
+    event: Mapping[str, Json]
+
+    def groups(self, line: str) -> Groups | None:
+        """The groups of the first match in the line."""
+        if len(line) <= _SHORT:
+            found = self.regex.search(line)
+        else:  # `search` can take quadratic time, and does not handle signals between two positions
+            found = next(filter(None, (self.regex.match(line, i) for i in range(len(line) + 1))), None)
+        return None if found is None else found.groupdict()
+
+    def filled(self, groups: Groups) -> dict[str, Json]:
+        """The event for these groups. Raises ValueError."""
+        return dict(_members(self.event, groups))
+
+
+def compiled(pattern: Json) -> re.Pattern[str]:
+    """A regular expression of a map file. Raises ValueError."""
+    if not isinstance(pattern, str) or not pattern:
+        raise ValueError("it needs a `pattern` in single quotes")
+    try:
+        with warnings.catch_warnings(action="error"):  # Python only warns of `[[:digit:]]`, and misreads it
+            return re.compile(pattern)
+    except (re.error, RecursionError, OverflowError, Warning) as error:
+        named = "; write a group as `(?P<name>…)`" * bool(re.search(r"\(\?<\w", pattern))
+        raise ValueError(f"the pattern is not a regular expression of Python: {error}{named}") from None
+
+
+def line_pattern(entry: Json) -> LinePattern:
+    """One entry of `lines`. A group that the event does not mention is an argument. Raises ValueError."""
+    if not isinstance(entry, dict):
+        raise ValueError("it must be a table")
+    for name in sorted(entry.keys() - {"pattern", *MEMBERS}):
+        raise ValueError(f"it has an unknown key `{name}`; {did_you_mean(name, ('pattern', *MEMBERS)) or 'remove it'}")
+    event = {"node": "{node}", "args": {}, **entry}
+    regex = compiled(event.pop("pattern", None))
+    if not (event.get("action") or event.get("is") or event.get("set")):
+        raise ValueError("it needs an `action`, or values in `set` or `is`")
+    if not isinstance(event["args"], dict):
+        raise ValueError("`args` must be a table")
+    used = [each for text in _texts(event) for each in _REFERENCE.finditer(text)]
+    for each in used:
+        if each[1] not in (*regex.groupindex, "node"):
+            raise ValueError(f"it uses `{each[0]}`, but the pattern has no group `(?P<{each[1]}>…)`")
+        if each[2] not in (None, "s", *_NUMBERS):
+            raise ValueError(f"`{each[0]}` has an unknown format; write `:d`, `:x` or `:s`")
+    others = {name: f"{{{name}}}" for name in regex.groupindex if name not in [each[1] for each in used]}
+    for name in sorted(others.keys() & event["args"].keys()):
+        raise ValueError(f"the group `{name}` is not used, because `args` gives `{name}` another value")
+    return LinePattern(regex, {**event, "args": others | event["args"]})
+
+
+def _texts(template: Json) -> Iterator[str]:
+    match template:
+        case str():
+            yield template
+        case dict():
+            yield from _texts([*template, *template.values()])
+        case list():
+            yield from (text for each in template for text in _texts(each))
+
+
+def _members(template: Json, groups: Groups) -> Json:
+    """An event, a message, or one of their `_TEXTS`."""
+    match template:
+        case dict():
+            return {k: (_members if k in (*_TEXTS, "sent") else _value)(v, groups) for k, v in template.items()}
+        case list():
+            return [_members(each, groups) for each in template]
+        case _:
+            return _text(template, groups) if isinstance(template, str) else template
+
+
+def _value(template: Json, groups: Groups) -> Json:
+    match template:
+        case dict():
+            found: dict[str, Json] = {}
+            for key, value in ((_text(k, groups), _value(v, groups)) for k, v in template.items()):
+                if found.setdefault(key, value) != value:
+                    raise ValueError(f"`{key}` gets two different values")
+            return found
+        case list():
+            return [_value(each, groups) for each in template]
+        case str():
+            whole = _REFERENCE.fullmatch(template)
+            if whole and (groups[whole[1]] is None or whole[2] == "s"):
+                return groups[whole[1]]
+            text = _text(template, groups)
+            return int(text) if _INTEGER.fullmatch(text) else {"true": True, "false": False}.get(text, text)
+        case _:
+            return template
+
+
+def _text(template: str, groups: Groups) -> str:
+    def group(reference: re.Match[str]) -> str:
+        text = groups[reference[1]]
+        if not text:
+            raise ValueError(f"the group `{reference[1]}` is empty")
+        if reference[2] not in _NUMBERS:
+            return text
+        base, digits = _NUMBERS[reference[2]]
+        if not digits.fullmatch(text):
+            raise ValueError(f"`{reference[0]}` must be a number in base {base}, got `{text[:50]}`")
+        return str(int(text, base))
+
+    return _REFERENCE.sub(group, template)

@@ -1,0 +1,59 @@
+"""The sorts whose elements are nodes, and different names in a trace that may mean the same element."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+
+from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.stepping.trace_values import ElementNames
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import Diagnostic, SpecError, did_you_mean
+
+
+def node_sorts(spec: ir.Spec, renaming: Renaming) -> frozenset[str]:
+    """The sorts and orders to which `nodes` of a map file applies. Raises SpecError (Q1004)."""
+    names = [*(each.name for each in spec.sorts), *(each.name for each in spec.orders)]
+    for name in renaming.node_sorts:
+        if name not in names:
+            message = f"`node_sorts` names `{name}`, which is not a sort or order of the spec"
+            raise SpecError([Diagnostic("Q1004", message, hint=did_you_mean(name, names))])
+    ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
+    found = {*ends, *(role.name for role in spec.roles), *renaming.node_sorts}
+    if renaming.nodes:
+        found |= {ty.show(quorum.of) for quorum in spec.quorums}
+        if not found and len(spec.sorts) == 1:
+            found = {spec.sorts[0].name}
+    return frozenset(found)
+
+
+def ambiguity(names: ElementNames, renaming: Renaming) -> str:
+    """A text if a sort has two names of one node, and it is not known whether its elements are nodes."""
+    if renaming.nodes and not renaming.node_sorts:
+        for sort in sorted(names.elements.keys() - names.of_nodes):
+            for one, other in _alike(names.elements[sort], lambda name: str(renaming.nodes.get(name, name))):
+                if str(one) == str(other) and str(one) not in renaming.nodes:
+                    continue
+                return (
+                    f"`{one}` and `{other}` are one node in the map file, but two elements of {sort}; "
+                    f'list the sorts of nodes there, as in `node_sorts = ["{sort}"]`'
+                )
+    return ""
+
+
+def spellings(names: ElementNames, lanes: Iterable[object]) -> Iterator[tuple[str, str]]:
+    """For each sort with names that differ only in case, spaces or quotes: its name, and a warning."""
+    elements = {sort: list(known) for sort, known in names.elements.items() if sort not in names.closed}
+    named = {name for known in names.elements.values() for name in known}
+    nodes = [lane for lane in lanes if isinstance(lane, str | int)]
+    for sort, known in (elements if named.issuperset(nodes) else {**elements, "the nodes": nodes}).items():
+        for one, other in _alike(known, lambda name: "".join(name.casefold().split())):
+            yield sort, f"{one!r} and {other!r} count as two elements of {sort}; if they are one, use one spelling"
+            break
+
+
+def _alike(names: Iterable[str | int], key: Callable[[str], str]) -> Iterator[tuple[str | int, str | int]]:
+    first: dict[str, str | int] = {}
+    for name in names:
+        if (other := first.setdefault(key(str(name)), name)) != name:
+            yield other, name

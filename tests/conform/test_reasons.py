@@ -1,0 +1,112 @@
+"""A rejection has a true reason, which is neither a limit of the search nor an ignored part of the map file."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from quorate.conform.resolve.map_file import Renaming
+from quorate.report.text.conform import report
+from quorate.report.text.style import Style
+from quorate.report.text.trace import View
+from quorate.verdict import Conforms
+
+from tests.conform.checking import HEAD, Json, check, journal, share, spec_of, step, store, write
+
+SLOTS = """spec Slots
+sort Slot
+state used: Set[Slot] = {}
+state busy: Map[Slot, Bool] = [s in Slot -> false]
+action take(s in Slot)
+    require s not in used
+    used := used union {s}
+    busy[s] := true
+"""
+
+
+@pytest.mark.parametrize(
+    ("guard", "answer"),
+    [
+        ("{s in Slot | s not in used} != {}", Conforms.YES),
+        ("busy != [s in Slot -> true]", Conforms.YES),
+        ("size(used) < size(Slot)", Conforms.YES),
+        ("(sum s in Slot: 1) > 2", Conforms.YES),
+        ("size({s in Slot | not busy[s]}) > 20", Conforms.YES),
+        ("size({s in Slot | not busy[s]}) > 100", Conforms.UNKNOWN),
+        ("size({s in Slot | not busy[s]}) == 3", Conforms.UNKNOWN),
+        ("size({s in Slot | busy[s]}) == 0", Conforms.NO),
+    ],
+)
+def test_elements_that_the_trace_does_not_name(tmp_path: Path, guard: str, answer: Conforms) -> None:
+    spec, events = spec_of(f"{SLOTS}action offer\n    require {guard}\n"), [step("take", s="a"), step("offer")]
+    assert check(tmp_path, spec, events).answer is answer
+    found = check(tmp_path, spec, events, overrides={"Slot": "1"})
+    assert found.answer is Conforms.NO and "a in Slot" not in report(found, Style())
+
+
+def test_each_event_can_need_another_unnamed_element(tmp_path: Path) -> None:
+    assert check(tmp_path, spec_of(SLOTS), [step("take")] * 12).answer is Conforms.YES
+
+
+def test_no_node_is_invented_for_a_count(tmp_path: Path) -> None:
+    spec = spec_of(f"{SLOTS}action offer\n    require size(used) < size(Slot)\n")
+    assert check(tmp_path, spec, [step("take", "a", s="a"), step("offer", "a")]).answer is Conforms.NO
+
+
+@pytest.mark.parametrize(
+    ("events", "reason", "line"),
+    [
+        ([store(2)], "m2 waits in its queue behind Copy(index: 1, value: v1) to b", 5),
+        ([store(1) | {"node": "a"}], "m1 is for another node", 4),
+        ([store(1), store(1)], "m1 was already received", 6),
+        ([step("tick", "a") | {"is": {"log[1]": "v2"}}], "log[1] would be v1", 2),
+    ],
+)
+def test_the_reason_names_the_earlier_line(tmp_path: Path, events: list[Json], reason: str, line: int) -> None:
+    found = check(tmp_path, journal(network="fifo"), [HEAD, write(1), write(2), share(1), share(2), *events])
+    assert found.fault is not None and reason in found.fault.obstacles[0].differences[0]
+    assert [each.line for each in found.fault.obstacles[0].earlier] == [line]
+
+
+def test_the_reason_is_first_and_many_changes_need_full(tmp_path: Path) -> None:
+    table = "state t: Map[1..99, 0..99] = [i in 1..99 -> 0]"
+    spec = spec_of(f"spec Fill\n{table}\naction fill\n    require t[1] == 0\n    t := [i in 1..99 -> i]\n")
+    found = check(tmp_path, spec, [step("fill")] * 2)
+    text = report(found, Style())
+    assert text.index("fails:") < text.index("earlier:") < text.index("and 93 more")
+    assert "t[99]" not in text and "t[99]" in report(found, Style(), View(full=True))
+
+
+@pytest.mark.parametrize(
+    ("more", "sorts", "answer"),
+    [
+        ("", (), Conforms.NO),
+        ("sort Value\nquorum Most of Slot\n", (), Conforms.NO),
+        ("sort Value\n", ("Slot",), Conforms.NO),
+        ("sort Value\n", ("Value",), Conforms.YES),
+        ("sort Value\n", (), Conforms.UNKNOWN),
+        ("sort Client\nrole Client\n    durable x: Bool = false\n", (), Conforms.UNKNOWN),
+    ],
+)
+def test_two_names_of_a_node_without_a_role(tmp_path: Path, more: str, sorts: tuple[str], answer: Conforms) -> None:
+    events, renaming = [step("take", s="a"), step("take", s="7f")], Renaming(nodes={"7f": "a"}, node_sorts=sorts)
+    assert check(tmp_path, spec_of(SLOTS + more), events, renaming=renaming).answer is answer
+
+
+def test_each_unused_entry_of_a_map_file_is_a_warning(tmp_path: Path) -> None:
+    tables = {name: {"x": "y"} for name in ("fields", "messages", "nodes", "none", "node_of")}
+    tables |= {"actions": {"x": "y", "get": "take"}, "values": {"s": {"x": "y", "a": "b"}}}
+    renaming = Renaming(**tables, ignore=frozenset("x"), unlogged=frozenset("x"), most_hidden=2)
+    *unused, last = check(tmp_path, spec_of(SLOTS), [step("get", s="a")], renaming=renaming).warnings
+    assert ["matches `x` in" in each for each in unused] == [True] * 9 and "most_hidden" in last
+
+
+@pytest.mark.parametrize(("one", "other"), [("svc", "SVC"), ("svc", "svc "), (1, "1")])
+def test_similar_names_are_a_warning(tmp_path: Path, one: object, other: object) -> None:
+    found = check(tmp_path, spec_of(SLOTS), [step("take", s=one), step("take", s=other)])
+    assert f"warning: {one!r} and {other!r} count as two" in report(found, Style())
+
+
+def test_a_restart_is_checked_if_the_header_has_the_node_in_quotes(tmp_path: Path) -> None:
+    events = [HEAD | {"nodes": {"Node": ["1"]}}, write(1) | {"node": 1}, step("restart") | {"node": 1}]
+    assert check(tmp_path, journal(), events).answer is Conforms.NO

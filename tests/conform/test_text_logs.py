@@ -1,0 +1,150 @@
+"""Map files with `[[lines]]` read ordinary logs."""
+
+from __future__ import annotations
+
+import gzip
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from quorate.cli import run
+from quorate.conform.conformance import ConformanceOptions, conform
+from quorate.conform.read.line_patterns import LinePattern, line_pattern
+from quorate.conform.resolve.map_file import read_map
+from quorate.source import SpecError
+from quorate.verdict import Conformance, Conforms
+
+from tests.conform.checking import spec_of
+from tests.edits import replaced
+
+SPEC = """spec Terms
+sort Node
+order Term from zero
+role Node
+    durable term: Term = zero
+    action vote(t in Term)
+        require term < t
+        term := t
+"""
+MAP = r"""
+[[lines]]
+pattern = 'voted in (?P<t>\d+)$'
+action = "vote"
+"""
+TWICE = b"start\nvoted in 12\njava.lang.Error\n\tat Main.run\nvoted in 12\n"
+
+
+@pytest.fixture(autouse=True)
+def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def check(logs: dict[str, bytes], map_text: str = MAP, **options: Any) -> Conformance:
+    for name, content in {**logs, "map.toml": map_text.encode()}.items():
+        Path(name).parent.mkdir(exist_ok=True)
+        Path(name).write_bytes(content)
+    return conform(spec_of(SPEC), list(logs), read_map("map.toml"), ConformanceOptions(**options))
+
+
+FORMS = {
+    "plain": TWICE,
+    "crlf": TWICE.replace(b"\n", b"\r\n"),
+    "cr": TWICE.replace(b"\n", b"\r"),
+    "no last line end": TWICE.rstrip(),
+    "utf-16": TWICE.decode().encode("utf-16"),
+    "gzip": gzip.compress(TWICE),
+    "colours": TWICE.replace(b"12", b"\x1b[1;31m12\x1b[0m "),
+    "broken bytes": TWICE.replace(b"\n", b"\xff\n\0\0").replace(b"voted", b"vo\xc3ted"),
+    "long lines": TWICE.replace(b"voted", b"x" * 1000 + b"voted"),
+}
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_a_double_vote_is_found_at_its_line(form: str) -> None:
+    found = check({"a.log": FORMS[form]})
+    assert found.answer is Conforms.NO and found.fault is not None
+    assert (found.fault.node, found.fault.line, found.fault.obstacles[0].earlier[0].line) == ("a", 5, 2)
+
+
+def test_a_broken_byte_in_a_value_is_an_error() -> None:
+    with pytest.raises(SpecError, match="not UTF-8"):
+        check({"a.log": b"voted in 1\xff2\n"}, replaced(MAP, ("$", "")))
+
+
+def test_matches_are_counted_and_a_pattern_without_any_is_a_warning() -> None:
+    found = check({"a.log": b"voted in 1\rvoted in 2\nend\n"}, MAP + replaced(MAP, ("voted", "chose")))
+    assert found.answer is Conforms.YES and [lines for _, lines in found.logs[0].matches] == [2, 0]
+    assert found.warnings == (r"no line matches the pattern `chose in (?P<t>\d+)$`",)
+
+
+@pytest.mark.parametrize("logs", [{"b.log": b""}, {"b.log": b"text\n"}, {"a.log": b"voted in 1\n", "b.log": b"text\n"}])
+def test_a_log_without_events_is_not_a_success(logs: dict[str, bytes]) -> None:
+    found = check(logs)
+    assert (found.answer, found.reason) == (Conforms.UNKNOWN, "no pattern matches a line of b.log")
+
+
+def test_the_path_gives_the_node() -> None:
+    found = check({"10.0.0.1.log.1": b"voted in 1", "10.0.0.1.log": b"voted in 2", "10.0.0.2.txt": b"voted in 1"})
+    assert [log.nodes for log in found.logs] == [("10.0.0.1",), ("10.0.0.1",), ("10.0.0.2",)]
+    logs = {"a/x.log": b"voted in 1", "b/x.log": b"voted in 1"}
+    with pytest.raises(SpecError, match="its node would be `x`") as error:
+        check(logs)
+    assert check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP).answer is Conforms.YES
+
+
+def test_groups_become_values() -> None:
+    entry = {
+        "pattern": r"(?P<node>\w+) (?P<i>\d+) (?P<z>\w+) (?P<ok>\w+)(?P<to> \w+)?",
+        "set": {"log[{i:d}]": ["{z:x}", "{z:s}", "{i}"]},
+        "sent": [{"id": "{z}", "type": "Ack", "fields": {"id": "{z}"}}],
+    }
+    pattern = line_pattern(entry)
+    assert pattern.filled(pattern.groups("a 007 10 true") or {}) == {
+        "node": "a",
+        "args": {"ok": True, "to": None},
+        "set": {"log[7]": [16, "10", "007"]},
+        "sent": [{"id": "10", "type": "Ack", "fields": {"id": 10}}],
+    }
+
+
+@pytest.mark.parametrize("window", [200, 1000])
+def test_each_line_is_searched_once(window: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    calls, groups = list[object](), LinePattern.groups
+    monkeypatch.setattr(LinePattern, "groups", lambda *given: calls.append(given) or groups(*given))
+    log = b"".join(b"text\nvoted in %d\n" % t for t in range(1, 301))
+    found = check({"a.log": log}, f'header.nodes.Node = ["a"]{MAP}', window=window)
+    assert (found.answer, found.events, len(calls)) == (Conforms.YES, 300, 600)
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        (replaced(MAP, ("?P", "?")), "write a group as"),
+        (replaced(MAP, (r"\d", "[[:digit:]]")), "not a regular expression"),
+        (replaced(MAP, ('action = "vote"', "")), "needs an `action`"),
+        (replaced(MAP, ('"vote"', '"restart"')), "has no arguments"),
+        (MAP + "hidden = []", "unknown key `hidden`"),
+        (MAP + "args.t = 3", "the group `t` is not used"),
+        (MAP + 'args.t = "{u}"', "has no group"),
+        (MAP + 'args.t = "{t:y}"', "unknown format"),
+        ("file = 'a'" + MAP, "exactly one named group"),
+        ("file = '(?P<node>a)'" + MAP, "finds no node"),
+        ("header.ordered = true" + MAP, "needs a single log"),
+        ("header.ordered = true", "there are no patterns"),
+        ("node_sorts = ['Nod']" + MAP, "not a sort"),
+    ],
+)
+def test_a_mistake_in_the_map_file_is_an_error(text: str, message: str) -> None:
+    with pytest.raises(SpecError, match=re.escape(message)):
+        check({"a.log": TWICE, "b.log": TWICE}, text)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("pattern", "length"), [("(a+)+b", 100), (r"\w+b", 10**6)])
+def test_the_time_limit_ends_a_slow_pattern(pattern: str, length: int, capsys: pytest.CaptureFixture[str]) -> None:
+    for name, text in {"t.spec": SPEC, "a.log": "a" * length, "m.toml": replaced(MAP, ("voted", pattern))}.items():
+        Path(name).write_text(text)
+    assert run(["conform", "t.spec", "a.log", "--map", "m.toml", "--time-limit", "0.5"]) == 4
+    output = "".join(capsys.readouterr())
+    assert "out of time" in output and "warning" not in output
