@@ -13,7 +13,7 @@ from setuptools.command.build_py import build_py
 from setuptools_scm import ScmVersion, get_version
 from setuptools_scm.version import get_local_node_and_date, guess_next_dev_version
 
-BUNDLED = ("*.md", "docs/**/*.md", "docs/**/*.json", "models/*.md", "specs/*.md", "specs/**/*.spec")
+BUNDLED = ("*.md", "docs/**/*.md", "docs/**/*.json", "models/*.md", "specs/*.md", "specs/**/*.spec", "specs/**/*.toml")
 """`MANIFEST.in` must include these files, because a wheel can be built from the source distribution."""
 
 WITHOUT_GIT = runpy.run_path("checker/quorate/support/version.py")["WITHOUT_GIT"]

@@ -22,6 +22,7 @@ _GROUPS = {
     "Channels and shared memory": "classic/*",
     "Refinement": "refinement/*",
     "Real implementations": "real/*",
+    "What the logs of real systems show": "logs/*",
     "Reported bugs of real systems": "bugs/*",
     "Simplified protocols that are wrong": "naive/*",
     "Others": "*",
@@ -42,6 +43,12 @@ class Example:
     @property
     def text(self) -> str:
         return (_SPECS / self.file).read_text(encoding="utf-8")
+
+    @property
+    def texts(self) -> dict[str, str]:
+        """The spec and its map file, if it has one, by their paths."""
+        files = (self.file, f"{self.name}.toml")
+        return {file: (_SPECS / file).read_text(encoding="utf-8") for file in files if (_SPECS / file).exists()}
 
     @property
     def group(self) -> str:

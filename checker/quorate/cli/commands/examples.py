@@ -72,7 +72,7 @@ def _overview(examples: list[Example], style: Style) -> str:
 
 def _copy(examples: list[Example], directory: Path, style: Style) -> str:
     """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
-    texts = {directory / example.file: example.text for example in examples}
+    texts = {directory / file: text for example in examples for file, text in example.texts.items()}
     if others := _in_the_way(examples, directory):
         hint = "rename your file, or copy to another directory with `--out DIR`"
         raise usage("Q0724", f"`{others[0]}` exists and differs from the example, so nothing was copied", hint)
@@ -85,7 +85,7 @@ def _copy(examples: list[Example], directory: Path, style: Style) -> str:
 
 def _in_the_way(examples: list[Example], directory: Path) -> list[Path]:
     """The files that have the name of an example, but another content."""
-    texts = ((directory / example.file, example.text) for example in examples)
+    texts = ((directory / file, text) for example in examples for file, text in example.texts.items())
     return [path for path, text in texts if os.path.lexists(path) and not _contains(path, text)]
 
 
@@ -102,6 +102,8 @@ def _commands(path: Path) -> str:
 
     spec, file = load(path).spec, shlex.quote(str(path))
     lines = [f"  quorate check {file} -i {instance.name}" for instance in spec.instances[:1]]
+    if (map_file := path.with_suffix(".toml")).exists():
+        lines.append(f"  quorate conform {file} --map {shlex.quote(str(map_file))} *.log")
     if spec.has_proof:
         lines.append(f"  quorate prove {file}")
     return "\n".join(lines)
