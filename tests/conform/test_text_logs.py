@@ -124,6 +124,8 @@ def test_each_line_is_searched_once(window: int, monkeypatch: pytest.MonkeyPatch
         (replaced(MAP, (r"\d", "[[:digit:]]")), "not a regular expression"),
         (replaced(MAP, ('action = "vote"', "")), "needs an `action`"),
         (replaced(MAP, ('"vote"', '"restart"')), "has no arguments"),
+        (replaced(MAP, ("voted in", "voted\xa0in")), "U+00A0"),
+        ('[[lines]]\npattern = "\\bvoted"', "use single quotes"),
         (MAP + "hidden = []", "unknown key `hidden`"),
         (MAP + "args.t = 3", "the group `t` is not used"),
         (MAP + 'args.t = "{u}"', "has no group"),

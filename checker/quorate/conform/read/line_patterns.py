@@ -45,6 +45,9 @@ def compiled(pattern: Json) -> re.Pattern[str]:
     """A regular expression of a map file. Raises ValueError."""
     if not isinstance(pattern, str) or not pattern:
         raise ValueError("it needs a `pattern` in single quotes")
+    if odd := [ord(each) for each in pattern if not each.isprintable() and each not in "\t\n"]:
+        hint = f"use single quotes and plain spaces, or write `\\U{odd[0]:08x}`"
+        raise ValueError(f"the pattern has the invisible character U+{odd[0]:04X}; {hint}")
     try:
         with warnings.catch_warnings(action="error"):  # Python only warns of `[[:digit:]]`, and misreads it
             return re.compile(pattern)

@@ -249,7 +249,7 @@ def read_map(path: str) -> Renaming:
         content[name] = frozenset(content.get(name, ()))
     for name in ("hidden", "node_sorts"):
         content[name] = tuple(content.get(name, ()))
-    text = {name: content.pop(name) for name in ("lines", "header", "file") if name in content}
+    text: dict[str, Json] = {name: content.pop(name) for name in ("lines", "header", "file") if name in content}
     return Renaming(**content, text=_text_format(path, text) if text else None)
 
 

@@ -62,8 +62,9 @@ def _table(head: Sequence[str], rows: Sequence[Sequence[str | int]], style: Styl
 
 
 def quiet_report(found: Conformance, style: Style) -> str:
-    """Only the answer, with the name of the spec."""
-    return named_sentence(printable(found.spec), (printable(sentence(found)), _TONES[found.answer]), style)
+    """Only the answer, with the name of the spec and the number of warnings."""
+    text = sentence(found) + (f" ({count(len(found.warnings), 'warning')})" if found.warnings else "")
+    return named_sentence(printable(found.spec), (printable(text), _TONES[found.answer]), style)
 
 
 def _notes(found: Conformance) -> tuple[str, ...]:
