@@ -17,6 +17,7 @@ from quorate.conform.match.messages import Hypothesis, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
 from quorate.conform.match.slices import Slicer, Writers
 from quorate.conform.match.successors import MOST_TRIED, Attempt, Successors
+from quorate.conform.match.trace_instance import received_by
 from quorate.conform.read.events import Event, EventSource
 from quorate.conform.stepping.cells import Cell
 from quorate.conform.stepping.folding import Undecided
@@ -184,8 +185,10 @@ class BehaviourSearch:
             found |= contradicted(cells, resolved, rejection.point.run.state) if resolved.idle else set()
         return found
 
-    def _may_wait(self, rejection: Rejection, cells: Iterable[Cell]) -> bool:
-        """Whether a later event of another lane may change one of the cells."""
+    def _may_wait(self, rejection: Rejection, cells: Set[Cell]) -> bool:
+        """Whether the event may need a message, or a later event of another lane may change one of the cells."""
+        if not cells or received_by(self.spec.actions[each.action] for each in rejection.ordered.resolved.candidates):
+            return True
         writers = self._all_writers()
         later = (place for cell in cells for place in writers.of(cell) if rejection.point.is_pending(place))
         return any(writers.lane(place) != writers.lane(rejection.place) for place in later)
