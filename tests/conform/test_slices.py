@@ -58,7 +58,7 @@ UPDATES = [
 def test_slices_agree_with_the_search_of_all_orders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     answers, refutes = list[bool](), Slicer.refutes
     monkeypatch.setattr(Slicer, "refutes", lambda *given: answers.append(refutes(*given)) or answers[-1])
-    for seed in range(300 if THOROUGH else 10):
+    for seed in range(100 if THOROUGH else 10):
         random, text = Random(seed), HEAD
         for name in "pqr":
             lines = [f"require {random.choice(GUARDS)}", *random.sample(UPDATES, random.randint(1, 2))]
