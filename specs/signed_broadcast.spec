@@ -93,13 +93,12 @@ proof Integrity
 
 # --- instances ------------------------------------------------------------------------------------
 
-# Any one node is faulty, perhaps the source.
+# Any node can be the source, also the faulty one.
 instance one_slot
     Node = 4
     Slot = 1
     Value = 2
-    source = n0
-    faulty = 1 of Node
+    faulty = {n0}
     allow deadlock
     expect states 15736
 
@@ -108,8 +107,7 @@ instance two_slots
     Node = 4
     Slot = 2
     Value = 2
-    source = n0
-    faulty = 1 of Node
+    faulty = {n0}
     allow deadlock
     check Consistency, Integrity, AllDeliver
     engine reduced
