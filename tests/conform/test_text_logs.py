@@ -93,6 +93,21 @@ def test_the_path_gives_the_node() -> None:
     assert check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP).answer is Conforms.YES
 
 
+@pytest.mark.parametrize("names", ["s1.2026-01-01 s1", "a-20260101 a-20260102", "s1.1 s1.2", "a a_old", "a-1 a"])
+def test_rotated_logs_are_not_two_nodes(names: str) -> None:
+    logs = {f"{name}.log": b"voted in 1" for name in names.split()}
+    with pytest.raises(SpecError, match="rotated") as error:
+        check(logs)
+    assert check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP).accepted == 1
+
+
+@pytest.mark.parametrize("gap", [b"; ", b"\0\0009 ", b" \xff ", b" " * 600], ids=["plain", "hole", "broken", "long"])
+def test_each_match_in_a_line_is_an_event_in_its_order(gap: bytes) -> None:
+    patterns = replaced(MAP + replaced(MAP, ("voted", "chose")), ("$", ""))
+    found = check({"a.log": gap.join([b"chose in 1", b"voted in 2", b"voted in 3"])}, patterns)
+    assert (found.answer, found.events) == (Conforms.YES, 3)
+
+
 def test_groups_become_values() -> None:
     entry = {
         "pattern": r"(?P<node>\w+) (?P<i>\d+) (?P<z>\w+) (?P<ok>\w+)(?P<to> \w+)?",
@@ -100,7 +115,7 @@ def test_groups_become_values() -> None:
         "sent": [{"id": "{z}", "type": "Ack", "fields": {"id": "{z}"}}],
     }
     pattern = line_pattern(entry)
-    assert pattern.filled(pattern.groups("a 007 10 true") or {}) == {
+    assert pattern.filled(next(pattern.matches("a 007 10 true")).groupdict()) == {
         "node": "a",
         "args": {"ok": True, "to": None},
         "set": {"log[7]": [16, "10", "007"]},
@@ -110,8 +125,8 @@ def test_groups_become_values() -> None:
 
 @pytest.mark.parametrize("window", [200, 1000])
 def test_each_line_is_searched_once(window: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    calls, groups = list[object](), LinePattern.groups
-    monkeypatch.setattr(LinePattern, "groups", lambda *given: calls.append(given) or groups(*given))
+    calls, matches = list[object](), LinePattern.matches
+    monkeypatch.setattr(LinePattern, "matches", lambda *given: calls.append(given) or matches(*given))
     log = b"".join(b"text\nvoted in %d\n" % t for t in range(1, 301))
     found = check({"a.log": log}, f'header.nodes.Node = ["a"]{MAP}', window=window)
     assert (found.answer, found.events, len(calls)) == (Conforms.YES, 300, 600)

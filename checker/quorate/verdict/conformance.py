@@ -74,7 +74,7 @@ class Deviation:
 
 @frozen
 class TextLogCounts:
-    """A text log: the `nodes` of its events, the `lines` that were read, and how many of them each pattern matched."""
+    """A text log: the `nodes` of its events, the `lines` that were read, and how often each pattern matched."""
 
     file: str
     nodes: tuple[str, ...]

@@ -28,13 +28,19 @@ class LinePattern:
     regex: re.Pattern[str]
     event: Mapping[str, Json]
 
-    def groups(self, line: str) -> Groups | None:
-        """The groups of the first match in the line."""
+    def matches(self, line: str) -> Iterator[re.Match[str]]:
+        """The matches in the line that do not overlap. An empty one counts only if it is the first."""
+        found = self._search(line, 0)
+        if found is not None:
+            yield found
+            while (found := self._search(line, found.end())) and found[0]:
+                yield found
+
+    def _search(self, line: str, start: int) -> re.Match[str] | None:
         if len(line) <= _SHORT:
-            found = self.regex.search(line)
-        else:  # `search` can take quadratic time, and does not handle signals between two positions
-            found = next(filter(None, (self.regex.match(line, i) for i in range(len(line) + 1))), None)
-        return None if found is None else found.groupdict()
+            return self.regex.search(line, start)
+        # `search` can take quadratic time, and does not handle signals between two positions.
+        return next(filter(None, (self.regex.match(line, i) for i in range(start, len(line) + 1))), None)
 
     def filled(self, groups: Groups) -> dict[str, Json]:
         """The event for these groups. Raises ValueError."""

@@ -6,18 +6,21 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
-from itertools import islice
+from itertools import islice, permutations
 from pathlib import Path
 
 from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, event_of
 from quorate.conform.read.line_patterns import Groups, LinePattern
 from quorate.conform.read.log_files import LogFile
 from quorate.files import refused
+from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.verdict import TextLogCounts
 
-_NOISE = re.compile(r"\x1b\[[0-9;]{0,40}[mK]|\x00+|\ufeff")  # colours, the hole after a crash, and joined files
+_NOISE = re.compile(r"\x1b\[[0-9;]{0,40}[mK]")  # colours
+_BREAK = re.compile(r"[\r\x00\ufeff]+")  # also the hole after a crash, and the start of a joined file
+_PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # without room for a date or a second number
 _BROKEN = "\ufffd"
 _SUFFIXES = re.compile(r"(\.(log|txt|out)\b.*|\.(gz|bz2|xz))$", re.IGNORECASE)
 
@@ -61,7 +64,7 @@ class _TextLog:
                 yield None
                 continue
             self._lines += 1
-            for text in _NOISE.sub("", line.decode(errors="replace")).split("\r"):
+            for text in _BREAK.split(_NOISE.sub("", line.decode(errors="replace"))):
                 if len(text) > _LONGEST:
                     reason = f"line {self._lines} is longer than 1 MiB"
                     raise refused("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
@@ -69,30 +72,40 @@ class _TextLog:
                     yield from self._of_line(text)
 
     def _of_line(self, text: str) -> Iterator[Event]:
-        for i, pattern in enumerate(self._patterns):
+        for i, groups in self._despite_damage(text) if _BROKEN in text else self._found(text):
             try:
-                groups = _despite_damage(pattern, text) if _BROKEN in text else pattern.groups(text)
-                if groups is None:
-                    continue
-                data = pattern.filled({**groups, "node": groups.get("node") or self._node})
+                data = self._patterns[i].filled({**groups, "node": groups.get("node") or self._node})
             except ValueError as error:
-                message = f"pattern {i + 1} of the map file matches this line, but {error}"
-                raise TraceLine(self._log.name, self._lines, text).error("Q1001", message) from None
-            except Stopped as stop:
-                stop.args = (f"{stop}, in pattern {i + 1} of the map file at {self._log.name}:{self._lines}",)
-                raise
+                raise self._invalid(text, i, str(error)) from None
             self._matches[i] += 1
             self._nodes.add(str(data["node"]))
             yield event_of(TraceLine(self._log.name, self._lines, text), data)
 
+    def _found(self, text: str) -> list[tuple[int, Groups]]:
+        """The matches from left to right, each with the number of its pattern."""
+        found: list[tuple[int, re.Match[str]]] = []
+        for i, pattern in enumerate(self._patterns):
+            try:
+                found += [(i, match) for match in pattern.matches(text)]
+            except Stopped as stop:
+                stop.args = (f"{stop}, in pattern {i + 1} of the map file at {self._log.name}:{self._lines}",)
+                raise
+        return [(i, match.groupdict()) for i, match in sorted(found, key=lambda each: each[1].start())]
 
-def _despite_damage(pattern: LinePattern, text: str) -> Groups | None:
-    """The groups of a line with broken bytes. Raises ValueError if their values depend on these bytes."""
-    tried = (pattern.groups(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " "))
-    found = [groups for groups in tried if groups is not None]
-    if any(groups != found[0] or _BROKEN in str(groups) for groups in found):
-        raise ValueError("a value in it is not UTF-8")
-    return found[0] if found else None
+    def _despite_damage(self, text: str) -> list[tuple[int, Groups]]:
+        """The matches in a line with broken bytes. Raises SpecError (Q1001) if their values depend on these bytes."""
+        readings = [self._found(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " ")]
+        fullest = max(readings, key=len)
+        for reading in readings:
+            rest = iter(fullest)
+            for i, groups in reading:
+                if (i, groups) not in rest or _BROKEN in str(groups):
+                    raise self._invalid(text, i, "a value in it is not UTF-8")
+        return fullest
+
+    def _invalid(self, text: str, pattern: int, reason: str) -> SpecError:
+        message = f"pattern {pattern + 1} of the map file matches this line, but {reason}"
+        return TraceLine(self._log.name, self._lines, text).error("Q1001", message)
 
 
 @frozen
@@ -134,3 +147,7 @@ def _nodes(files: Iterable[str], format_: TextFormat) -> Iterator[tuple[str, str
         elif not (found := format_.file.search(file)) or not (node := found["node"]):
             raise refused("Q1004", file, "`file` in the map file finds no node in this path", hint)
         yield file, node
+    for node, other in permutations(first, 2):
+        if not _PLAIN_NAME.fullmatch(node) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_])", node):
+            hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
+            raise refused("Q1004", str(first[node]), f"`{node}` can be a node, or a rotated log of another one", hint)

@@ -47,7 +47,7 @@ def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
         blocks.append(_table(("action", "taken"), found.actions, style))
     if found.logs:
         patterns = zip(*(log.matches for log in found.logs), strict=True)
-        blocks.append(_table(("lines", "pattern"), [(sum(n for _, n in row), row[0][0]) for row in patterns], style))
+        blocks.append(_table(("events", "pattern"), [(sum(n for _, n in row), row[0][0]) for row in patterns], style))
         logs = [(log.lines, log.events, log.file, ", ".join(log.nodes)) for log in found.logs]
         blocks.append(_table(("lines", "events", "log", "node"), logs, style))
     blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", style.width, indent=4)))
