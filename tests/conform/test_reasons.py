@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from quorate.conform.match.conflicts import RECENT, Trail, shortened
 from quorate.conform.resolve.map_file import Renaming
 from quorate.report.text.conform import report
 from quorate.report.text.style import Style
@@ -33,7 +34,10 @@ action take(s in Slot)
         ("(sum s in Slot: 1) > 2", Conforms.YES),
         ("size({s in Slot | not busy[s]}) > 20", Conforms.YES),
         ("size({s in Slot | not busy[s]}) > 100", Conforms.UNKNOWN),
-        ("size({s in Slot | not busy[s]}) == 3", Conforms.UNKNOWN),
+        ("size({s in Slot | not busy[s]}) == 3", Conforms.YES),
+        ("size({s in Slot | not busy[s]}) == 11", Conforms.YES),
+        ("size(Slot) < 99 and used == {}", Conforms.NO),
+        ("size(used) > size(Slot)", Conforms.NO),
         ("size({s in Slot | busy[s]}) == 0", Conforms.NO),
     ],
 )
@@ -48,9 +52,55 @@ def test_each_event_can_need_another_unnamed_element(tmp_path: Path) -> None:
     assert check(tmp_path, spec_of(SLOTS), [step("take")] * 12).answer is Conforms.YES
 
 
-def test_no_node_is_invented_for_a_count(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("sorts", "answer"), [(None, Conforms.YES), (("Slot",), Conforms.NO)])
+def test_only_declared_nodes_are_not_added_for_a_count(tmp_path: Path, sorts: tuple[str], answer: Conforms) -> None:
     spec = spec_of(f"{SLOTS}action offer\n    require size(used) < size(Slot)\n")
-    assert check(tmp_path, spec, [step("take", "a", s="a"), step("offer", "a")]).answer is Conforms.NO
+    events = [step("take", "a", s="a"), step("offer", "a")]
+    assert check(tmp_path, spec, events, renaming=Renaming(node_sorts=sorts)).answer is answer
+
+
+@pytest.mark.parametrize("more", ["", " and size(Disk) == 2"])
+def test_a_trace_can_need_an_exact_size(tmp_path: Path, more: str) -> None:
+    spec = spec_of(f"{SLOTS}sort Disk\naction full\n    require (forall s in Slot: s in used){more}\n")
+    events = [*[step("take")] * 3, step("full")]
+    assert check(tmp_path, spec, events).answer is Conforms.YES
+    found = check(tmp_path, spec, [*events, step("take")])
+    assert (found.answer, found.accepted) == (Conforms.NO, 4)
+
+
+def test_an_assumption_ends_the_growth(tmp_path: Path) -> None:
+    spec = spec_of(f"{SLOTS}    require size(Slot) > 0\nassume Few\n    size(Slot) <= 3\n")
+    assert check(tmp_path, spec, [step("take", s="a")] * 2).answer is Conforms.NO
+    assert check(tmp_path, spec, [step("take")] * 3).answer is Conforms.YES
+
+
+def test_a_logged_count_gives_the_size(tmp_path: Path) -> None:
+    spec = spec_of(f"{SLOTS}state n: 0..99 = 0\naction tally\n    n := size(Slot)\n")
+    assert check(tmp_path, spec, [step("tally") | {"set": {"n": 13}}]).answer is Conforms.YES
+
+
+def test_a_count_in_a_true_guard_leaves_a_rejection(tmp_path: Path) -> None:
+    spec = spec_of(f"{SLOTS}action begin(b in Set[Slot])\n    require size(b) >= 1\n    require b == {{}}\n")
+    assert check(tmp_path, spec, [step("begin")]).answer is Conforms.NO
+
+
+def test_a_shortened_trail_has_the_last_change_of_each_cell() -> None:
+    trail = Trail(None, None, [(0,)])
+    for _ in range(2 * RECENT):
+        trail = Trail(trail, None, [(1,)])
+    changes, rest = [], shortened(trail)
+    while rest is not None:
+        changes += rest.changed
+        rest = rest.before
+    assert changes == [(1,)] * RECENT + [(0,)]
+
+
+def test_data_can_have_the_names_of_a_node_with_a_role(tmp_path: Path) -> None:
+    spec = spec_of(
+        f"{SLOTS}sort Node\nrole Node\n    durable v: Slot? = none\n    action put(s in Slot)\n        v := s\n"
+    )
+    events = [step("put", "1", s=0), step("put", "2", s=1)]
+    assert check(tmp_path, spec, events, renaming=Renaming(nodes={"1": 0, "2": 1})).answer is Conforms.YES
 
 
 @pytest.mark.parametrize(
@@ -80,12 +130,13 @@ def test_the_reason_is_first_and_many_changes_need_full(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("more", "sorts", "answer"),
     [
-        ("", (), Conforms.NO),
-        ("sort Value\nquorum Most of Slot\n", (), Conforms.NO),
+        ("", None, Conforms.UNKNOWN),
+        ("", (), Conforms.YES),
+        ("sort Value\nquorum Most of Slot\n", None, Conforms.NO),
         ("sort Value\n", ("Slot",), Conforms.NO),
         ("sort Value\n", ("Value",), Conforms.YES),
-        ("sort Value\n", (), Conforms.UNKNOWN),
-        ("sort Client\nrole Client\n    durable x: Bool = false\n", (), Conforms.UNKNOWN),
+        ("sort Value\n", None, Conforms.UNKNOWN),
+        ("sort Client\nrole Client\n    durable x: Bool = false\n", None, Conforms.UNKNOWN),
     ],
 )
 def test_two_names_of_a_node_without_a_role(tmp_path: Path, more: str, sorts: tuple[str], answer: Conforms) -> None:

@@ -19,6 +19,9 @@ from quorate.verdict import EarlierEvent
 
 _MOST = 3  # earlier events for one obstacle
 
+RECENT = 2000
+"""A shortened trail has this many of the last steps."""
+
 
 class Trail(NamedTuple):
     """The steps of a run, as a list from the last to the first. `where` is None for a step without an event."""
@@ -28,6 +31,19 @@ class Trail(NamedTuple):
     changed: Sequence[Cell]
     sent: Sequence[str] = ()
     received: object = None
+
+
+def shortened(trail: Trail | None) -> Trail | None:
+    """The trail with only the recent steps, and the last change of each cell."""
+    kept, seen = list[Trail](), set[Cell]()
+    while trail is not None:
+        if len(kept) < RECENT or not seen.issuperset(trail.changed):
+            kept.append(trail)
+            seen.update(trail.changed)
+        trail = trail.before
+    for step in reversed(kept):
+        trail = step._replace(before=trail)
+    return trail
 
 
 def cell_of(cells: Cells, value: KnownValue) -> Cell:
@@ -52,6 +68,21 @@ def at_fault(cells: Cells, resolved: ResolvedEvent, attempt: Attempt) -> set[Cel
         if result.binder is not None:
             return cells.reads([result.binder.domain], result.env)
     return set()
+
+
+def shortfalls(cells: Cells, resolved: ResolvedEvent, attempts: Iterable[Attempt]) -> dict[object, int]:
+    """The least difference between two numbers because of which an attempt has failed, by comparison or variable."""
+    found: list[tuple[object, int]] = []
+    for _, result in attempts:
+        with suppress(EvaluationError):
+            if isinstance(result, Done):
+                for each in (*resolved.set, *resolved.present):
+                    value = get(result.taken.state[each.variable], each.path)
+                    if isinstance(value, int) and isinstance(each.value, int) and value != each.value:
+                        found.append((each.variable, abs(value - each.value)))
+            elif result.condition is not None:
+                found += cells.differences(result.condition, result.state, result.env)
+    return dict(sorted(found, key=lambda each: -each[1]))
 
 
 def last_changes(spec: ir.Spec, trail: Trail | None, cells: Iterable[Cell]) -> tuple[EarlierEvent, ...]:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from quorate.conform.match.conflicts import Trail, at_fault, contradicted
+from quorate.conform.match.conflicts import RECENT, Trail, at_fault, contradicted, shortened
 from quorate.conform.match.event_order import OrderedEvent, Tape
 from quorate.conform.match.messages import Hypothesis, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
@@ -127,6 +127,8 @@ class BehaviourSearch:
                 point = following
             elif not todo:
                 known.clear()
+                if point.accepted // RECENT > sure // RECENT:
+                    point = replace(point, trail=shortened(point.trail))
                 sure, points = point.accepted, [point]
                 if self.rejection is None or self.rejection.accepted < sure:
                     self.tape.forget(point.next)

@@ -9,7 +9,10 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import field, replace
+from itertools import islice, product
+from math import inf
 
+from quorate.conform.match.conflicts import shortfalls
 from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
@@ -55,7 +58,9 @@ MOST_UNNAMED = 8
 """A sort or order gets this many extra elements for choices that the trace does not name."""
 
 _MOST_HELPFUL = 64
-"""It gets up to this many while more elements let the search accept more events, or change a count."""
+"""It gets up to this many while more elements let the search accept more events, or bring a false guard closer."""
+
+_MOST_COMBINATIONS = 100  # of different numbers of extra elements for several sorts
 
 _MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
 
@@ -132,10 +137,10 @@ class Findings:
 
 @frozen
 class _Reach:
-    """How far the search in one instance came: the events before its first rejection, and `Driver.counts` then."""
+    """How far the search in one instance came: the events before its first rejection, and the `shortfalls` there."""
 
     accepted: int
-    counts: Mapping[str, frozenset[object]]
+    shortfalls: Mapping[object, int]
     exhausted: frozenset[str] = frozenset()  # sorts and orders that cannot grow, although it may help
 
 
@@ -158,14 +163,35 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
     # With two more elements of each sort, the search notices if a piece leaves such a choice open.
     slack = dict.fromkeys(sorted(growing - survey.names.closed - job.overrides.keys()), 2 * survey.is_piece)
     slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
-    reach = None
-    while True:
-        first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
-        task = _Task(job, before, survey, events, slack, reach)
-        found = task.findings(first, last)
-        if found is not None:
-            return found
-        slack, reach = slack | task.grown(), task.reach  # the missing step may exist in a larger instance
+    tried: list[tuple[Mapping[str, int], _Reach]] = []
+
+    def grow(slack: Mapping[str, int], fixed: Set[str], best: int) -> tuple[_Task, Findings | None]:
+        reach = None
+        while True:
+            first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
+            task = _Task(job, before, survey, events, slack, fixed, reach)
+            found, reach = task.findings(first, last, best), task.reach
+            if reach is not None:
+                tried.append((slack, reach))
+            if found is not None or reach is None or reach.accepted <= best:
+                return task, found
+            slack = {**slack, **task.grown()}  # the missing step may exist in a larger instance
+
+    largest, found = grow(slack, set(), -1)
+    assert found is not None
+    best = largest.reach
+    for sizes in largest.smaller_sizes(slack, any(reach != best for _, reach in tried)):
+        if best is None or found.stopped:
+            break
+        slack = {**largest.slack, **sizes}
+        if any(each == slack and reach.accepted <= best.accepted for each, reach in tried):
+            continue
+        if not largest.allows(sizes):
+            continue
+        task, further = grow(slack, sizes.keys(), best.accepted)
+        if further is not None:
+            best, found = task.reach, replace(further, unnamed={**further.unnamed, **found.unnamed})
+    return found
 
 
 def _folded(job: PieceJob, survey: Survey) -> Set[str]:
@@ -211,7 +237,7 @@ def _axis(order: str, numbers: Set[int], margin: int, single: Set[int]) -> Axis:
 
 
 class _Task:
-    """The search for the events in one instance."""
+    """The search for the events in one instance. The sorts and orders in `fixed` do not grow."""
 
     def __init__(
         self,
@@ -220,9 +246,10 @@ class _Task:
         survey: Survey,
         events: Sequence[Event] | None,
         slack: Mapping[str, int],
+        fixed: Set[str],
         smaller: _Reach | None,
     ) -> None:
-        self.smaller = smaller
+        self.fixed, self.smaller = fixed, smaller
         self.reach: _Reach | None = None
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
         made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
@@ -296,22 +323,41 @@ class _Task:
         given = {*self.job.trace.header.constants, *self.job.overrides}
         roles = {role.name for role in self.driver.spec.roles}
         looked_for = (chosen_at_first(self.driver.spec, given) | self.driver.endless) - roles
-        return (self.steps.free | looked_for | (self.driver.ranged - self._of_nodes)) & self.slack.keys()
+        ranged = self.driver.ranged - self.survey.names.of_nodes
+        return (self.steps.free | looked_for | ranged) & (self.slack.keys() - self.fixed)
 
-    @property
-    def _of_nodes(self) -> Set[str]:
-        """The sorts of nodes, also if only the trace shows this, by the `node` of its events."""
-        names, lanes = self.survey.names, self.survey.lanes.keys()
-        return names.of_nodes | {sort for sort, known in names.elements.items() if not lanes.isdisjoint(known)}
+    def smaller_sizes(self, least: Mapping[str, int], mattered: bool) -> Iterator[dict[str, int]]:
+        """The smaller numbers of extra elements, for sorts and orders of which a step can also find too many.
+
+        Orders and combinations take many searches, so they are tried only if the size has `mattered` so far.
+        """
+        names = (self._chosen & (self.driver.endless | self.driver.ranged)) - self.steps.short
+        sorts = [sort.name for sort in self.job.spec.sorts if sort.name in names]
+        names = names - self.survey.names.axes.keys() if mattered else set(sorts)
+        for size in range(max((self.slack[name] for name in names), default=0)):
+            yield {name: max(least[name], min(size, self.slack[name])) for name in names}
+        if mattered:
+            combinations = product(*(range(least[sort], self.slack[sort] + 1) for sort in sorts))
+            yield from (dict(zip(sorts, each, strict=True)) for each in islice(combinations, _MOST_COMBINATIONS))
 
     def _helpful(self) -> Set[str]:
-        """The sorts and orders whose last growth may have changed the search, so that more growth can help."""
+        """The sorts and orders whose last growth may have brought the search further, so that more growth can help."""
         old, new = self.smaller, self.reach
         if old is None or new is None:
             return set()
         names = (self.steps.short | self._chosen) & (self.slack.keys() - self.survey.names.axes.keys())
-        counted = {name for name in names - self._of_nodes if new.counts.get(name) != old.counts.get(name)}
-        return names if new.accepted > old.accepted else counted | old.exhausted
+        closer = any(gap < old.shortfalls.get(key, inf) for key, gap in new.shortfalls.items())
+        return names if new.accepted > old.accepted or (new.accepted == old.accepted and closer) else old.exhausted
+
+    def allows(self, sizes: Mapping[str, int]) -> bool:
+        """Whether the assumptions can hold with these numbers of extra elements."""
+        job = self.job
+        try:
+            if sizes and any(each.kind == "assume" for each in job.spec.properties):
+                instance(job.spec, job.trace.header, self.survey, {**self.slack, **sizes}, job.overrides)
+        except SpecError as error:
+            return error.diagnostics[0].code != "Q0509"
+        return True
 
     def grown(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
@@ -322,18 +368,27 @@ class _Task:
                 _MOST_SLACK if name in self.steps.short else _MOST_HELPFUL if name in helpful else MOST_UNNAMED
             ):
                 grown[name] = more
+        if not self.allows(grown):
+            wanted, grown = grown, {}
+            for name, more in wanted.items():
+                others = ({**grown, name: size} for size in (more, *range(self.slack[name] + 1, MOST_UNNAMED + 1)))
+                grown = next(filter(self.allows, others), grown)
         return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
 
     # --- the search -----------------------------------------------------------------------------------
 
-    def findings(self, first: Arrival | None, last: bool) -> Findings | None:
-        """The findings after the events; None if the search must be repeated in a larger instance."""
+    def findings(self, first: Arrival | None, last: bool, best: int) -> Findings | None:
+        """The findings after the events; None if the instance must grow, or accepts no more than `best` events."""
         try:
             ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
                 rejection = self.search.blamed()
-                counts = {name: frozenset[object](each) for name, each in self.driver.counts.items()}
-                self.reach = self.reach or _Reach(rejection.accepted, counts)
+                if rejection.accepted <= best:
+                    self.reach = _Reach(rejection.accepted, {})
+                    return None
+                self.reach = self.reach or _Reach(
+                    rejection.accepted, shortfalls(self.steps.cells, rejection.ordered.resolved, rejection.tried)
+                )
                 if grown := self.grown():
                     self.reach = replace(self.reach, exhausted=frozenset(self._helpful() - grown.keys()))
                     return None

@@ -63,7 +63,7 @@ class Renaming:
     hidden: tuple[str, ...] = ()
     most_hidden: int = 1
     lost_steps: bool = True
-    node_sorts: tuple[str, ...] = ()
+    node_sorts: tuple[str, ...] | None = None
     text: TextFormat | None = field(default=None, compare=False)
     used: set[tuple[str, str]] = field(default_factory=set, compare=False)
 
@@ -247,8 +247,8 @@ def read_map(path: str) -> Renaming:
         raise _invalid(path, "`most_hidden` must be 0 or greater")
     for name in ("ignore", "unlogged"):
         content[name] = frozenset(content.get(name, ()))
-    for name in ("hidden", "node_sorts"):
-        content[name] = tuple(content.get(name, ()))
+    for name in content.keys() & {"hidden", "node_sorts"}:
+        content[name] = tuple(content[name])
     text: dict[str, Json] = {name: content.pop(name) for name in ("lines", "header", "file") if name in content}
     return Renaming(**content, text=_text_format(path, text) if text else None)
 

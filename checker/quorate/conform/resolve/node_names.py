@@ -14,29 +14,29 @@ from quorate.source import Diagnostic, SpecError, did_you_mean
 def node_sorts(spec: ir.Spec, renaming: Renaming) -> frozenset[str]:
     """The sorts and orders to which `nodes` of a map file applies. Raises SpecError (Q1004)."""
     names = [*(each.name for each in spec.sorts), *(each.name for each in spec.orders)]
-    for name in renaming.node_sorts:
+    for name in renaming.node_sorts or ():
         if name not in names:
             message = f"`node_sorts` names `{name}`, which is not a sort or order of the spec"
             raise SpecError([Diagnostic("Q1004", message, hint=did_you_mean(name, names))])
     ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
-    found = {*ends, *(role.name for role in spec.roles), *renaming.node_sorts}
+    found = {*ends, *(role.name for role in spec.roles), *(renaming.node_sorts or ())}
     if renaming.nodes:
         found |= {ty.show(quorum.of) for quorum in spec.quorums}
-        if not found and len(spec.sorts) == 1:
-            found = {spec.sorts[0].name}
     return frozenset(found)
 
 
 def ambiguity(names: ElementNames, renaming: Renaming) -> str:
-    """A text if a sort has two names of one node, and it is not known whether its elements are nodes."""
-    if renaming.nodes and not renaming.node_sorts:
+    """A text if a sort has two names of one node, and the sort of this node is not known."""
+    if renaming.nodes and renaming.node_sorts is None:
+        placed = {str(n) for sort in names.of_nodes for n in names.elements.get(sort) or names.numbers.get(sort, ())}
+        nodes = {name: str(node) for name, node in renaming.nodes.items() if str(node) not in placed}
         for sort in sorted(names.elements.keys() - names.of_nodes):
-            for one, other in _alike(names.elements[sort], lambda name: str(renaming.nodes.get(name, name))):
-                if str(one) == str(other) and str(one) not in renaming.nodes:
+            for one, other in _alike(names.elements[sort], lambda name: nodes.get(name, name)):
+                if str(one) == str(other) and str(one) not in nodes:
                     continue
                 return (
                     f"`{one}` and `{other}` are one node in the map file, but two elements of {sort}; "
-                    f'list the sorts of nodes there, as in `node_sorts = ["{sort}"]`'
+                    f'add `node_sorts = ["{sort}"]` there if these are nodes, or `node_sorts = []` if they are data'
                 )
     return ""
 

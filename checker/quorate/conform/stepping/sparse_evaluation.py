@@ -52,8 +52,8 @@ class NarrowEvaluator(Evaluator):
     """An `Evaluator` that tries only the values that can affect the result.
 
     `endless`: the sorts and orders for which some quantifier tries all values up to the last one. The result of such a
-    quantifier can depend on the size of the instance. `ranged` has those on whose size another expression can depend,
-    and `counts` the numbers of elements that were computed, by their sort. For `past_end` see `FoldedEvaluator`.
+    quantifier can depend on the size of the instance. `ranged` has those on whose size another expression can depend.
+    For `past_end` see `FoldedEvaluator`.
     """
 
     def __init__(self, domains: Domains, reads: Mapping[str, Eval]) -> None:
@@ -62,7 +62,6 @@ class NarrowEvaluator(Evaluator):
         self.endless: set[str] = set()
         self.past_end: set[str] = set()
         self.ranged: set[str] = set()
-        self.counts: dict[str, set[tuple[int, int, int]]] = {}  # the line, the column and the number
 
     def _compile(self, expr: ir.Expr) -> Eval:
         value = super()._compile(expr)
@@ -75,27 +74,12 @@ class NarrowEvaluator(Evaluator):
                 self._range_over(t.key for t in ty.types_in(left.type, self.spec) if isinstance(t, ty.Map))
             case ir.Fold(binders=(element, _)):
                 self._range_over([element.type] if element.domain is None else [])
-                return self._counting(value, element.type, expr.span) if isinstance(expr.type, ty.Int) else value
             case ir.SizeOf(counted):
                 self._range_over([counted])
-                return self._counting(value, counted, expr.span)
-            case ir.Size(operand):
-                return self._counting(value, operand.type, expr.span)
         return value
 
     def _range_over(self, types: Iterable[ty.Type]) -> None:
         self.ranged.update(name for type_ in types for name in sorts_in(type_, self.spec))
-
-    def _counting(self, value: Eval, counted: ty.Type, span: Span) -> Eval:
-        records = [self.counts.setdefault(name, set()) for name in sorts_in(counted, self.spec)]
-
-        def count(s: StateValues, e: Env) -> Value:
-            number = value(s, e)
-            for record in records:
-                record.add((span.line, span.column, number))
-            return number
-
-        return count
 
     def check_size(self, binders: Iterable[ir.Binder], span: Span) -> None:
         """Accept domains of any size, because most of their values are never tried."""
