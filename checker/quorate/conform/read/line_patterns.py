@@ -31,10 +31,11 @@ class LinePattern:
     def matches(self, line: str) -> Iterator[re.Match[str]]:
         """The matches in the line that do not overlap. An empty one counts only if it is the first."""
         found = self._search(line, 0)
-        if found is not None:
+        while found is not None:
             yield found
-            while (found := self._search(line, found.end())) and found[0]:
-                yield found
+            found = self._search(line, found.end())
+            if found is not None and not found[0]:
+                return
 
     def _search(self, line: str, start: int) -> re.Match[str] | None:
         if len(line) <= _SHORT:

@@ -28,7 +28,8 @@ def node_sorts(spec: ir.Spec, renaming: Renaming) -> frozenset[str]:
 def ambiguity(names: ElementNames, renaming: Renaming) -> str:
     """A text if a sort has two names of one node, and the sort of this node is not known."""
     if renaming.nodes and renaming.node_sorts is None:
-        placed = {str(n) for sort in names.of_nodes for n in names.elements.get(sort) or names.numbers.get(sort, ())}
+        known: dict[str, Iterable[str | int]] = {**names.elements, **names.numbers}
+        placed = {str(node) for sort in names.of_nodes for node in known.get(sort, ())}
         nodes = {name: str(node) for name, node in renaming.nodes.items() if str(node) not in placed}
         for sort in sorted(names.elements.keys() - names.of_nodes):
             for one, other in _alike(names.elements[sort], lambda name: nodes.get(name, name)):
