@@ -69,6 +69,9 @@ BEYOND_ROUNDS = 12
 MORE_ELEMENTS = 8
 """Those of each endless order in a round that only looks for leads."""
 
+LONGER_WORTH = 8
+"""The leads of such a round are longer and more often real, so they get this multiple of the work."""
+
 MOST_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
 
@@ -358,7 +361,8 @@ class LivenessHunt:
             except (Unavailable, SpecError, EvaluationError):  # a domain is too large, or a constant is undefined
                 hunted.can_lengthen = False
             else:
-                run = endless.follow(hunted.property_, leads, graph.longer.interpreter, self.states, on_loop)
+                worth = LONGER_WORTH * self.states
+                run = endless.follow(hunted.property_, leads, graph.longer.interpreter, worth, on_loop)
         return run
 
     def _longer_leads(self, hunted: _HuntedProperty, memory: int) -> list[Lead]:

@@ -35,7 +35,7 @@ typedef struct {
 typedef struct {
     Subgraph subgraph;
     Lasso *lassos, *leads;
-    uint32_t most_lassos;
+    uint32_t most_lassos, last_target;
 
     uint8_t *pending; /* for each target, whether the run to the current state has begun to violate it */
     VECTOR(PendingGoal) pending_goals;
@@ -151,6 +151,7 @@ static void try_to_close(Round *r, uint32_t target)
     Walk *walk = walk_of(&r->subgraph);
     uint32_t known = (uint32_t)r->subgraph.vertices.count;
     walk->counts->walks++;
+    r->last_target = target;
     close_loop(&r->subgraph, target, chance(walk, 5) ? LONG_WALK : SHORT_WALK, &r->seen);
     if (r->subgraph.here >= known) PUSH(walk, r->pending_goals, (PendingGoal){r->subgraph.here, target});
 }
@@ -247,11 +248,11 @@ static void keep_lasso(Round *r, Lasso *lasso, uint32_t target)
     keep_path(&r->subgraph, lasso, 0, (Lasso){.length = g->path_length, .loop_from = g->loop_from, .target = target});
 }
 
-/* The leads for the target of some walk. */
+/* The leads for the target of the last walk. */
 static void collect_leads(Round *r)
 {
     Subgraph *s = &r->subgraph;
-    uint32_t target = r->pending_goals.items[below(walk_of(s), r->pending_goals.count)].target;
+    uint32_t target = r->last_target;
     FairQuestion question = question_for(s, target);
     FairLead leads[LEADS] = {0};
     fair_leads(&s->graph, &question, leads);
@@ -309,7 +310,7 @@ static int seek_lassos(Walk *walk)
         idle = s->work > 2 * last_new + LEAST_IDLE;
     }
     bool has_lasso = collect_lassos(r);
-    if (r->leads && r->pending_goals.count) collect_leads(r);
+    if (r->leads) collect_leads(r);
     return has_lasso ? STOPPED_FOUND : idle ? COMPLETE : STOPPED_STEPS;
 }
 
