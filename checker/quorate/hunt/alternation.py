@@ -37,6 +37,8 @@ def with_liveness(
     def after_round(number: int) -> bool:
         if number % TURN == 1 and not fair.is_over:
             fair.take_turn()
+        if number == 1 and not (fair.is_over or has_enough(of_safety=False)):
+            fair.take_turn()  # the first turn has only short rounds
         return has_enough(of_safety=False)
 
     answer = with_left_out(question, options, lambda: search(question, plan, options, progress, after_round))
