@@ -138,3 +138,14 @@ def test_the_comparison_notices_a_gate_that_opens_again(monkeypatch: pytest.Monk
     monkeypatch.setattr(dead_fields, "_makes_false", lambda *_: True)
     found = Campaign(0).compare(0, "certificates")
     assert found and found[0].what == "misses a use"
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_replay_does_not_list_the_candidates_for_its_first_state() -> None:
+    more = "".join(f"state {name}: 0..299 = any\n" for name in "xyz")
+    more += "initially (x + y + z) * (897 - x - y - z) < 1\ninvariant Low\n    x == 0 or not sent Vote"
+    verdict = quorate.loads(replaced(SPEC, (MORE, more), ("liar = n0", "liar = n0\n    check Low"))).check(
+        engine="reduced"
+    )
+    assert [each.name for each in verdict.violations] == ["Low"]

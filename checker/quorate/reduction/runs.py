@@ -184,5 +184,9 @@ def _starts(problem: Problem, wider: Interpreter, start: State) -> Iterator[Stat
     known = {variable.name: value for variable, value in zip(wider.spec.variables, start, strict=False)}
     variables = enumerate(problem.interpreter.spec.variables)
     chosen = {i: known[v.name] for i, v in variables if v.name in known and v.initial is None}
+    given = zip(problem.interpreter.spec.variables, problem.interpreter.initial_values(start[-1]), strict=False)
+    values = [chosen.get(i, value) for i, (v, value) in enumerate(given) if i in chosen or v.initial is not None]
+    if len(values) == len(problem.interpreter.spec.variables) and not problem.starts:  # there may be too many to list
+        return filter(problem.interpreter.is_initial, [(*values, start[-1])])
     wanted = {**chosen, -1: start[-1]}
     return (state for state in problem.initial() if all(state[i] == value for i, value in wanted.items()))
