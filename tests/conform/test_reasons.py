@@ -28,14 +28,12 @@ action take(s in Slot)
 @pytest.mark.parametrize(
     ("guard", "answer"),
     [
-        ("{s in Slot | s not in used} != {}", Conforms.YES),
-        ("busy != [s in Slot -> true]", Conforms.YES),
-        ("size(used) < size(Slot)", Conforms.YES),
-        ("(sum s in Slot: 1) > 2", Conforms.YES),
-        ("size({s in Slot | not busy[s]}) > 20", Conforms.YES),
-        ("size({s in Slot | not busy[s]}) > 100", Conforms.UNKNOWN),
-        ("size({s in Slot | not busy[s]}) == 3", Conforms.YES),
-        ("size({s in Slot | not busy[s]}) == 11", Conforms.YES),
+        ("{s in Slot | s not in used} != {}", Conforms.UNKNOWN),
+        ("busy != [s in Slot -> true]", Conforms.UNKNOWN),
+        ("size(used) < size(Slot)", Conforms.UNKNOWN),
+        ("(sum s in Slot: 1) > 2", Conforms.UNKNOWN),
+        ("size({s in Slot | not busy[s]}) > 12", Conforms.UNKNOWN),
+        ("size({s in Slot | not busy[s]}) == 3", Conforms.UNKNOWN),
         ("size(Slot) < 99 and used == {}", Conforms.NO),
         ("size(used) > size(Slot)", Conforms.NO),
         ("size({s in Slot | busy[s]}) == 0", Conforms.NO),
@@ -49,34 +47,32 @@ def test_elements_that_the_trace_does_not_name(tmp_path: Path, guard: str, answe
 
 
 def test_each_event_can_need_another_unnamed_element(tmp_path: Path) -> None:
-    assert check(tmp_path, spec_of(SLOTS), [step("take")] * 12).answer is Conforms.YES
+    assert check(tmp_path, spec_of(SLOTS), [step("take")] * 12).answer is Conforms.UNKNOWN
 
 
-@pytest.mark.parametrize(("sorts", "answer"), [(None, Conforms.YES), (("Slot",), Conforms.NO)])
+@pytest.mark.parametrize(("sorts", "answer"), [(None, Conforms.UNKNOWN), (("Slot",), Conforms.NO)])
 def test_only_declared_nodes_are_not_added_for_a_count(tmp_path: Path, sorts: tuple[str], answer: Conforms) -> None:
     spec = spec_of(f"{SLOTS}action offer\n    require size(used) < size(Slot)\n")
     events = [step("take", "a", s="a"), step("offer", "a")]
     assert check(tmp_path, spec, events, renaming=Renaming(node_sorts=sorts)).answer is answer
 
 
-@pytest.mark.parametrize("more", ["", " and size(Disk) == 2"])
-def test_a_trace_can_need_an_exact_size(tmp_path: Path, more: str) -> None:
-    spec = spec_of(f"{SLOTS}sort Disk\naction full\n    require (forall s in Slot: s in used){more}\n")
+def test_a_trace_can_need_an_exact_size(tmp_path: Path) -> None:
+    spec = spec_of(f"{SLOTS}action full\n    require forall s in Slot: s in used\n")
     events = [*[step("take")] * 3, step("full")]
-    assert check(tmp_path, spec, events).answer is Conforms.YES
-    found = check(tmp_path, spec, [*events, step("take")])
-    assert (found.answer, found.accepted) == (Conforms.NO, 4)
+    assert "--set Slot=N" in check(tmp_path, spec, events).reason
+    assert check(tmp_path, spec, events, overrides={"Slot": "3"}).answer is Conforms.YES
 
 
-def test_an_assumption_ends_the_growth(tmp_path: Path) -> None:
-    spec = spec_of(f"{SLOTS}    require size(Slot) > 0\nassume Few\n    size(Slot) <= 3\n")
-    assert check(tmp_path, spec, [step("take", s="a")] * 2).answer is Conforms.NO
-    assert check(tmp_path, spec, [step("take")] * 3).answer is Conforms.YES
+def test_a_sort_does_not_grow_with_another_one(tmp_path: Path) -> None:
+    guard = "(exists d in Disk: d != old_one) and {s in Slot | s not in used} == {}"
+    spec = spec_of(f"{SLOTS}sort Disk\naction move(old_one in Disk)\n    require {guard}\n")
+    assert check(tmp_path, spec, [step("take", s="a"), step("move", old_one="d")]).answer is Conforms.YES
 
 
-def test_a_logged_count_gives_the_size(tmp_path: Path) -> None:
-    spec = spec_of(f"{SLOTS}state n: 0..99 = 0\naction tally\n    n := size(Slot)\n")
-    assert check(tmp_path, spec, [step("tally") | {"set": {"n": 13}}]).answer is Conforms.YES
+def test_a_rejection_names_the_sort_of_which_it_tried_few_sizes(tmp_path: Path) -> None:
+    found = check(tmp_path, spec_of(f"{SLOTS}action offer\n    require size(Slot) < 0\n"), [step("offer")])
+    assert found.answer is Conforms.NO and any("elements of Slot" in note for note in found.notes)
 
 
 def test_a_count_in_a_true_guard_leaves_a_rejection(tmp_path: Path) -> None:

@@ -165,3 +165,10 @@ def test_the_time_limit_ends_a_slow_pattern(pattern: str, length: int, capsys: p
     assert run(["conform", "t.spec", "a.log", "--map", "m.toml", "--time-limit", "0.5"]) == 4
     output = "".join(capsys.readouterr())
     assert "out of time" in output and "warning" not in output
+
+
+@pytest.mark.parametrize("names", ["app.log.s1 app.log.s2", "s1.log s1.log.1", "app.log app1.log"])
+def test_names_that_hide_the_node_or_the_order_are_refused(names: str) -> None:
+    with pytest.raises(SpecError) as error:
+        check(dict.fromkeys(names.split(), b"voted in 1"))
+    assert error.value.diagnostics[0].code == "Q1004"

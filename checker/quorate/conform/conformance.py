@@ -11,7 +11,7 @@ from dataclasses import field, replace
 
 from quorate.conform.match.successors import GivenUp
 from quorate.conform.pieces.doubts import CUT_OFF
-from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, check_piece
+from quorate.conform.pieces.piece_check import MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
@@ -278,6 +278,6 @@ def _notes(job: PieceJob, found: Findings) -> Iterator[str]:
     if job.renaming.hidden:
         names, most = ", ".join(job.renaming.hidden), job.renaming.most_hidden
         yield f"the search tried at most {most} hidden step{'s' * (most != 1)} ({names}) before each event"
-    for most in sorted(set(found.unnamed.values()) - {0}):
-        names = ", ".join(sorted(name for name, tried in found.unnamed.items() if tried == most))
-        yield f"the search tried at most {most} elements of {names} that the trace does not name"
+    if found.unnamed:
+        names = ", ".join(sorted(found.unnamed))
+        yield f"the search tried at most {MOST_UNNAMED} elements of {names} that the trace does not name"

@@ -70,21 +70,6 @@ def at_fault(cells: Cells, resolved: ResolvedEvent, attempt: Attempt) -> set[Cel
     return set()
 
 
-def shortfalls(cells: Cells, resolved: ResolvedEvent, attempts: Iterable[Attempt]) -> dict[object, int]:
-    """The least difference between two numbers because of which an attempt has failed, by comparison or variable."""
-    found: list[tuple[object, int]] = []
-    for _, result in attempts:
-        with suppress(EvaluationError):
-            if isinstance(result, Done):
-                for each in (*resolved.set, *resolved.present):
-                    value = get(result.taken.state[each.variable], each.path)
-                    if isinstance(value, int) and isinstance(each.value, int) and value != each.value:
-                        found.append((each.variable, abs(value - each.value)))
-            elif result.condition is not None:
-                found += cells.differences(result.condition, result.state, result.env)
-    return dict(sorted(found, key=lambda each: -each[1]))
-
-
 def last_changes(spec: ir.Spec, trail: Trail | None, cells: Iterable[Cell]) -> tuple[EarlierEvent, ...]:
     """The events that have last changed these cells, the latest first."""
     left, found = {cell for cell in cells if not spec.variables[cell[0]].holds_messages}, list[EarlierEvent]()

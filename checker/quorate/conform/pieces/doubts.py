@@ -22,10 +22,9 @@ CUT_OFF = "the earlier events allow several states or orders, and only one was k
 UNCHECKED = "an earlier event could not be checked, and the trace does not determine the state after it"
 
 
-def too_few(names: Set[str]) -> str:
+def of_size(name: str) -> str:
     """The doubt if another number of elements that the trace does not name can help."""
-    sizes = " ".join(f"--set {name}=N" for name in sorted(names))
-    return f"the answer depends on elements that the trace does not name; give the size with `{sizes}`"
+    return f"the answer depends on elements that the trace does not name; give the size with `--set {name}=N`"
 
 
 @dataclass

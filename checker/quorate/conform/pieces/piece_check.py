@@ -9,10 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import field, replace
-from itertools import islice, product
-from math import inf
 
-from quorate.conform.match.conflicts import shortfalls
 from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
@@ -33,7 +30,7 @@ from quorate.conform.match.trace_instance import (
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
-from quorate.conform.pieces.doubts import CUT_OFF, UNCHECKED, Doubts, of_division, too_few
+from quorate.conform.pieces.doubts import CUT_OFF, UNCHECKED, Doubts, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
@@ -55,12 +52,7 @@ _MOST_SLACK = 1 << 12
 """The maximal number of elements added to an order because a step needed an element past its end."""
 
 MOST_UNNAMED = 8
-"""A sort or order gets this many extra elements for choices that the trace does not name."""
-
-_MOST_HELPFUL = 64
-"""It gets up to this many while more elements let the search accept more events, or bring a false guard closer."""
-
-_MOST_COMBINATIONS = 100  # of different numbers of extra elements for several sorts
+"""A sort or order gets at most this many extra elements for choices that the trace does not name."""
 
 _MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
 
@@ -102,7 +94,7 @@ class Findings:
 
     Of the `events` that were read, `checked` were accepted or rejected. `stopped` is the reason why the check cannot
     continue, and `cut` the limit behind it.
-    `unnamed`: by sort and order, how many elements the search tried that the trace does not name.
+    `unnamed`: the sorts and orders of which the search tried elements that the trace does not name.
     `remarks` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
     """
 
@@ -117,7 +109,7 @@ class Findings:
     shown: Shown | None = None
     stopped: str = ""
     cut: Cut = ""
-    unnamed: Mapping[str, int] = field(default_factory=dict)
+    unnamed: frozenset[str] = frozenset()
     remarks: frozenset[str] = frozenset()
     sizes: tuple[tuple[str, str], ...] = ()
     margins: Mapping[str, int] = field(default_factory=dict)
@@ -133,15 +125,6 @@ class Findings:
         if isinstance(reason, STOPS):
             return replace(self, stopped=cut_text(cause_of(reason)), cut=cause_of(reason))
         return replace(self, stopped=str(reason), cut="")
-
-
-@frozen
-class _Reach:
-    """How far the search in one instance came: the events before its first rejection, and the `shortfalls` there."""
-
-    accepted: int
-    shortfalls: Mapping[object, int]
-    exhausted: frozenset[str] = frozenset()  # sorts and orders that cannot grow, although it may help
 
 
 class TooLarge(Exception):
@@ -163,35 +146,13 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
     # With two more elements of each sort, the search notices if a piece leaves such a choice open.
     slack = dict.fromkeys(sorted(growing - survey.names.closed - job.overrides.keys()), 2 * survey.is_piece)
     slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
-    tried: list[tuple[Mapping[str, int], _Reach]] = []
-
-    def grow(slack: Mapping[str, int], fixed: Set[str], best: int) -> tuple[_Task, Findings | None]:
-        reach = None
-        while True:
-            first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
-            task = _Task(job, before, survey, events, slack, fixed, reach)
-            found, reach = task.findings(first, last, best), task.reach
-            if reach is not None:
-                tried.append((slack, reach))
-            if found is not None or reach is None or reach.accepted <= best:
-                return task, found
-            slack = {**slack, **task.grown()}  # the missing step may exist in a larger instance
-
-    largest, found = grow(slack, set(), -1)
-    assert found is not None
-    best = largest.reach
-    for sizes in largest.smaller_sizes(slack, any(reach != best for _, reach in tried)):
-        if best is None or found.stopped:
-            break
-        slack = {**largest.slack, **sizes}
-        if any(each == slack and reach.accepted <= best.accepted for each, reach in tried):
-            continue
-        if not largest.allows(sizes):
-            continue
-        task, further = grow(slack, sizes.keys(), best.accepted)
-        if further is not None:
-            best, found = task.reach, replace(further, unnamed={**further.unnamed, **found.unnamed})
-    return found
+    while True:
+        first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
+        task = _Task(job, before, survey, events, slack)
+        found = task.findings(first, last)
+        if found is not None:
+            return found
+        slack = slack | task.grown()  # the missing step may exist in a larger instance
 
 
 def _folded(job: PieceJob, survey: Survey) -> Set[str]:
@@ -237,20 +198,11 @@ def _axis(order: str, numbers: Set[int], margin: int, single: Set[int]) -> Axis:
 
 
 class _Task:
-    """The search for the events in one instance. The sorts and orders in `fixed` do not grow."""
+    """The search for the events in one instance."""
 
     def __init__(
-        self,
-        job: PieceJob,
-        before: Findings,
-        survey: Survey,
-        events: Sequence[Event] | None,
-        slack: Mapping[str, int],
-        fixed: Set[str],
-        smaller: _Reach | None,
+        self, job: PieceJob, before: Findings, survey: Survey, events: Sequence[Event] | None, slack: Mapping[str, int]
     ) -> None:
-        self.fixed, self.smaller = fixed, smaller
-        self.reach: _Reach | None = None
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
         made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False)
@@ -269,6 +221,7 @@ class _Task:
         doubt = of_division(survey, before.end, commuting, unseen) if survey.is_piece else ""
         unclear = before.ambiguity or ambiguity(survey.names, job.renaming)
         self.doubts = Doubts(self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear))
+        self.events, self.has_rejected = events, False
         self.found = replace(
             before,
             events=before.events + survey.events,
@@ -323,77 +276,30 @@ class _Task:
         given = {*self.job.trace.header.constants, *self.job.overrides}
         roles = {role.name for role in self.driver.spec.roles}
         looked_for = (chosen_at_first(self.driver.spec, given) | self.driver.endless) - roles
-        ranged = self.driver.ranged - self.survey.names.of_nodes
-        return (self.steps.free | looked_for | ranged) & (self.slack.keys() - self.fixed)
-
-    def smaller_sizes(self, least: Mapping[str, int], mattered: bool) -> Iterator[dict[str, int]]:
-        """The smaller numbers of extra elements, for sorts and orders of which a step can also find too many.
-
-        Orders and combinations take many searches, so they are tried only if the size has `mattered` so far.
-        """
-        names = (self._chosen & (self.driver.endless | self.driver.ranged)) - self.steps.short
-        sorts = [sort.name for sort in self.job.spec.sorts if sort.name in names]
-        names = names - self.survey.names.axes.keys() if mattered else set(sorts)
-        for size in range(max((self.slack[name] for name in names), default=0)):
-            yield {name: max(least[name], min(size, self.slack[name])) for name in names}
-        if mattered:
-            combinations = product(*(range(least[sort], self.slack[sort] + 1) for sort in sorts))
-            yield from (dict(zip(sorts, each, strict=True)) for each in islice(combinations, _MOST_COMBINATIONS))
-
-    def _helpful(self) -> Set[str]:
-        """The sorts and orders whose last growth may have brought the search further, so that more growth can help."""
-        old, new = self.smaller, self.reach
-        if old is None or new is None:
-            return set()
-        names = (self.steps.short | self._chosen) & (self.slack.keys() - self.survey.names.axes.keys())
-        closer = any(gap < old.shortfalls.get(key, inf) for key, gap in new.shortfalls.items())
-        return names if new.accepted > old.accepted or (new.accepted == old.accepted and closer) else old.exhausted
-
-    def allows(self, sizes: Mapping[str, int]) -> bool:
-        """Whether the assumptions can hold with these numbers of extra elements."""
-        job = self.job
-        try:
-            if sizes and any(each.kind == "assume" for each in job.spec.properties):
-                instance(job.spec, job.trace.header, self.survey, {**self.slack, **sizes}, job.overrides)
-        except SpecError as error:
-            return error.diagnostics[0].code != "Q0509"
-        return True
+        return (self.steps.free | looked_for) & self.slack.keys()
 
     def grown(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
-        grown, helpful = {}, self._helpful()
+        grown = {}
         for name in (self.steps.short & self.slack.keys()) | self._chosen:
             more = max(1, 2 * self.slack[name])
-            if more <= (
-                _MOST_SLACK if name in self.steps.short else _MOST_HELPFUL if name in helpful else MOST_UNNAMED
-            ):
+            if more <= (_MOST_SLACK if name in self.steps.short else MOST_UNNAMED):
                 grown[name] = more
-        if not self.allows(grown):
-            wanted, grown = grown, {}
-            for name, more in wanted.items():
-                others = ({**grown, name: size} for size in (more, *range(self.slack[name] + 1, MOST_UNNAMED + 1)))
-                grown = next(filter(self.allows, others), grown)
         return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
 
     # --- the search -----------------------------------------------------------------------------------
 
-    def findings(self, first: Arrival | None, last: bool, best: int) -> Findings | None:
-        """The findings after the events; None if the instance must grow, or accepts no more than `best` events."""
+    def findings(self, first: Arrival | None, last: bool) -> Findings | None:
+        """The findings after the events; None if the search must be repeated in a larger instance."""
         try:
             ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
                 rejection = self.search.blamed()
-                if rejection.accepted <= best:
-                    self.reach = _Reach(rejection.accepted, {})
+                if self.grown():
                     return None
-                self.reach = self.reach or _Reach(
-                    rejection.accepted, shortfalls(self.steps.cells, rejection.ordered.resolved, rejection.tried)
-                )
-                if grown := self.grown():
-                    self.reach = replace(self.reach, exhausted=frozenset(self._helpful() - grown.keys()))
-                    return None
-                if helpful := self._helpful():
-                    self.doubts.earlier = self.doubts.earlier or too_few(helpful)
+                if not self.has_rejected and not self.doubts.earlier:
+                    self.doubts.earlier = self._doubt_about_sizes(first)
+                self.has_rejected = True
                 self._reject(rejection)
                 if not self.job.all_deviations:
                     return self._with(rejection.point.run, rejection.accepted + 1)
@@ -404,6 +310,22 @@ class _Task:
             return replace(self._with(run, self.survey.events), end=end)
         except (GivenUp, Undecided, *STOPS) as reason:
             return self._stopped().stopped_by(reason)
+
+    def _doubt_about_sizes(self, first: Arrival | None) -> str:
+        """A doubt if another size of one sort or order explains more events. Only the user knows the real size."""
+        names, driver = self.survey.names, self.driver
+        ranged = (driver.ranged - names.of_nodes) & self.slack.keys()
+        self.found = replace(self.found, unnamed=self.found.unnamed.union(ranged - names.axes.keys()))
+        sorts = {sort.name for sort in driver.spec.sorts}
+        for name in sorted(((self._chosen & sorts) | ranged) - names.axes.keys()):
+            exact = range(MOST_UNNAMED) if name in sorts & (driver.endless | ranged) else ()
+            for extra in sorted({*exact, 2 * MOST_UNNAMED} - {self.slack[name]}):
+                with suppress(SpecError, GivenUp, Undecided):  # an assumption excludes the size, or it is too large
+                    other = _Task(self.job, self.before, self.survey, self.events, {**self.slack, name: extra})
+                    ends = other.search.behaviours(other.search.first_points(other._first_runs(first)), set())
+                    if next(ends, None) is not None or other.search.accepted > self.search.accepted:
+                        return of_size(name)
+        return ""
 
     def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
         if first is not None:
@@ -431,7 +353,7 @@ class _Task:
             unseen=found.unseen + run.unseen,
             lost=found.lost + run.lost,
             assumed=found.assumed + len(self.steps.assumed),
-            unnamed={**found.unnamed, **{name: self.slack[name] for name in self._chosen}},
+            unnamed=found.unnamed.union(self._chosen),
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),

@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
-from itertools import islice, permutations
+from itertools import combinations, islice, permutations
 from pathlib import Path
 
 from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, event_of
@@ -22,7 +22,7 @@ _NOISE = re.compile(r"\x1b\[[0-9;]{0,40}[mK]")  # colours
 _BREAK = re.compile(r"[\r\x00\ufeff]+")  # also the hole after a crash, and the start of a joined file
 _PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # without room for a date or a second number
 _BROKEN = "\ufffd"
-_SUFFIXES = re.compile(r"(\.(log|txt|out)\b.*|\.(gz|bz2|xz))$", re.IGNORECASE)
+_SUFFIXES = re.compile(r"(\.(log|txt|out)([.-][\d_.-]*\d)?)?(\.(gz|bz2|xz))?$", re.IGNORECASE)
 
 _LONGEST = 1 << 20
 """The characters of a line. A match handles signals only after some thousand operations, which can each scan a line."""
@@ -130,6 +130,11 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
     logs = {file: LogFile(file, follow) for file in files}
     if format_.header.ordered and len(logs) > 1:
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
+    for newer, older in combinations(logs, 2):
+        if re.match(rf"{re.escape(newer)}[.-]\d", older):
+            raise refused(
+                "Q1004", older, f"it comes after `{newer}`", "give rotated logs from the oldest to the newest"
+            )
     texts = {file: _TextLog(logs[file], node, format_.patterns) for file, node in _nodes(logs, format_)}
     return TextTrace(tuple(logs), format_.header, dict.fromkeys(logs, format_.header), logs, follow, texts=texts)
 
@@ -148,6 +153,6 @@ def _nodes(files: Iterable[str], format_: TextFormat) -> Iterator[tuple[str, str
             raise refused("Q1004", file, "`file` in the map file finds no node in this path", hint)
         yield file, node
     for node, other in permutations(first, 2):
-        if not _PLAIN_NAME.fullmatch(node) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_])", node):
+        if not _PLAIN_NAME.fullmatch(node) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_]|(?<!\d)\d)", node):
             hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
             raise refused("Q1004", str(first[node]), f"`{node}` can be a node, or a rotated log of another one", hint)

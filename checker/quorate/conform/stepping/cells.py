@@ -22,7 +22,6 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.language.traverse import children, expressions, free, statements
-from quorate.source import Span
 
 Cell: TypeAlias = tuple[Value, ...]
 
@@ -95,27 +94,14 @@ class Cells:
 
         Raises EvaluationError.
         """
-        parts = self._decisive(formula, verdict, state, names)
-        return {cell for part, bound in parts for cell in self.reads([part], bound)}
-
-    def differences(self, guard: ir.Expr, state: State, names: Env) -> Iterator[tuple[Span, int]]:
-        """The comparisons of integers that make a guard false, with the distance of their sides."""
-        for part, bound in self._decisive(guard, False, state, names):
-            match part:
-                case ir.Binary("<" | "<=" | ">" | ">=" | "==" | "!=", ir.Node(type=ty.Int() | ty.Range())):
-                    a, b = (self._driver.evaluate(side, state, bound, bound.get(OLD)) for side in children(part))
-                    if isinstance(a, int) and isinstance(b, int):
-                        yield part.span, abs(a - b)
-
-    def _decisive(self, formula: ir.Expr, verdict: bool, state: State, names: Env) -> list[tuple[ir.Expr, Env]]:
         old = names.get(OLD)
         names = {OLD: old, **{uid: names[uid] for uid in free(formula)}}  # the others are left from its evaluation
 
         def holds(part: ir.Expr, names: Env) -> bool:
             return bool(self._driver.evaluate(part, state, names, old))
 
-        def of(*parts: tuple[ir.Expr | None, bool], names: Env = names) -> list[tuple[ir.Expr, Env]]:
-            return [each for part, value in parts if part for each in self._decisive(part, value, state, names)]
+        def of(*parts: tuple[ir.Expr | None, bool], names: Env = names) -> set[Cell]:
+            return {cell for part, value in parts if part for cell in self.deciding(part, value, state, names)}
 
         match formula:
             case ir.Not(operand):
@@ -130,13 +116,13 @@ class Cells:
                 definition = self._definitions[name]
                 values = (self._driver.evaluate(each, state, names, old) for each in arguments)
                 inner = {b.uid: value for b, value in zip(definition.parameters, values, strict=True)}
-                return [(each, names) for each in arguments] + of((definition.body, verdict), names=names | inner)
+                return self.reads(arguments, names) | of((definition.body, verdict), names=names | inner)
             case ir.Quantified(kind, binders, where, body) if verdict == (kind == "exists"):
                 for chosen in bindings(self._driver, binders, state, names, old):
                     if (where is None or holds(where, chosen)) and holds(body, chosen) == verdict:
                         members = [build.compare(build.use(b), "in", b.domain) for b in binders if b.domain]
-                        return [(each, chosen) for each in members] + of((where, True), (body, verdict), names=chosen)
-        return [(formula, names)]
+                        return self.reads(members, chosen) | of((where, True), (body, verdict), names=chosen)
+        return self.reads([formula], names)
 
     def at(self, variable: int, places: Iterable[int]) -> Cell:
         """The cell that contains a part of a variable, which is given by positions."""
