@@ -168,7 +168,10 @@ def test_a_run_that_may_be_a_violation_ends_the_check():
         return late(INTERPRETER).answer(problem, options, progress)
 
     found = doubted(replace(INTERPRETER, explore=explore))
-    assert (found.outcome, found.reason) == (Outcome.UNKNOWN, "the search ended with a run that may violate L")
+    assert (found.outcome, found.reason) == (
+        Outcome.UNKNOWN,
+        "the search ended with a run that may violate L (`--continue` searches on)",
+    )
     assert found.doubts and found.census.frontier
 
 

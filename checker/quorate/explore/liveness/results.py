@@ -33,7 +33,7 @@ def why_undecided(result: PropertyResult) -> str:
 
 def doubt_reason(names: Sequence[str]) -> str:
     """Why a search has ended that has a run for each of these properties, but no violation."""
-    return f"the search ended with a run that may violate {', '.join(names)}"
+    return f"the search ended with a run that may violate {', '.join(names)} (`--continue` searches on)"
 
 
 def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
