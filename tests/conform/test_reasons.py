@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.conform.match.conflicts import RECENT, Trail, shortened
 from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.stepping.single_step import Driver
 from quorate.report.text.conform import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
@@ -157,3 +158,11 @@ def test_similar_names_are_a_warning(tmp_path: Path, one: object, other: object)
 def test_a_restart_is_checked_if_the_header_has_the_node_in_quotes(tmp_path: Path) -> None:
     events = [HEAD | {"nodes": {"Node": ["1"]}}, write(1) | {"node": 1}, step("restart") | {"node": 1}]
     assert check(tmp_path, journal(), events).answer is Conforms.NO
+
+
+def test_other_sizes_get_little_work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    spec = spec_of(f"{SLOTS}action drain(some in Set[Slot])\n    require size(some) < 0\n")
+    tried, attempt = [], Driver.attempt
+    monkeypatch.setattr(Driver, "attempt", lambda *args: (tried.append(1) or each for each in attempt(*args)))
+    assert check(tmp_path, spec, [step("drain")]).answer is Conforms.NO
+    assert len(tried) < 2**13

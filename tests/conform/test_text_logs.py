@@ -85,8 +85,8 @@ def test_a_log_without_events_is_not_a_success(logs: dict[str, bytes]) -> None:
 
 
 def test_the_path_gives_the_node() -> None:
-    found = check({"10.0.0.1.log.1": b"voted in 1", "10.0.0.1.log": b"voted in 2", "10.0.0.2.txt": b"voted in 1"})
-    assert [log.nodes for log in found.logs] == [("10.0.0.1",), ("10.0.0.1",), ("10.0.0.2",)]
+    found = check({"10.0.0.1.log.1": b"voted in 1", "10.0.0.2.txt": b"voted in 1"})
+    assert [log.nodes for log in found.logs] == [("10.0.0.1",), ("10.0.0.2",)]
     logs = {"a/x.log": b"voted in 1", "b/x.log": b"voted in 1"}
     with pytest.raises(SpecError, match="its node would be `x`") as error:
         check(logs)
@@ -98,7 +98,8 @@ def test_rotated_logs_are_not_two_nodes(names: str) -> None:
     logs = {f"{name}.log": b"voted in 1" for name in names.split()}
     with pytest.raises(SpecError, match="rotated") as error:
         check(logs)
-    assert check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP).accepted == 1
+    with pytest.raises(SpecError, match="like that of"):
+        check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP)
 
 
 @pytest.mark.parametrize("gap", [b"; ", b"\0\0009 ", b" \xff ", b" " * 600], ids=["plain", "hole", "broken", "long"])
@@ -167,7 +168,7 @@ def test_the_time_limit_ends_a_slow_pattern(pattern: str, length: int, capsys: p
     assert "out of time" in output and "warning" not in output
 
 
-@pytest.mark.parametrize("names", ["app.log.s1 app.log.s2", "s1.log s1.log.1", "app.log app1.log"])
+@pytest.mark.parametrize("names", ["app.log.s1 app.log.s2", "s1.log s1.log.1", "s.log.71 s.log.72", "app.log app1.log"])
 def test_names_that_hide_the_node_or_the_order_are_refused(names: str) -> None:
     with pytest.raises(SpecError) as error:
         check(dict.fromkeys(names.split(), b"voted in 1"))

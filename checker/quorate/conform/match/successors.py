@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
+from math import inf
 from typing import TypeAlias
 
 from quorate.bounds import EndOf
@@ -56,6 +57,7 @@ class Successors:
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
         self.assumed: set[Nth] = set()
+        self.attempts, self.most_attempts = 0, inf
         self.cells = Cells(self.driver, self.matcher.domains)
         self.reported = Reported(messages)
         self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
@@ -156,6 +158,9 @@ class Successors:
                 self.free |= names
         for result in self.driver.attempt(state, candidate.action, given, passes):
             self.budget.check_time()
+            self.attempts += 1
+            if self.attempts > self.most_attempts:
+                raise self.too_many()
             if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
                 if isinstance(result.stop.bound, EndOf):
                     self.short.add(result.stop.bound.order)

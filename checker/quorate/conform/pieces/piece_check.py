@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import field, replace
+from itertools import product
 
 from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
@@ -54,6 +55,7 @@ _MOST_SLACK = 1 << 12
 MOST_UNNAMED = 8
 """A sort or order gets at most this many extra elements for choices that the trace does not name."""
 
+_LEAST_PROBING = 2000  # steps that are tried with other sizes before a rejection, beside twice those of its search
 _MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
 
 
@@ -316,15 +318,23 @@ class _Task:
         names, driver = self.survey.names, self.driver
         ranged = (driver.ranged - names.of_nodes) & self.slack.keys()
         self.found = replace(self.found, unnamed=self.found.unnamed.union(ranged - names.axes.keys()))
-        sorts = {sort.name for sort in driver.spec.sorts}
-        for name in sorted(((self._chosen & sorts) | ranged) - names.axes.keys()):
-            exact = range(MOST_UNNAMED) if name in sorts & (driver.endless | ranged) else ()
-            for extra in sorted({*exact, 2 * MOST_UNNAMED} - {self.slack[name]}):
-                with suppress(SpecError, GivenUp, Undecided):  # an assumption excludes the size, or it is too large
-                    other = _Task(self.job, self.before, self.survey, self.events, {**self.slack, name: extra})
-                    ends = other.search.behaviours(other.search.first_points(other._first_runs(first)), set())
+        sorts = self._chosen & {sort.name for sort in driver.spec.sorts}
+        exact = (sorts & driver.endless) | ranged
+        more = (sorts | ranged) - chosen_at_first(driver.spec, self.job.overrides.keys())  # too many first states
+        probes = [*product(range(MOST_UNNAMED), sorted(exact)), *product([2 * MOST_UNNAMED], sorted(more))]
+        left = _LEAST_PROBING + 2 * self.steps.attempts
+        for extra, name in probes:
+            if left <= 0 or name in names.axes or extra == self.slack[name]:
+                continue
+            with suppress(SpecError, GivenUp, Undecided):  # an assumption excludes the size, or it is too large
+                other = _Task(self.job, self.before, self.survey, self.events, {**self.slack, name: extra})
+                other.steps.most_attempts = left
+                ends = other.search.behaviours(other.search.first_points(other._first_runs(first)), set())
+                try:
                     if next(ends, None) is not None or other.search.accepted > self.search.accepted:
                         return of_size(name)
+                finally:
+                    left -= other.steps.attempts
         return ""
 
     def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:

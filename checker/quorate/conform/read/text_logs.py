@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
-from itertools import combinations, islice, permutations
+from itertools import islice, permutations
 from pathlib import Path
 
 from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, event_of
@@ -130,11 +130,6 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
     logs = {file: LogFile(file, follow) for file in files}
     if format_.header.ordered and len(logs) > 1:
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
-    for newer, older in combinations(logs, 2):
-        if re.match(rf"{re.escape(newer)}[.-]\d", older):
-            raise refused(
-                "Q1004", older, f"it comes after `{newer}`", "give rotated logs from the oldest to the newest"
-            )
     texts = {file: _TextLog(logs[file], node, format_.patterns) for file, node in _nodes(logs, format_)}
     return TextTrace(tuple(logs), format_.header, dict.fromkeys(logs, format_.header), logs, follow, texts=texts)
 
@@ -143,16 +138,17 @@ def _nodes(files: Iterable[str], format_: TextFormat) -> Iterator[tuple[str, str
     """Each file with its node. Raises SpecError (Q1004) if the path does not determine it."""
     hint = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
     needed = any("node" not in each.regex.groupindex for each in format_.patterns)
-    first: dict[str, Path] = {}
+    first: dict[str, str] = {}
     for file in files:
         if format_.file is None:
-            node = _SUFFIXES.sub("", (path := Path(file)).name)
-            if needed and first.setdefault(node, path).parent != path.parent:
-                raise refused("Q1004", file, f"its node would be `{node}`, like that of `{first[node]}`", hint)
+            node = _SUFFIXES.sub("", Path(file).name)
         elif not (found := format_.file.search(file)) or not (node := found["node"]):
             raise refused("Q1004", file, "`file` in the map file finds no node in this path", hint)
+        if needed and first.setdefault(node, file) != file:
+            advice = f"join rotated logs from the oldest to the newest. For different nodes, {hint}"
+            raise refused("Q1004", file, f"its node would be `{node}`, like that of `{first[node]}`", advice)
         yield file, node
-    for node, other in permutations(first, 2):
+    for node, other in permutations(first if format_.file is None else (), 2):
         if not _PLAIN_NAME.fullmatch(node) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_]|(?<!\d)\d)", node):
             hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
-            raise refused("Q1004", str(first[node]), f"`{node}` can be a node, or a rotated log of another one", hint)
+            raise refused("Q1004", first[node], f"`{node}` can be a node, or a rotated log of another one", hint)
