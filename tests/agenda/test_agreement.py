@@ -105,6 +105,7 @@ def answers(text, directory):
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("name", TEXTS)
+@pytest.mark.rotating
 def test_a_change_without_meaning_changes_no_answer(name, tmp_path):
     text = TEXTS[name]
     code, statuses = answers(text, tmp_path)

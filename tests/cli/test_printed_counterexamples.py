@@ -75,6 +75,7 @@ def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: py
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "instance"), EXPECTED_VIOLATIONS, ids=["_".join(one) for one in EXPECTED_VIOLATIONS])
 @pytest.mark.optimised
+@pytest.mark.rotating
 def test_expected_violations(
     spec: str, instance: str, output: Output, golden: Golden, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -46,6 +46,7 @@ def module_of(text: str) -> Module:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
+@pytest.mark.rotating
 def test_every_instance_of_the_gallery_is_exported_as_valid_tla(path: Path) -> None:
     of = loaded(path).spec
     modules = export(of, of.instances)

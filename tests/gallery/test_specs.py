@@ -77,6 +77,7 @@ def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) ->
 
 @pytest.mark.parametrize("name", ["paxos", "raft", "zab"])
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_cvc5_confirms_all_obligations_of_the_solver(name: str) -> None:
     """`quorate ci` has validated these proofs, and has left their queries in the cache."""
     proof, options = planned(loaded(SPECS / f"{name}.spec").spec), ProofOptions(jobs=1)

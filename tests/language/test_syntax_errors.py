@@ -348,6 +348,7 @@ HOSTILE: dict[str, tuple[Callable[[], str], str | None]] = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HOSTILE)
+@pytest.mark.rotating
 def test_work_on_hostile_texts_is_limited_by_their_length(name: str) -> None:
     make, code = HOSTILE[name]
     text = make()

@@ -217,6 +217,7 @@ CASES = (
         for case in CASES
     ],
 )
+@pytest.mark.rotating
 def test_the_model_follows_the_spec(case: Case) -> None:
     suite = scenarios(case.spec, case.instance, case.states)
     steps = 0

@@ -109,6 +109,7 @@ def test_a_search_that_fits_into_memory_writes_no_states(tmp_path: Path) -> None
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [path for path in SPECS if is_quick(path)], ids=lambda path: path.stem)
+@pytest.mark.rotating
 def test_two_shards_have_the_answer_of_one_process(path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     without_ray(monkeypatch, ["a", "b"])
     monkeypatch.setattr(shard, "SMALLEST_TABLE", 2 << 20)

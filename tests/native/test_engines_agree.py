@@ -89,6 +89,7 @@ def agree(spec: Spec, name: str, **options: object) -> None:
 
 @pytest.mark.parametrize(("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number == 0))
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, stop_at_first=False)
     agree(spec_of(source), name, depth=3)
@@ -111,6 +112,7 @@ def test_branches_and_calls_that_are_not_expanded(source: Source, name: str) -> 
     ("source", "name"),
     sample(2, instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")),
 )
+@pytest.mark.rotating
 def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)
 
@@ -119,6 +121,7 @@ def test_specs(source: Source, name: str) -> None:
     ("source", "name"),
     instances((block.source for block in BLOCKS if block.kind == "good"), quick=lambda number, _: number % 20 == 0),
 )
+@pytest.mark.rotating
 def test_examples_of_the_documentation(source: Source, name: str) -> None:
     agree(spec_of(source, read), name)
 

@@ -243,6 +243,7 @@ def condition_cases() -> list[object]:
 
 
 @pytest.mark.parametrize(("place", "condition"), sample(3, condition_cases()))
+@pytest.mark.rotating
 def test_conditions(place: str, condition: str) -> None:
     agree(place.format(condition) + INSTANCE + "    allow deadlock\n")
 
@@ -268,6 +269,7 @@ def effect_cases() -> list[object]:
 
 
 @pytest.mark.parametrize(("body", "effect"), effect_cases())
+@pytest.mark.rotating
 def test_effects(body: str, effect: str) -> None:
     statements = indent(effect.replace(" / ", "\n"), "    ")
     agree(body.format(statements) + INSTANCE + "    allow deadlock\n")

@@ -58,6 +58,7 @@ BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(l
 
 
 @pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
+@pytest.mark.rotating
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)

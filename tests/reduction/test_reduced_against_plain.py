@@ -92,6 +92,7 @@ def test_random_guards_exercise_each_reduction(reduction: str) -> None:
 
 
 @pytest.mark.parametrize("name", REDUCTION_FAULTS)
+@pytest.mark.rotating
 def test_a_planted_fault_is_found(name: str) -> None:
     fault = REDUCTION_FAULTS[name]
     with planted_reduction(name):
