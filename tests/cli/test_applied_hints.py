@@ -49,7 +49,9 @@ def test_a_deadlock_without_a_goal_has_advice_unless_it_is_expected():
 
 @pytest.mark.parametrize("job", ["j", "w"])
 def test_an_action_that_shares_state_gets_its_new_head(job):
-    head, field = hinted(f"{JOBS}    action work({job} in Job)\n        require {job} in done\n        last := {job}")
+    head, field, *_ = hinted(
+        f"{JOBS}    action work({job} in Job)\n        require {job} in done\n        last := {job}"
+    )
     moved = f"{JOBS}{head}\n    require {job} in done\n    "
     assert hinted(f"{moved}last := {job}") == ["Worker", field]
     assert quorate.loads(f"{moved}{field} := {job}")
@@ -81,5 +83,5 @@ def test_an_empty_line_separates_warnings_from_the_result(tmp_path, capsys):
 
 def test_a_moved_action_of_a_stopped_node_stays_disabled():
     start = JOBS + "    fault stop\n"
-    head, guard = hinted(start + "    action clear\n        done := {}")
+    head, guard, *_ = hinted(start + "    action clear\n        done := {}")
     assert guard == "require not w.stopped" and quorate.loads(f"{start}{head}\n    {guard}\n    done := {{}}")

@@ -51,7 +51,9 @@ def test_the_wheel_alone_finds_a_bug_and_proves_raft(environment, tmp_path, monk
     bundle = Path(succeeds(empty, environment / "bin" / "python", "-c", where))
     assert bundle.is_relative_to(os.path.realpath(environment))
     carried = {path.relative_to(bundle).as_posix() for path in bundle.rglob("*") if path.is_file()}
-    assert carried == {page.path for page in manual.pages()} | {f"specs/{e.file}" for e in gallery.examples()}
+    assert carried == {page.path for page in manual.pages()} | {
+        f"specs/{f}" for e in gallery.examples() for f in e.texts
+    }
 
     assert succeeds(empty, environment / "bin" / "python", "-m", "checker", "--version").startswith("quorate")
     assert not list(environment.glob("lib/*/site-packages/checker*"))
