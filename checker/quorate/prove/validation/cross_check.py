@@ -36,7 +36,7 @@ class FalseProof(Exception):
 
 
 def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *, complete: bool) -> bool:
-    """Evaluate the properties for at most `seconds` of CPU time, and return whether there was a state to do so in.
+    """Evaluate the properties for about `seconds` of CPU time, and return whether there was a state to do so in.
 
     The instances are those of the spec, the smallest first, and one with a few elements of each sort. `complete`: all
     obligations are proved, so no operation may be undefined either. Raises FalseProof.
@@ -44,6 +44,8 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     instances, end, checked = _instances(with_any_bounds(spec)), thread_time() + seconds, False
     for done, instance in enumerate(instances):
         begin, waiting = thread_time(), len(instances) - done
+        if waiting == 1 and not checked:  # a pause of the garbage collector can have used up the time
+            end = begin + seconds
         left = end - begin
         # Each instance gets an equal share, but a large spec may need most of the time to reach its first states.
         with suppress(_OutOfTime, SpecError, RecursionError), _time_limit(left if waiting == 1 else 0.8 * left):
