@@ -32,6 +32,7 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, 
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import as_part, may_select, selected
 from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable
+from quorate.prove.reporting.scope import scope_of
 from quorate.prove.reporting.vacuity import Vacuity, image_changes, vacuity
 from quorate.prove.reporting.verdicts import verdict
 from quorate.prove.solver.cache import Hint, HintCache, seal
@@ -86,7 +87,8 @@ def prove(
     FalseProof if the kernel or the interpreter rejects the proof.
     `hints` replaces the cache of proofs on disk.
     """
-    return replace(_proof(spec, options, progress, hints)[0], agenda=() if options.only else proof_agenda(spec))
+    found, _ = _proof(spec, options, progress, hints)
+    return found if options.only else replace(found, agenda=proof_agenda(spec), scope=scope_of(as_written(spec)))
 
 
 def _proof(

@@ -17,7 +17,7 @@ from quorate.verdict.conformance import (
 )
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status, cut_text
-from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult, ProofGraph, Validation
+from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Edge, Place, Repetition, StateGraph, Step, Trace, Variable
 from quorate.verdict.values import (
     BagValue,
@@ -57,6 +57,7 @@ __all__ = [
     "Outcome",
     "Place",
     "ProofGraph",
+    "ProofScope",
     "PropertyResult",
     "RecordValue",
     "Repetition",

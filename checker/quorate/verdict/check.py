@@ -15,7 +15,7 @@ from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, St
 from quorate.verdict.census import Census, Contribution
 from quorate.verdict.coverage import Coverage
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
-from quorate.verdict.proof import ObligationResult, ProofGraph, Validation
+from quorate.verdict.proof import ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Place, Trace
 
 ERROR_NAMES = {"undefined": "Undefined", "range": "Range"}
@@ -75,8 +75,8 @@ class Verdict:
     `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
     early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
     `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
-    A proof that calls a property proved has a `validation`. A search `checks_assertions` if the spec has some;
-    only a false one has a result.
+    A proof that calls a property proved has a `validation`, and a `scope` if it is for every size. A search
+    `checks_assertions` if the spec has some; only a false one has a result.
 
     `view` is the line of the instance by which the search has merged states. With `assumes_view`, it may hide
     behaviour: each claim about all states rests on this `assumption`, and runs may not be shortest.
@@ -114,6 +114,7 @@ class Verdict:
     coverage: Coverage | None = None
     agenda: tuple[Item, ...] = ()
     error_free: Assurance | None = None
+    scope: ProofScope | None = None
 
     @property
     def assumption(self) -> str:

@@ -113,6 +113,16 @@ class ProofGraph:
 
 
 @frozen
+class ProofScope:
+    """The systems that a proof is about, in phrases. The `assumptions` restrict the sizes, constants and quorums."""
+
+    sizes: tuple[str, ...]
+    networks: tuple[str, ...]
+    faults: tuple[str, ...]
+    assumptions: tuple[str, ...]
+
+
+@frozen
 class Validation:
     """What the comparison of a proof's formulas with the interpreter has covered. It found no difference.
 

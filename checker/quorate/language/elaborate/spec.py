@@ -211,7 +211,7 @@ class _Elaborator:
             messages=tuple(symbols.messages.values()),
             network=symbols.network,
             other_networks=symbols.other_networks,
-            roles=tuple(ir.RoleDecl(r.name, r.item.name.span, r.type) for r in symbols.roles.values()),
+            roles=tuple(map(_role_decl, symbols.roles.values())),
             constants=tuple(self.declarations.constants),
             variables=(
                 *(variable.decl for variable in self.variables),
@@ -435,3 +435,8 @@ def _everywhere(first: Diagnostic, others: list[Diagnostic]) -> tuple[Fix, ...]:
 
 
 MOST_LINES = 5
+
+
+def _role_decl(role: Role) -> ir.RoleDecl:
+    faults = tuple((kind, None if line.where is None else line.where.span) for kind, line in role.faults.items())
+    return ir.RoleDecl(role.name, role.item.name.span, role.type, faults)

@@ -630,6 +630,8 @@ class RoleDecl(Declared):
     """A role. Each element of the sort or order of the same name is a node with its own fields and steps."""
 
     type: Type
+    faults: tuple[tuple[str, Span | None], ...] = field(default=(), compare=False, repr=False, metadata=POSITION)
+    """The kind and the condition of each `fault` line, for reports. The actions have their meaning."""
 
 
 @frozen

@@ -24,6 +24,7 @@ from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.stored_names import handled_by
 from quorate.report.text import exploration, proof
 from quorate.report.text.coverage import coverage_blocks
+from quorate.report.text.guarantees import covered
 from quorate.report.text.state_changes import brief
 from quorate.report.text.state_table import Table, tables
 from quorate.report.text.style import TIED, Style, printable
@@ -327,7 +328,7 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
     if result.outcome is Outcome.KNOWN:
         line, tone = f"{result.outcome.value}: {line}", "expected"
-    coverage = "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
+    coverage = covered(verdict, Style(100)) or "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
     return Summary(_about(verdict), printable(line), tone, tuple(rows), coverage)
 
 

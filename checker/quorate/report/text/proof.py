@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from quorate.report.stored_names import denial_of, is_about_statement, variable_of
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
+from quorate.report.text.guarantees import covered, guarantees
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View, message, render_trace
@@ -33,7 +34,6 @@ from quorate.verdict.values import sizes_text
 _SLOW = 0.5  # seconds; a slower obligation is named
 _MOST_NAMED = 4  # further obligations that a short report names
 _MOST_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
-_MOST_DEPENDENCIES = 20  # lines of the tree in a short report
 _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
 _CAUSES = {
     "instances": "the solver found no more values to try in the premises",
@@ -44,23 +44,23 @@ _PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that
 
 
 def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, *, names_only: bool = False) -> str:
-    """The report: counterexamples to induction, the verdict line, properties, dependencies, and statistics.
+    """The report: counterexamples to induction, the properties, what the proof covers, and then the verdict.
 
-    Without `view.full`, the report of a failed proof is short: one counterexample, and no dependencies.
+    Without `view.full`, it has one counterexample, and no dependencies or statistics.
     With `names_only`, it names the obligations that fail, and shows no counterexample to induction.
     """
-    blocks = [_failing(verdict, style)] if names_only else counterexamples(verdict, style, view)
-    if not blocks and not verdict.violations:
-        blocks.append(style.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
-    blocks += [render_result(p, verdict, style, view) for p in verdict.violations if not verdict.obligations]
-    blocks.append("\n".join(_undecided(verdict, style, view)))
-    blocks.append(sentence(answer(verdict), style))
-    blocks.append(_properties(verdict, style, view))
-    blocks.append(_graph(verdict, style, view))
-    blocks.append("\n".join(_remarks(verdict, style)))
-    if view.full and verdict.validation is not None:
-        blocks.append("\n".join(style.paint(line, "soft") for line in _validation(verdict.validation, style)))
-    blocks.append(style.paint(style.fitted(_numbers(verdict)), "soft"))
+    if verdict.assurance is Assurance.PROVED and not view.full:
+        blocks = [guarantees(verdict, style)]
+    else:
+        blocks = [_failing(verdict, style)] if names_only else counterexamples(verdict, style, view)
+        if not blocks and not verdict.violations:
+            blocks.append(style.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
+        blocks += [render_result(p, verdict, style, view) for p in verdict.violations if not verdict.obligations]
+        blocks += ["\n".join(_undecided(verdict, style, view)), _properties(verdict, style, view)]
+    if view.full:
+        blocks += [_graph(verdict), "\n".join(style.paint(line, "soft") for line in _statistics(verdict, style))]
+    blocks += [covered(verdict, style), "\n".join(_remarks(verdict, style))]
+    blocks.append(f"{sentence(answer(verdict), style)}\n{style.paint(style.fitted(_footer(verdict)), 'soft')}")
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -367,11 +367,9 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
             return f"not proved: {p.message}" if p.message else "not proved", "warn"
 
 
-def _graph(verdict: Verdict, style: Style, view: View) -> str:
+def _graph(verdict: Verdict) -> str:
     """A tree of dependencies for each property, except lemmas, that is not part of another tree."""
     if verdict.graph is None or not any(below for _, below in verdict.graph.needs):
-        return ""
-    if _has_failed(verdict) and not view.full:
         return ""
     kinds = {p.name: p.kind for p in verdict.properties}
     lines = ["  Proof dependencies:"]
@@ -379,11 +377,7 @@ def _graph(verdict: Verdict, style: Style, view: View) -> str:
     for name, _ in verdict.graph.needs:
         if kinds.get(name) in ("invariant", "step", "liveness") and name not in shown:
             lines += ["    " + line for line in tree(verdict.graph, name, shown)]
-    if len(lines) == 1:
-        return ""
-    if len(lines) > _MOST_DEPENDENCIES and not view.full:
-        return "  " + style.paint("--full shows the dependencies of the proofs", "soft")
-    return "\n".join(lines)
+    return "\n".join(lines) if len(lines) > 1 else ""
 
 
 def tree(graph: ProofGraph, root: str, seen: set[str]) -> list[str]:
@@ -415,8 +409,9 @@ def dot(graph: ProofGraph, name: str) -> str:
 
 
 def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
-    for name in verdict.graph.unused if verdict.graph else ():
-        yield style.fitted("  " + style.paint(printable(f"this proof did not need the lemma {name}"), "soft"))
+    if verdict.graph is not None and (unused := verdict.graph.unused):
+        text = f"this proof did not need the lemma{'s' * (len(unused) > 1)} {', '.join(unused)}"
+        yield from style.indented(printable(text), 2, "soft")
     for note in (*verdict.notes, *_recalled(verdict)):
         yield from style.indented(printable(note), 2, "warn")
 
@@ -441,11 +436,11 @@ def _recalled(verdict: Verdict) -> Iterator[str]:
         yield f"{count(len(recalled), 'failure')} recalled from an earlier run: {again} tries again"
 
 
-def _numbers(verdict: Verdict) -> str:
-    if not verdict.obligations:
-        return "  " + seconds(verdict.seconds)
-    if verdict.graph is None:
-        return f"  {verdict.engine}, {seconds(verdict.seconds)}"
+def _statistics(verdict: Verdict, style: Style) -> Iterator[str]:
+    if verdict.validation is not None:
+        yield from _validation(verdict.validation, style)
+    if not verdict.obligations or verdict.graph is None:
+        return
     stated = [o for o in verdict.obligations if o.kind != "refused"]
     how = Counter("solver" if o.how not in ("frame", "form", "refinement") else o.how for o in stated)
     parts = [
@@ -454,11 +449,15 @@ def _numbers(verdict: Verdict) -> str:
     ]
     if how["refinement"]:
         parts.append(f"{how['refinement']} proved in an abstract spec")
-    slow = max(verdict.obligations, key=lambda o: o.seconds, default=None)
-    if slow is not None and slow.seconds >= _SLOW:
+    slow = max(verdict.obligations, key=lambda o: o.seconds)
+    if slow.seconds >= _SLOW:
         parts.append(f"slowest {slow.name} ({seconds(slow.seconds)})")
-    if verdict.seed is not None:
-        parts.append(f"seed {verdict.seed}")
-    parts.append(seconds(verdict.seconds))
-    trusted = "\n  what the proof relies on: `quorate explain trust`" if verdict.assurance is Assurance.PROVED else ""
-    return "  " + printable(", ".join(parts)) + trusted
+    yield style.fitted("  " + printable(", ".join(parts)))
+
+
+def _footer(verdict: Verdict) -> str:
+    if not verdict.obligations:
+        return "  " + seconds(verdict.seconds)
+    how = verdict.engine if verdict.graph is None or verdict.seed is None else f"seed {verdict.seed}"
+    trusted = "what the proof relies on: `quorate explain trust`; " if verdict.assurance is Assurance.PROVED else ""
+    return printable(f"  {trusted}{how}, {seconds(verdict.seconds)}")

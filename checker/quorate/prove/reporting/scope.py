@@ -1,0 +1,58 @@
+"""The systems that a proof for every size is about, in words."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.interpret.replay import text
+from quorate.language import ir
+from quorate.source import Span
+from quorate.verdict import ProofScope
+
+_FAULTS = {
+    "crash": "crash and restart",
+    "stop": "stop forever",
+    "byzantine": "be Byzantine",
+    "partition": "be cut off",
+    "link": "lose links",
+}
+
+
+def scope_of(spec: ir.Spec) -> ProofScope:
+    """The scope for a spec as its file declares it."""
+    return ProofScope(tuple(_sizes(spec)), tuple(_networks(spec)), tuple(_faults(spec)), tuple(_assumptions(spec)))
+
+
+def _sizes(spec: ir.Spec) -> Iterator[str]:
+    groups = {
+        "any number of": [each.name for each in (*spec.sorts, *spec.orders) if each.name not in spec.fixed_sizes],
+        "exactly one": [*spec.fixed_sizes],
+        "any value of": [each.name for each in spec.constants if each.origin is None],
+    }
+    yield from (f"{words} {', '.join(names)}" for words, names in groups.items() if names)
+
+
+def _networks(spec: ir.Spec) -> Iterator[str]:
+    for network in spec.networks:
+        kinds = [each.name for each in spec.messages if spec.network_of(each.name) is network]
+        if kinds and network.span is not None:
+            yield _line(network.span) + (f" for {', '.join(kinds)}" if spec.other_networks else "")
+
+
+def _faults(spec: ir.Spec) -> Iterator[str]:
+    crashing = {action.role for action in spec.actions if action.kind == "crash"}  # also without `fault crash`
+    for role in spec.roles:
+        faults = dict.fromkeys(["crash"] if role.name in crashing else []) | dict(role.faults)
+        for kind, where in faults.items():
+            yield f"{role.name} can {_FAULTS[kind]}" + (f" where {_line(where)}" if where else "")
+
+
+def _assumptions(spec: ir.Spec) -> Iterator[str]:
+    for a, b in dict.fromkeys((min(q.name, other), max(q.name, other)) for q in spec.quorums for other in q.meets):
+        yield f"each {a} intersects each {'other one' if a == b else b}"
+    yield from (_line(clause.span) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
+
+
+def _line(span: Span) -> str:
+    """A part of the spec on one line, without its comments."""
+    return " ".join(word for line in text(span).split("\n") for word in line.partition("#")[0].split())
