@@ -297,3 +297,8 @@ def test_deeply_nested_expressions_are_an_error() -> None:
     with pytest.raises(SpecError) as error, shallow(spec_of(QUORUMS)):
         raise RecursionError
     assert [d.code for d in error.value.diagnostics] == ["Q0508"]
+
+
+@pytest.mark.parametrize("name", ["timeouts", "messages"])
+def test_an_override_can_remove_a_limit(name: str) -> None:
+    assert overridden(QUORUMS, **{name: "none"}) == {k: v for k, v in overridden(QUORUMS).items() if k != name}

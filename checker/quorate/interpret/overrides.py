@@ -37,7 +37,7 @@ def with_overrides(spec: ir.Spec, decl: ir.InstanceDecl, overrides: Mapping[str,
         sizes=_merged(decl.sizes, reader.sizes),
         quorums=_merged(decl.quorums, reader.quorums),
         constants=_merged(decl.constants, reader.constants),
-        limits=_merged(decl.limits, reader.limits),
+        limits=tuple(limit for limit in _merged(decl.limits, reader.limits) if limit[0] not in reader.unlimited),
         expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)),
     )
 
@@ -55,6 +55,7 @@ class _Reader:
     quorums: dict[str, ir.Majorities | ir.OfSize | ir.Listed] = field(default_factory=dict)
     constants: dict[str, ir.Expr | ir.Entries | ir.OfSize] = field(default_factory=dict)
     limits: dict[str, int] = field(default_factory=dict)
+    unlimited: set[str] = field(default_factory=set)
     problems: list[Diagnostic] = field(default_factory=list)
 
     def read(self, name: str, text: str) -> None:
@@ -66,8 +67,10 @@ class _Reader:
             self._read_constant(constants[name], text)
         elif name in {q.name for q in self.spec.quorums}:
             self._read_quorum(name, text)
+        elif name in LIMITS and text == "none":
+            self.unlimited.add(name)
         elif name in LIMITS:
-            self._read_number(self.limits, name, text, "an upper limit", least=0)
+            self._read_number(self.limits, name, text, "`none` or an upper limit", least=0)
         else:
             known = [*sorts, *constants, *(q.name for q in self.spec.quorums), *LIMITS]
             hint = did_you_mean(name, known) or "you can set sizes of sorts and orders, quorums, constants and limits"
