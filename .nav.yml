@@ -2,6 +2,7 @@
 nav:
   - Quorate: README.md
   - Learn:
+      - docs/installation.md
       - docs/tutorial.md
       - docs/commands.md
       - Gallery: specs/README.md

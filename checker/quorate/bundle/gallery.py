@@ -22,7 +22,7 @@ _GROUPS = {
     "Channels and shared memory": "classic/*",
     "Refinement": "refinement/*",
     "Real implementations": "real/*",
-    "What the logs of real systems show": "logs/*",
+    "Logs of real systems": "logs/*",
     "Reported bugs of real systems": "bugs/*",
     "Simplified protocols that are wrong": "naive/*",
     "Others": "*",

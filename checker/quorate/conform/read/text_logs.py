@@ -121,7 +121,7 @@ class TextTrace(TraceFiles):
         return any(islice((event for file in self.files for event in self.events(file)), lines, None))
 
     def counts(self) -> tuple[TextLogCounts, ...]:
-        """What was read so far."""
+        """The counts of the lines read so far."""
         return tuple(text.counts() for text in self.texts.values())
 
 
