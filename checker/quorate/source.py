@@ -88,12 +88,13 @@ class Span:
 
     @property
     def text(self) -> str:
-        """The text of the span, with line breaks and repeated blanks replaced by one blank."""
+        """Its text, with line breaks, the comments before them, and repeated blanks replaced by one blank."""
         lines = list(self.source.lines[self.line - 1 : self.end_line])
         if not lines:
             return ""
         lines[-1] = lines[-1][: self.end_column - 1]
         lines[0] = lines[0][self.column - 1 :]
+        lines[:-1] = (line.partition("#")[0] for line in lines[:-1])
         return " ".join(" ".join(lines).split())
 
     def to(self, end: Span) -> Span:

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from quorate.interpret.replay import text
 from quorate.language import ir
-from quorate.source import Span
 from quorate.verdict import ProofScope
 
 _FAULTS = {
@@ -36,7 +35,7 @@ def _networks(spec: ir.Spec) -> Iterator[str]:
     for network in spec.networks:
         kinds = [each.name for each in spec.messages if spec.network_of(each.name) is network]
         if kinds and network.span is not None:
-            yield _line(network.span) + (f" for {', '.join(kinds)}" if spec.other_networks else "")
+            yield text(network.span) + (f" for {', '.join(kinds)}" if spec.other_networks else "")
 
 
 def _faults(spec: ir.Spec) -> Iterator[str]:
@@ -44,15 +43,10 @@ def _faults(spec: ir.Spec) -> Iterator[str]:
     for role in spec.roles:
         faults = dict.fromkeys(["crash"] if role.name in crashing else []) | dict(role.faults)
         for kind, where in faults.items():
-            yield f"{role.name} can {_FAULTS[kind]}" + (f" where {_line(where)}" if where else "")
+            yield f"{role.name} can {_FAULTS[kind]}" + (f" where {text(where)}" if where else "")
 
 
 def _assumptions(spec: ir.Spec) -> Iterator[str]:
     for a, b in dict.fromkeys((min(q.name, other), max(q.name, other)) for q in spec.quorums for other in q.meets):
         yield f"each {a} intersects each {'other one' if a == b else b}"
-    yield from (_line(clause.span) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
-
-
-def _line(span: Span) -> str:
-    """A part of the spec on one line, without its comments."""
-    return " ".join(word for line in text(span).split("\n") for word in line.partition("#")[0].split())
+    yield from (text(clause.span) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
