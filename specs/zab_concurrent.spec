@@ -103,12 +103,43 @@ reachable CommitPrecedesOwnWrite
 
 # --- instances ------------------------------------------------------------------------------------
 
-instance two_servers
+# Losses multiply the states, so these instances are small, and only the proof covers three servers.
+# The first server is a quorum alone, so the other one can join at any time.
+instance one_epoch
+    Server = 2
+    Value = 1
+    Epoch = 2
+    Index = 2
+    Majority = {s0}, {s0, s1}
+    timeouts <= 1
+    crashes <= 1
+    messages <= 3
+    check DeliveredIsDurable, LeaderAppliesCommitted, LateAnswerCounts, CommitPrecedesOwnWrite,
+        EpochIsEstablished
+    expect states 101138
+
+instance two_epochs
     Server = 2
     Value = 1
     Epoch = 3
     Index = 2
     Majority = {s0}, {s0, s1}
-    timeouts <= 1
+    timeouts <= 0
+    crashes <= 2
+    messages <= 2
+    check OneLeader, DeliveredIsDurable, CommittedIsInherited, LaterEpochDelivers, SuffixIsDropped,
+        HistoryIsTruncated, HistoryIsAheadOfItsEpoch
+    expect states 139767
+
+instance two_transactions
+    Server = 2
+    Value = 1
+    Epoch = 2
+    Index = 3
+    Majority = {s0}, {s0, s1}
+    timeouts <= 0
     crashes <= 1
-    check OneLeader, DeliveredIsDurable, CommittedIsInherited, LeaderAppliesCommitted
+    messages <= 2
+    check DeliveredIsDurable, AcknowledgedIsStored, DifferenceIsAppended, RecoveredServerRejoins,
+        SnapshotIsInstalled, StopsBetweenTheWrites
+    expect states 71780

@@ -131,6 +131,7 @@ GUARDS_WITHOUT_MUTANT = {
         "require received == none",
         "require current < accepted",
     },
+    "zab_concurrent": {"require received == none"},
     # The messages that a failed server still sends are correct.
     "chain_replication": {"require not failed and zero < i <= last"},
     "multi_paxos": {"require not leads"},
