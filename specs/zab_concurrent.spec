@@ -104,7 +104,7 @@ reachable CommitPrecedesOwnWrite
 # --- instances ------------------------------------------------------------------------------------
 
 # Losses multiply the states, so these instances are small, and only the proof covers three servers.
-# The first server is a quorum alone, so the other one can join at any time.
+# Where the first server is a quorum alone, the other one can join at any time.
 instance one_epoch
     Server = 2
     Value = 1
@@ -128,7 +128,7 @@ instance two_epochs
     crashes <= 2
     messages <= 2
     check OneLeader, DeliveredIsDurable, CommittedIsInherited, LaterEpochDelivers, SuffixIsDropped,
-        HistoryIsTruncated, HistoryIsAheadOfItsEpoch
+        HistoryIsTruncated, SnapshotIsInstalled, StopsBetweenTheWrites, HistoryIsAheadOfItsEpoch
     expect states 139767
 
 instance two_transactions
@@ -136,10 +136,8 @@ instance two_transactions
     Value = 1
     Epoch = 2
     Index = 3
-    Majority = {s0}, {s0, s1}
     timeouts <= 0
     crashes <= 1
-    messages <= 2
-    check DeliveredIsDurable, AcknowledgedIsStored, DifferenceIsAppended, RecoveredServerRejoins,
-        SnapshotIsInstalled, StopsBetweenTheWrites
-    expect states 71780
+    messages <= 3
+    check DeliveredIsDurable, AcknowledgedIsStored, DifferenceIsAppended, RecoveredServerRejoins
+    expect states 9996 up to symmetry
