@@ -384,6 +384,20 @@ def test_networks(
     assert answer.accepted == accepted, answer.fault
 
 
+@pytest.mark.parametrize(("last", "expected"), [("c8", Conforms.YES), ("c0", Conforms.NO)])
+def test_a_receipt_by_id_tries_no_losses_in_other_queues(
+    follow: Callable[..., Conformance], last: str, expected: Conforms
+) -> None:
+    spec = load_source(Source("queues.spec", QUEUES.format(network="lossy, fifo"))).spec
+    sends = [
+        {"node": n, "action": "count", "args": {"by": 1}, "sent": [{"id": f"{n}{k}", "type": "Count", "to": "b"}]}
+        for n in "acd"
+        for k in range(9)
+    ]
+    receipts = [{"node": "b", "action": "on Count", "received": m} for m in ("a0", "a2", "c1", "a5", "a6", last)]
+    assert follow(spec, [{"trace": 1, "ordered": True}, *sends, *receipts], most_states=5).answer is expected
+
+
 def test_alternative_choices_are_considered(follow: Callable[..., Conformance]) -> None:
     spec = load_source(Source("queues.spec", QUEUES.format(network="fifo"))).spec
     events = counting(("m1",))

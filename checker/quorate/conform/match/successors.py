@@ -106,7 +106,8 @@ class Successors:
     def _accept(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         if resolved.idle and self.matcher.unchanged(resolved, run.state):
             yield run
-        for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates]):
+        name = resolved.received if isinstance(resolved.received, str) else None
+        for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
             for candidate, given in self.messages.candidates(before, resolved):
                 accepted = None
                 for result in self.attempt(before.state, candidate, given):
@@ -193,12 +194,13 @@ class Successors:
         return run
 
     def _after_losses(
-        self, run: Hypothesis, node: tuple[str, int] | None, actions: Sequence[int]
+        self, run: Hypothesis, node: tuple[str, int] | None, actions: Sequence[int], name: str | None = None
     ) -> Iterator[Hypothesis]:
         """The run, and the runs after losses at the head of one queue to the node (None: to any node).
 
         Only receipts depend on losses, so it is enough to try them before a receipt. The end of a round depends on them
         too, and follows all that are possible. An action that can see the absence of a message follows any of them.
+        The receipt of the message with the id `name` needs only the losses in front of it.
         """
         ends_round = [self.driver.spec.actions[number].origin for number in actions] == [ir.Origin.NEXT_ROUND]
         yield self._after_all_losses(run) if ends_round else run
@@ -207,11 +209,19 @@ class Successors:
         if not self._lost_heads or not any(self.driver.spec.actions[number].handles for number in actions):
             return
         receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
-        edge = [(lost, ends) for lost, ends in self._losses(run, self._lost_heads) if receiver in (ends[-1], None)]
+        edge = [(lost, ends) for lost, ends in self._losses_before(run, name) if receiver in (ends[-1], None)]
         while edge:
             lost, queue = edge.pop()
             yield lost
-            edge += [(more, ends) for more, ends in self._losses(lost, self._lost_heads) if ends == queue]
+            edge += [(more, ends) for more, ends in self._losses_before(lost, name) if ends == queue]
+
+    def _losses_before(self, run: Hypothesis, name: str | None) -> Iterator[tuple[Hypothesis, _Ends]]:
+        """The losses at the heads of queues; if the message with this id is known, only in its queues."""
+        losses = self._losses(run, self._lost_heads)
+        if name is None or any(self._seen_losses) or (copies := run.copies(name)) is None:
+            yield from losses
+        elif any(place > 0 for *_, place in copies):
+            yield from ((lost, ends) for lost, ends in losses if lost.copies(name) != copies)
 
     def _after_any_losses(self, run: Hypothesis, kinds: Set[str]) -> Iterator[Hypothesis]:
         """The runs after one or more losses of these kinds of messages."""
