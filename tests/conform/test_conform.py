@@ -398,6 +398,18 @@ def test_a_receipt_by_id_tries_no_losses_in_other_queues(
     assert follow(spec, [{"trace": 1, "ordered": True}, *sends, *receipts], most_states=5).answer is expected
 
 
+def test_an_id_that_nobody_sends_is_rejected_in_one_order(follow: Callable[..., Conformance]) -> None:
+    spec = load_source(Source("queues.spec", QUEUES.format(network="lossy, fifo"))).spec
+    events: list[Json] = [{"trace": 1, "messages": True}]
+    for k in range(9):
+        for n, to in ("ab", "cd"):
+            sent = [{"id": f"{n}{k}", "type": "Count", "to": to}]
+            events.append({"node": n, "action": "count", "args": {"by": 1}, "sent": sent})
+            events.append({"node": to, "action": "on Count", "received": f"{n}{k}"})
+    answer = follow(spec, [*events, {"node": "b", "action": "on Count", "received": "x"}], most_states=5)
+    assert (answer.answer, answer.accepted) == (Conforms.NO, 36)
+
+
 def test_alternative_choices_are_considered(follow: Callable[..., Conformance]) -> None:
     spec = load_source(Source("queues.spec", QUEUES.format(network="fifo"))).spec
     events = counting(("m1",))

@@ -241,7 +241,9 @@ class Surveyor:
         unknown = self._unsent.keys() - found.sent.keys() - found.sent_before
         if found.started and all(start.sent is None for start in self._header.start):
             found.before_start = unknown & self._early
-        if not found.is_piece:
+        # If the trace has the ids of all messages, an unknown one cannot be received in any order of the events.
+        all_named = self._header.messages and not (found.anonymous or found.gaps or self._renaming.hidden)
+        if not found.is_piece and not all_named:
             found.unnamed |= {kind for name in unknown - found.before_start for kind in self._unsent[name]}
 
 
