@@ -32,6 +32,7 @@ nav:
       - docs/conformance.md
       - docs/trace-format.md
       - docs/case-studies/pysyncobj.md
+      - docs/case-studies/zookeeper.md
       - docs/histories.md
       - Programs: models/README.md
       - docs/*.md
