@@ -62,6 +62,27 @@ jobs:
             ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
             && '1' || '' }}
 
+  zookeeper:
+    name: A live run of ZooKeeper
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    container:
+      image: debian:12 # has ZooKeeper 3.8.0, and starts no service on installation
+      options: --cap-add SYS_ADMIN --security-opt apparmor=unconfined # to create namespaces
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends zookeeper iproute2 python3-venv
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: python3 -m venv .venv && .venv/bin/pip install -q -c .ci/constraints.txt -e . kazoo
+      - run: .venv/bin/python -m case_studies.zookeeper record build/zookeeper --calm --excuse-4643
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: failure()
+        with:
+          name: zookeeper
+          path: build/zookeeper
+
   site:
     name: The documentation site with the playground
     runs-on: ubuntu-latest
