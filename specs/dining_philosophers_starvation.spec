@@ -1,7 +1,7 @@
 # Without strong fairness, philosophers starve: the neighbours of one can eat in turns, so that both
 # forks are free again and again, but never for long.
 #
-# Dijkstra (1971) describes this "individual starvation" of a solution without deadlock.
+# Dijkstra (1971) points out that one philosopher can starve even if there is no deadlock.
 
 spec DiningPhilosophersStarvation extends dining_philosophers
 

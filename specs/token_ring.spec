@@ -23,7 +23,7 @@ define privileges = {i in 0..N | privileged(i)}
 procedure count
     moves := if moves > bound then moves else moves + 1
 
-# The "bottom machine" is different from the others.
+# Machine 0 has its own rule: it moves on to the next value, while the others copy a value.
 action move_bottom
     require privileged(0)
     value[0] := if value[0] == K - 1 then 0 else value[0] + 1

@@ -30,8 +30,8 @@ message Success(value: Value)
 network lossy, duplicating, reordering
 
 role Acceptor
-    # The description keeps the value in memory and does not mention a disk. Lamport's paper
-    # requires "stable storage".
+    # The description keeps the value in memory and does not mention a disk. In Lamport's paper,
+    # an acceptor's state survives a crash.
     volatile latest: Value? = none
 
     # Step 2.
