@@ -29,7 +29,7 @@ instance two_servers
     timeouts <= 2
     crashes <= 1
     allow unchecked errors
-    check ElectionSafety, EntriesAreCommitted, FollowersLearnCommits
+    check ElectionSafety, TermKeepsItsLeader, EntriesAreCommitted, FollowersLearnCommits
     expect states 21808
 
 instance three_servers
@@ -40,5 +40,5 @@ instance three_servers
     timeouts <= 1
     crashes <= 0
     allow unchecked errors
-    check ElectionSafety, EntriesAreCommitted, FollowersLearnCommits
+    check ElectionSafety, TermKeepsItsLeader, EntriesAreCommitted, FollowersLearnCommits
     expect states 141373
