@@ -51,6 +51,7 @@ BROKEN_AT = {
     "raft_etcd_commits_with_half": "MayCommit by Server.advance_commit",
     "raft_membership_commits_with_half": "MayCommit by Server.advance_commit",
     "raft_joint_consensus_commits_without_old_members": "MayCommit by Server.advance_commit",
+    "raft_commit_index_resets_without_crash": "OnlyACrashLowersCommit by Server.forget_commit",
 }
 """For mutants of the longest proofs: a property, and the step that breaks it. The first is the bug of 2015."""
 
