@@ -102,6 +102,18 @@ def test_an_action_named_any_takes_only_the_blocks_that_see_it(tmp_path: Path) -
     assert not extension(tmp_path, counter(more=more), "spec More extends base" + action).violations
 
 
+@pytest.mark.parametrize("line", ["fair Node.go(a)", "after Node.on Ping(a)\n    skip", "fair Node.mend Node(a)"])
+@pytest.mark.parametrize("declared", ["", "constant node: Bool\nconstant m: Bool\n"])
+def test_the_suggested_names_of_parameters_can_be_pasted(line: str, declared: str) -> None:
+    text = (
+        f"spec A\nsort Node\nmessage Ping from Node to Node\nnetwork fifo\n{declared}role Node\n    fault link\n"
+        f"    action go(n in Node)\n        send Ping to n\n    on Ping\n        skip\n{line}\n"
+    )
+    (error,) = diagnostics(text)
+    assert error.code == "Q0303" and error.hint
+    assert spec(replaced(text, ("(a)", error.hint.split("`")[1]))).name == "A"
+
+
 def test_after_any_has_no_parameters() -> None:
     assert [d.code for d in diagnostics(counter(more="after any(n); skip"))] == ["Q0303"]
 
