@@ -60,7 +60,8 @@ def completed(text: str) -> list[Completion]:
         ("lemma L\n    forall n in Node:\n        n.$", "promised stopped"),
         ("state x: Set[$", "Node Ballot Vote Bool Int Map Set Seq"),
         ("proof Safe from $", "Safe"),
-        ("instance small\n    check $", "Safe Deadlock"),
+        ("instance small\n    check $", "Safe Deadlock without"),
+        ("type U = Vote | 0..2\ndefine f(x in U) = x.$", "ballot voter Vote Int"),
         ("after Node.$", "on Promise stop"),
     ],
 )
@@ -77,6 +78,11 @@ def test_completion_offers_exactly_the_allowed_names(text: str, expected: str) -
         (BODY + "let x = $", "m self promised Vote forall size", "x n b reset Safe"),
         ("lemma L\n    forall x in $", "Node Ballot", "promised forall"),
         ("instance small\n    $", "Node expect", "promised"),
+        ("instance small\n    allow $", "deadlock unchecked", "states"),
+        ("instance small\n    allow unchecked e$", "errors", "deadlock"),
+        ("instance small\n    expect $", "states violated unreachable", "deadlock"),
+        ("single $", "role", "lemma"),
+        ("replace explicit $", "lemma", "role"),
     ],
 )
 def test_completion_depends_on_the_scope(text: str, offered: str, absent: str) -> None:

@@ -24,7 +24,7 @@ _FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies", "ahead
 _OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose taken")
 _OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads extends meets any except")
 _OPERATORS |= words("requiring")
-_AFTER = {"assuming": ("no", "slow"), "assuming slow": ("timeouts",)}
+_AFTER = {"assuming slow": ("timeouts",)}
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = (
@@ -49,9 +49,7 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
         return []
     part, role = _context(source, line, before)
     first = before.strip() in ("", "replace", "extend") and part is not None
-    starters = [Completion(word) for word in sorted(_starters(part))] if first and part is not None else []
-    if before.strip() == "extend":
-        starters = [word for word in starters if word.text in ("action", "timeout", "procedure", "on")]
+    starters = [Completion(word) for word in sorted(_starters(part, before.split()))] if part is not None else []
     starters += map(Completion, _AFTER.get(" ".join(before.split()), ()))
     if first and part in ("item", "member"):
         return starters
@@ -61,8 +59,8 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
     return list({completion.text: completion for completion in found}.values())
 
 
-def _starters(part: str) -> frozenset[str]:
-    return keywords(part) | (words("elif else") if part == "statement" else frozenset())
+def _starters(part: str, typed: list[str]) -> frozenset[str]:
+    return keywords(part, typed) | (words("elif else") if part == "statement" and not typed else frozenset())
 
 
 def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:

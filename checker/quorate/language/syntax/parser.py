@@ -133,10 +133,17 @@ def _head_problems(source: Source, lines: tuple[LogicalLine, ...]) -> Iterator[D
         )
 
 
-def keywords(start: str) -> frozenset[str]:
-    """The keywords with which a part of a spec can begin: an `item`, `member`, `statement`, or a line of a block."""
+def keywords(start: str, after: Iterable[str] = ()) -> frozenset[str]:
+    """The keywords with which a part of a spec can begin: an `item`, `member`, `statement`, or a line of a block.
+
+    With `after`, those with which it can continue after these keywords.
+    """
     grammar = _grammar()
     parser: Any = grammar.lark.parse_interactive(start=start)
+    for word in after:
+        if not word.isalpha() or grammar.terminals.get(word) not in parser.accepts():
+            return frozenset()
+        parser.feed_token(cast(Token, Leaf(grammar.terminals[word], word, Span(Source("", word), 1, 1, 1, 1))))
     return _words(grammar.spellings.get(name, "") for name in parser.accepts())
 
 

@@ -202,7 +202,9 @@ def _of_members(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union:
             ex.report.error("Q0322", message, word.span, "rename the field")
         return replace(members.content(ex.symbols, base, named), span=span)
     if not having:
-        known = Alternatives([*dict.fromkeys(name for own in names.values() for name in own)], owner=union.name)
+        known = Alternatives(
+            [*dict.fromkeys(name for own in (*names.values(), names) for name in own)], owner=union.name
+        )
         ex.symbols.not_among(word, known, "Q0206", f"no member of `{union.name}` has a field `{word.text}`", "")
     *others, found = (
         _after_dot(ex, span, members.content(ex.symbols, copied(ex, base), case), word, scope) for case in having
