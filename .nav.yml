@@ -4,6 +4,7 @@ nav:
   - Learn:
       - docs/installation.md
       - docs/tutorial.md
+      - docs/cheat-sheet.md
       - docs/commands.md
       - Gallery: specs/README.md
       - docs/from-tla.md

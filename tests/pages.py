@@ -96,6 +96,6 @@ BLOCKS = [
 
 def read(name: str) -> Source:
     """Return the text that a spec in memory extends: a block of a page, or a spec of this repository."""
-    shown = (block.source for block in BLOCKS if block.file == Path(name).name)
+    shown = (Source(name, block.text) for block in BLOCKS if block.file == Path(name).name)
     files = (path for path in (ROOT / "specs").rglob("*.spec") if path.name == Path(name).name)
     return next(shown, None) or read_source(next(files, ROOT / "specs" / Path(name).name))
