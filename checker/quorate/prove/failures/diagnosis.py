@@ -57,7 +57,7 @@ def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession
     elif exhausted:
         advice = adviser.for_too_few(idle)
         if any(has_count(with_axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
-            advice += "; `quorate explain language/types` lists the few facts that a proof knows about sizes"
+            advice += "; `quorate explain Q0902` lists the few facts that a proof knows about sizes"
     else:
         advice = adviser.for_too_many([name for name, _ in runaway])
     if answer["answer"] != "unsat" and any(firsts(axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
