@@ -177,6 +177,7 @@ def test_requests_about_names_and_format(editor: Editor) -> None:
     hover = editor.ask("hover", position=at(5, 14))["contents"]["value"]
     assert "state holders: Set[Node]" in hover and "The nodes that hold the lock" in hover
     assert "a: Node" in editor.ask("hover", position=at(10, 28))["contents"]["value"]
+    assert "declares a global variable" in editor.ask("hover", position=at(3, 2))["contents"]["value"]
     assert editor.ask("hover", position=at(999, 999)) is None
     assert editor.ask("definition", position=at(8, 30))["range"]["start"] == at(7, 15)
     assert len(editor.ask("references", position=at(3, 6), context={"includeDeclaration": False})) == 7

@@ -44,7 +44,7 @@ MAY_IMPORT = {
     "debugger": SEMANTICS | {"explore", "engines", "steering", "conform", "report"},
     "formatting": {"source", "language"},
     "highlighting": {"source", "language"},
-    "lsp": {"source", "verdict", "language", "formatting", "report"},
+    "lsp": {"source", "verdict", "language", "formatting", "report", "bundle"},
     "history": {"source", "verdict"},
     "report": {"source", "verdict", "explain"},
     "playground": CHECKING | {"portfolio"},

@@ -28,7 +28,7 @@ _MERGED = {
 }
 """The other names of pages. Releases had these topics in files of their own, in `docs`."""
 _FENCED = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
-_MARKUP = re.compile(r"^(?:<!--.*?-->|<picture>.*?</picture>)\n", re.MULTILINE | re.DOTALL)
+_MARKUP = re.compile(r"^(?:<!--.*?-->|<picture>.*?</picture>)\n|<!--@.*?-->", re.MULTILINE | re.DOTALL)
 _REFERENCE = re.compile(r"\[(?P<label>[^\[\]]+)\]\((?P<link>[^)#:]*)(?:#[^)]*)?\)|`(?P<path>[\w/.-]+\.(?:md|json))`")
 
 

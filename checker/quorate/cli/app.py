@@ -30,7 +30,7 @@ _BY_TASK = {
     "Learn": {
         "init": Verb("Start a project, with a small spec and settings.", "tutorial"),
         "examples": Verb("List the example specs, or copy one.", "gallery"),
-        "explain": Verb("Explain an error code, or print a page of the manual.", "commands"),
+        "explain": Verb("Explain an error code or a keyword, or print the manual.", "commands"),
         "help": Verb("Print the options of a command.", "commands"),
     },
     "Find and understand bugs": {

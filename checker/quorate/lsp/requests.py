@@ -13,6 +13,7 @@ from quorate.formatting.formatter import formatted
 from quorate.language.name_uses import Entity
 from quorate.lsp.completion import completions
 from quorate.lsp.index import Index
+from quorate.lsp.keyword_help import construct_at
 from quorate.lsp.protocol import Converter, completion_item
 from quorate.lsp.references import references
 from quorate.lsp.rename import renamable, rename
@@ -44,15 +45,20 @@ class Document:
 
 
 def _hover(document: Document, params: lsp.HoverParams) -> lsp.Hover | None:
-    if (found := document.at(params.position)) is None:
-        return None
-    span, entity = found
-    entry = document.index.declarations.get(entity)
-    signature, comment, wanted = document.index.signature(entity), entry.comment if entry else "", document.client.hover
-    if wanted is not None and lsp.MarkupKind.Markdown in (wanted.content_format or ()):
-        kind, text = lsp.MarkupKind.Markdown, f"```quorate\n{signature}\n```\n\n{_escaped(comment)}"
+    index, wanted = document.index, document.client.hover
+    if (name := document.at(params.position)) is not None:
+        span, entity = name
+        entry = index.declarations.get(entity)
+        before, code, after = "", index.signature(entity), entry.comment if entry else ""
+    elif (word := construct_at(index, *document.convert.line_and_column(index.source, params.position))) is not None:
+        span, construct = word
+        before, code, after = "\n\n".join(construct.paragraphs), construct.example, construct.more
     else:
-        kind, text = lsp.MarkupKind.PlainText, f"{signature}\n\n{comment}"
+        return None
+    if wanted is not None and lsp.MarkupKind.Markdown in (wanted.content_format or ()):
+        kind, text = lsp.MarkupKind.Markdown, f"{before}\n\n```quorate\n{code}\n```\n\n{_escaped(after)}"
+    else:
+        kind, text = lsp.MarkupKind.PlainText, f"{before}\n\n{code}\n\n{after}"
     return lsp.Hover(lsp.MarkupContent(kind, text.strip()), document.convert.range(span))
 
 

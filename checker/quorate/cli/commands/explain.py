@@ -1,17 +1,19 @@
-"""`quorate explain`: prints the page of an error code, a topic or the manual, or the list of all pages."""
+"""`quorate explain`: prints an error code, a keyword, a topic or a page of the manual, or the list of all."""
 
 from __future__ import annotations
 
+from textwrap import indent
+
 import click
 
-from quorate.bundle import manual
+from quorate.bundle import constructs, manual
 from quorate.cli.app import VERBS
 from quorate.cli.commands.help import help_text
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.explain import names, page
-from quorate.report.text.style import Cell, Style, table
+from quorate.report.text.style import Cell, Style, table, wrap
 from quorate.source import did_you_mean
 
 
@@ -22,7 +24,8 @@ def _commands() -> list[str]:
 
 
 def _names() -> list[str]:
-    return [*names(), *_commands(), *(name for page in manual.pages() for name in (page.name, *page.other_names))]
+    pages = (name for page in manual.pages() for name in (page.name, *page.other_names))
+    return list(dict.fromkeys([*names(), *_commands(), *pages, *constructs.words()]))
 
 
 def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
@@ -30,11 +33,11 @@ def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[st
 
 
 @click.command("explain")
-@click.argument("name", default="list", metavar="[CODE|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete)
+@click.argument("name", default="list", metavar="[CODE|KEYWORD|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete)
 def command(name: str) -> Exit:
-    """Explain an error code such as Q0201, a command, a topic such as exit-codes, or a page such as tutorial.
+    """Explain an error code such as Q0201, a keyword such as quorum, a command, or a page such as cheat-sheet.
 
-    `list` shows all of them.
+    `list` shows all of them, and topics such as exit-codes.
     """
     console = Console()
     console.out(_contents(console.style) if name == "list" else _text(name, console.style).rstrip())
@@ -42,17 +45,38 @@ def command(name: str) -> Exit:
 
 
 def _contents(style: Style) -> str:
-    """The codes, the topics, the index, the commands, and the manual. It comes last, so that it stays on the screen."""
+    """The codes, the topics, the index, the commands, the keywords, and last the manual, to stay on the screen."""
     parts = (
         [(p.code, p.title) for p in map(page, names())],
         sorted((name, f"see `{p.name}`") for p in manual.pages() for name in p.other_names),
         [(name, VERBS[name].summary) for name in _commands()],
         [(p.name, p.title) for p in manual.pages()],
     )
-    return "\n\n".join(table([[(name, "name"), (title, "plain")] for name, title in p], style, indent=0) for p in parts)
+    *others, last = (table([[(name, "name"), (title, "plain")] for name, title in p], style, indent=0) for p in parts)
+    keywords = indent("\n".join(wrap(" ".join(constructs.words()), style.width - 2)), "  ")
+    return "\n\n".join([*others, f"Keywords:\n{keywords}", last])
 
 
 def _text(name: str, style: Style) -> str:
+    """The page of a name, and then its meaning as a keyword, which stays on the screen."""
+    found = [] if name.lower() in VERBS else constructs.named(name)
+    if found and name.lower() not in names() and manual.find(name) is None:
+        return _construct(found[0], style) if len(found) == 1 else _forms(name, found, style)
+    own = (_construct(each, style) for each in found if each.form == name.lower())
+    return "\n\n## In short\n\n".join([_page(name, style).rstrip(), *own])
+
+
+def _construct(found: constructs.Construct, style: Style) -> str:
+    lines = (line for paragraph in found.paragraphs for line in wrap(paragraph, style.width))
+    return "\n".join([*lines, "", indent(found.example, "  "), "", found.more])
+
+
+def _forms(word: str, found: list[constructs.Construct], style: Style) -> str:
+    rows: list[list[Cell]] = [[(f'"{c.form}"', "name"), (c.line.partition("#")[0].strip(), "plain")] for c in found]
+    return f'`{word}` has several uses. Name one: `quorate explain "{found[0].form}"`\n\n{table(rows, style)}'
+
+
+def _page(name: str, style: Style) -> str:
     try:
         found = page(name)
     except KeyError:

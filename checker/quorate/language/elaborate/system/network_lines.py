@@ -13,6 +13,8 @@ from quorate.language.elaborate.system import messages
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 
+FLAGS = ("lossy", "fair lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
+
 
 def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proofs: bool) -> None:
     """Give each kind of messages its network."""
@@ -59,12 +61,11 @@ def _listed(ex: Expressions, items: Sequence[s.NetworkItem]) -> Collection[str]:
 
 def _of_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
     report = symbols.report
-    known = ("lossy", "fair lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
     flags = {word.text for word in item.flags}
     for word in item.flags:
-        if word.text not in known:
-            hint = "use one of " + ", ".join(f"`{k}`" for k in known)
-            symbols.not_among(word, Alternatives(known), "Q0405", f"`{word.text}` is not a property of networks", hint)
+        if word.text not in FLAGS:
+            hint = "use one of " + ", ".join(f"`{k}`" for k in FLAGS)
+            symbols.not_among(word, Alternatives(FLAGS), "Q0405", f"`{word.text}` is not a property of networks", hint)
     span = item.flags[0].span.to(item.flags[-1].span)
     if "synchronous" in flags:
         if len(flags) > 1:
