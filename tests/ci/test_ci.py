@@ -78,7 +78,7 @@ def test_all_reports_are_written(ten: tuple[Project, Ran]) -> None:
     sarif = json.loads((root / "o.sarif").read_text())
     SARIF.validate(sarif)
     (error,) = [r for r in sarif["runs"][0]["results"] if r["level"] == "error"]
-    assert {t["id"] for t in error["codeFlows"][0]["threadFlows"]} == {"p0", "p1"}
+    assert {t["id"] for t in error["codeFlows"][0]["threadFlows"]} == {"run"}
     document = json.loads((root / "o.json").read_text())
     VERDICTS.validate(document)
     assert sorted({r["outcome"] for r in document["results"]}) == ["passed", "violated"]

@@ -169,17 +169,23 @@ def test_cached_results_took_no_time() -> None:
 # --- SARIF ------------------------------------------------------------------------------------------
 
 
-def test_a_counterexample_is_a_code_flow_with_a_thread_for_each_node() -> None:
+def test_a_counterexample_is_a_code_flow_whose_one_thread_has_all_steps() -> None:
     (found,) = [r for r in read_sarif(report(Outcome.VIOLATED))["results"] if r["ruleId"] == "violated-invariant"]
     place = found["locations"][0]["physicalLocation"]
     assert place["artifactLocation"] == {"uri": "specs/paxos.spec", "uriBaseId": "%SRCROOT%"}
     assert place["region"]["startLine"] == 51
     (flow,) = found["codeFlows"]
     threads = {t["id"]: [step["executionOrder"] for step in t["locations"]] for t in flow["threadFlows"]}
-    assert threads == {"environment": [1, 4, 7, 10], "a0": [2, 5], "a1": [3, 6, 8, 11], "a2": [9, 12]}
-    first = flow["threadFlows"][1]["locations"][0]["location"]
+    assert threads == {"run": list(range(1, 13))}
+    first = flow["threadFlows"][0]["locations"][1]["location"]
     assert first["physicalLocation"]["region"]["startLine"] == 22
     assert first["message"]["text"].startswith("2. a0 on Prepare(ballot: 0); promised: none → 0; sends Promise(")
+
+
+def test_a_file_name_is_not_a_link_in_sarif() -> None:
+    whole = report(Outcome.BUDGET)
+    run = read_sarif(replace(whole, results=(replace(whole.results[0], file="[x](y).spec"),)))
+    assert "[x] (y).spec" in run["invocations"][0]["toolExecutionNotifications"][0]["message"]["text"]
 
 
 def test_a_known_violation_is_suppressed() -> None:

@@ -1,7 +1,7 @@
 """A report as SARIF 2.1.0, for code scanning: a result for each finding, a code flow for each counterexample.
 
-A code flow has a thread flow for each node and one for the environment; `executionOrder` gives the order of their
-steps. If a check could not end, there is a result and a notification, and the invocation is marked as unsuccessful.
+A code flow has one thread flow with the steps of all nodes, because viewers show only the first. If a check could not
+end, there is a result and a notification, and the invocation is marked as unsuccessful.
 """
 
 from __future__ import annotations
@@ -20,8 +20,6 @@ from quorate.report.text.trace import effects, event, forever
 from quorate.verdict import Outcome, Place, Trace
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
-NOBODY = "environment"
-"""The thread flow of steps that do not belong to a node."""
 
 _MOST_RESULTS = 5_000
 _MOST_STEPS = 1_000
@@ -61,8 +59,13 @@ def sarif(report: Report) -> str:
 
 
 def _message(text: str) -> JsonObject:
+    """Plain text, in which `[x](y)` would be a link (SARIF 3.11.6)."""
+    return {"text": _without_placeholders(text).replace("](", "] (")}
+
+
+def _without_placeholders(text: str) -> str:
     """A single brace would begin a placeholder (SARIF 3.11.5)."""
-    return {"text": text.replace("{", "{{").replace("}", "}}")}
+    return text.replace("{", "{{").replace("}", "}}")
 
 
 def _rule(name: str) -> JsonObject:
@@ -75,7 +78,7 @@ def _rule(name: str) -> JsonObject:
         "name": camel,
         "shortDescription": _message(sentence),
         "fullDescription": _message(sentence),
-        "help": {**_message(text), "markdown": _message(text)["text"]},
+        "help": {**_message(text), "markdown": _without_placeholders(text)},
         "defaultConfiguration": {"level": "error"},
         "properties": {"tags": ["protocol", "model-checking"]},
     }
@@ -143,18 +146,14 @@ def _location(report: Report, place: Place, end: tuple[int, int] | None = None) 
 
 
 def _code_flow(report: Report, finding: Finding, trace: Trace) -> JsonObject:
-    """The steps of the run, grouped by node. Of a longer run only the last thousand steps are included."""
+    """The steps of the run. Of a longer run only the last thousand steps are included."""
     first = max(0, len(trace.steps) - _MOST_STEPS)
-    flows: dict[str, list[JsonObject]] = {}
+    flow: list[JsonObject] = []
     last = [forever(trace)] if trace.goes_on else []
     for n, step in enumerate(trace.steps[first:], first + 1):
-        who = step.node or NOBODY
         text = "; ".join([event(step), *effects(trace, n, PLAIN), *(last if n == len(trace.steps) else [])])
         place = step.place or Place(finding.file, 1, 1)
         location = {**_location(report, place), "message": _message(f"{n}. {text}")}
-        flows.setdefault(who, []).append({"location": location, "executionOrder": n, "importance": "essential"})
+        flow.append({"location": location, "executionOrder": n, "importance": "essential"})
     text = finding.title if first == 0 else f"{finding.title} (its last {_MOST_STEPS:,} steps)"
-    return {
-        "message": _message(text),
-        "threadFlows": [{"id": who, "message": _message(who), "locations": flow} for who, flow in flows.items()],
-    }
+    return {"message": _message(text), "threadFlows": [{"id": "run", "message": _message(text), "locations": flow}]}
