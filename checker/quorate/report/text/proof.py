@@ -179,7 +179,8 @@ def headline(o: ObligationResult) -> str:
         case "invariant" | "lemma":
             return f"{o.property} is not inductive for this instance"
         case "step":
-            return f"{o.property} does not hold for {o.action or 'every step'}"
+            denial = "does not hold" if o.failure and o.failure.reachable else "is not proved"
+            return f"{o.property} {denial} for {o.action or 'every step'}"
         case "initially":
             return f"{o.property} does not hold initially"
         case "derived":
