@@ -44,6 +44,7 @@ from quorate.verdict import (
 from quorate.verdict.agenda import NO_ERRORS
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
 from quorate.verdict.proof import ImpossibleStep, SpuriousRun
+from quorate.verdict.trace import ReadPart
 
 from tests.report.report_examples import disagreement, holding, violated, violated_as_expected
 
@@ -90,7 +91,8 @@ def test_documents_survive_the_round_trip_and_fit_the_schema(verdict: Verdict) -
 def everything() -> Verdict:
     """Return a verdict in which no field has its default value."""
     place = Place("a.spec", 3, 4, "x")
-    clause = Clause("p(x)", (("x", 1),), place, (Clause("q", (("y", None),), place, (Clause("r"),)),))
+    reads = (ReadPart("v", ("n0", 1), True),)
+    clause = Clause("p(x)", (("x", 1),), place, (Clause("q", (("y", None),), place, (Clause("r"),)),), reads)
     message = RecordValue("M", (("f", 1), ("from", "n0")))
     step = Step("on M", "on", (("x", True),), "n0", message, (message,), place)
     trace = Trace((Variable("v", "R", True, True, True),), ((1,), (2,)), (step,), (("N", 3),))
@@ -108,6 +110,7 @@ def everything() -> Verdict:
         "Small",
         (("n", "3"),),
         ("Small",),
+        run_clauses=(clause,),
         spurious=SpuriousRun(
             trace, (("R", "2"),), clause, ImpossibleStep(1, True, RecordValue("A", ()), RecordValue("B", ()))
         ),

@@ -14,6 +14,8 @@ from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
+from quorate.interpret.reads import bindings as bindings
+from quorate.interpret.reads import deciding_parts
 from quorate.interpret.replay import place, text
 from quorate.language import ir, types
 from quorate.language.ir import build
@@ -35,7 +37,7 @@ def why_false(
             if old is not None and (refinement := _stated_by(clause, interpreter.spec)) is not None:
                 with suppress(EvaluationError):  # an image that does not decide the clause may be undefined
                     return _why_no_abstract_step(_Reasons(interpreter, state, old, flags=True), refinement)
-            return (_explained(interpreter, clause, state, old, False),)
+            return (_with_reads(interpreter, clause, state, old, False),)
     return ()
 
 
@@ -89,17 +91,6 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
     return Clause(f"`{step.name}` gives {variable} another value", (*chosen, given), place(effect.span))
 
 
-def bindings(
-    interpreter: Interpreter, binders: Sequence[ir.Binder], state: State, names: Env, old: State | None = None
-) -> Iterator[Env]:
-    """The names together with each choice of values for the binders."""
-    if not binders:
-        yield names
-        return
-    for value in interpreter.choices(binders[0], state, names, old):
-        yield from bindings(interpreter, binders[1:], state, {**names, binders[0].uid: value}, old)
-
-
 def why_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, names: Env) -> Clause:
     """A condition that is false in the state for these bound names, with an explanation."""
     is_flag = isinstance(condition.operand if isinstance(condition, ir.Not) else condition, _FLAGS)
@@ -116,7 +107,7 @@ def why_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, name
 
 def why_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State) -> tuple[Clause, ...]:
     """The clauses, all of which are true in the state, each with an explanation."""
-    return tuple(_explained(interpreter, clause, state, None, True) for clause in clauses)
+    return tuple(_with_reads(interpreter, clause, state, None, True) for clause in clauses)
 
 
 def why_stuck(interpreter: Interpreter, state: State) -> str:
@@ -138,6 +129,11 @@ def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> Evalu
     chosen = ", ".join(f"{b.name} = {show(to_value(domains, b.type, value))}" for b, value in failed.choices)
     where = f"`{interpreter.spec.actions[failed.action].qualified}`" + (f" with {chosen}" if chosen else "")
     return EvaluationError(error.code, f"{error.message} (in {where})", error.span, error.kind)
+
+
+def _with_reads(interpreter: Interpreter, clause: ir.Expr, state: State, old: State | None, verdict: bool) -> Clause:
+    reads = deciding_parts(interpreter, clause, state, {}, old)
+    return replace(_explained(interpreter, clause, state, old, verdict), reads=reads)
 
 
 def _explained(
@@ -250,7 +246,8 @@ class _Reasons:
         inner = {p.uid: value for p, value in zip(definition.parameters, values, strict=True)}
         own = _Found()
         self.explain(definition.body, {**env, **inner}, verdict, own)
-        if not own.witnesses and len(own.because) == 1:
+        is_of_node = any(p.name == "self" for p in definition.parameters)  # its body does not name the node
+        if not own.witnesses and len(own.because) == 1 and not is_of_node:
             found.take(own)  # the definition adds nothing to its single reason
             return
         given = {self.text(a, env): self.shown(a, env) for a in expr.arguments if _depends_on_state(a)}

@@ -40,7 +40,7 @@ class InductionFailure:
     `trace` has this step, or no step if the goal fails in the state itself. `relevant` has the relevant parts of the
     state. `reachable` is True if a `run` from an initial state violates the property, False if no run of this size
     does, and None if it is unknown. `larger` are the sizes of the run if it needs more elements, or else the largest
-    sizes that were also searched completely.
+    sizes that were also searched completely. `clause` is explained for `trace`, and `run_clauses` for `run`.
 
     `suggestions` are clauses that exclude the state and hold in every state of the finite instances. `excluded_by` is a
     property that the state violates, but that is missing in the `from` of the proof. `missing` has the properties with
@@ -58,6 +58,7 @@ class InductionFailure:
     larger: tuple[tuple[str, str], ...] = ()
     missing: tuple[str, ...] = ()
     spurious: SpuriousRun | None = None
+    run_clauses: tuple[Clause, ...] = ()
 
 
 @frozen

@@ -12,6 +12,9 @@ from quorate.verdict.values import (
     ShownValue,
 )
 
+LONG_RUN = 16
+"""A run of at least this number of steps does not fit on a screen, so a report begins with its story."""
+
 
 @frozen
 class Place:
@@ -134,17 +137,30 @@ class Trace:
 
 
 @frozen
+class ReadPart:
+    """A variable, or its entry at `keys`. The first key of a role's field is a node; that of `sent M` is a message.
+
+    `old`: the part is read in the state before the last step.
+    """
+
+    variable: str
+    keys: tuple[ShownValue, ...] = ()
+    old: bool = False
+
+
+@frozen
 class Clause:
     """A clause of a property that failed: its text, and the values of its quantified names.
 
     `because` has the subformulas that decide it, such as a definition applied to the witnesses (`chosen(v0)`), each
-    with the values that make it true or false.
+    with the values that make it true or false. `reads` has the parts of the state that decide an outermost clause.
     """
 
     text: str
     witnesses: tuple[tuple[str, ShownValue], ...] = ()
     place: Place | None = None
     because: tuple[Clause, ...] = ()
+    reads: tuple[ReadPart, ...] = ()
 
 
 @frozen

@@ -230,9 +230,10 @@ def failure(
         relevant=relevant,
         clause=found.clause,
         reachable=reachable,
-        run=run,
+        run=None if run is None else run.trace,
         excluded_by=excluded,
         larger=larger,
+        run_clauses=() if run is None else run.clauses,
     )
 
 
@@ -279,10 +280,18 @@ def _fewest(
 # --- classification ---------------------------------------------------------------------------------
 
 
-def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: float) -> tuple[bool | None, Trace | None]:
+@frozen
+class _Real:
+    """A run from an initial state, with the clause that is false at its end."""
+
+    trace: Trace
+    clauses: tuple[Clause, ...] = ()
+
+
+def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: float) -> tuple[bool | None, _Real | None]:
     """Whether a run of this size violates the property: True with the run, False after a complete search, else None."""
     if o.kind == "initially":
-        return True, trace_from_states(found.interpreter, [found.before])
+        return True, _Real(trace_from_states(found.interpreter, [found.before]))
     if not _clauses(plan, o) or o.kind == "defined":
         return None, None
     try:
@@ -291,7 +300,7 @@ def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: flo
         return None, None
 
 
-def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[Trace | None, Sizes]:
+def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[_Real | None, Sizes]:
     """A run with more elements that violates the property, and its sizes; or the largest sizes that have no such run.
 
     The smallest counterexample to induction often has too few elements for a run that leads to it.
@@ -319,7 +328,7 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
 
 def _violation(
     plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
-) -> tuple[bool | None, Trace | None]:
+) -> tuple[bool | None, _Real | None]:
     """Like `classify`, for the instance of an interpreter."""
     if not is_start_known(plan.spec):
         return None, None
@@ -337,8 +346,11 @@ def _violation(
     if answer.end is End.INTERRUPTED:
         raise KeyboardInterrupt
     for hit in answer.found:
-        if hit.subject == 0:  # with an abstract network, the run may not exist in the declared one
-            return (None, None) if plan.spec.has_abstract_network else (True, trace_from_states(interpreter, hit.run))
+        if hit.subject == 0:
+            if plan.spec.has_abstract_network:  # the run may not exist in the declared network
+                return None, None
+            why = why_false(interpreter, clauses, hit.run[-1], hit.run[-2] if o.kind == "step" else None)
+            return True, _Real(trace_from_states(interpreter, hit.run), why)
     return (False if answer.end is End.COMPLETE and not answer.found else None), None  # an undefined state ends a run
 
 

@@ -61,7 +61,7 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
         message = "its own obligations are proved, but it depends on properties that are not proved"
     run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
     if run is not None and run.run is not None:
-        clauses = () if run.clause is None else (run.clause,)
+        clauses = run.run_clauses or (() if run.clause is None else (run.clause,))
         return PropertyResult(p.name, p.kind, Status.VIOLATED, place(p.span), run.run, clauses)
     return PropertyResult(p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, place(p.span), message=message)
 
