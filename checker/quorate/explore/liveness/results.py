@@ -11,6 +11,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.reads import deciding_parts
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.language import ir
@@ -20,6 +21,8 @@ from quorate.language.passes.observers import CHOSEN
 from quorate.language.passes.recurrences import is_added
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
 from quorate.verdict.check import ERROR_NAMES
+
+_MOST_EXPLAINED = 20  # states of a loop
 
 
 def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
@@ -67,7 +70,9 @@ def violated(
     if all(v.origin is not ir.Origin.TOGGLE for v, _ in observers):  # with it, the clause binds no name of the user
         chosen += [(b.name, b.type, names[b.uid]) for b in clause.binders]
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
-    failed = Clause(text(clause.span), witnesses, place(clause.span))
+    last = run.states[-1 if loop_from is None else loop_from :][-_MOST_EXPLAINED:]
+    reads = dict.fromkeys(part for state in last for part in deciding_parts(interpreter, clause.goal, state, names))
+    failed = Clause(text(clause.span), witnesses, place(clause.span), reads=tuple(reads))
     return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
 
 
