@@ -107,4 +107,4 @@ def test_a_long_annotation_keeps_its_headline_and_the_false_clause():
     (line,) = workflow_commands(Report((of_verdict(quorate.loads(text, "a.spec").check(engine="interpreter")),)))
     message = unquote(line.split("::", 2)[2])
     assert len(message) <= 4096 and message.startswith("Low is violated after 200 steps")
-    assert re.search(r"see the summary.*199 → 200.*fails: +count < 200", message, re.DOTALL)
+    assert re.search(r"fails: +count < 200.*see the summary.*199 → 200", message, re.DOTALL)

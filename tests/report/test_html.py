@@ -30,6 +30,7 @@ from quorate.verdict import (
     Variable,
     Verdict,
 )
+from quorate.verdict.trace import ReadPart
 
 from tests.report.page_reading import Reading
 from tests.report.report_examples import disagreement, failed_agreement, holding, violated, violated_as_expected
@@ -198,7 +199,7 @@ def test_a_trace_alone_has_a_page() -> None:
 
 def test_a_run_without_steps() -> None:
     trace = Trace((Variable("x"),), ((1,),), ())
-    result = PropertyResult("P", "invariant", Status.VIOLATED, None, trace, (Clause("x == 2", (("x", 1),)),))
+    result = PropertyResult("P", "invariant", Status.VIOLATED, None, trace, (Clause("x == 2", reads=(ReadPart("x"),)),))
     text = Reading(page([replace(violated(), properties=(result,))])).text
     assert "P is violated in the initial state" in text
     assert "x = 1 all along" in text
@@ -209,7 +210,7 @@ def test_a_counterexample_to_induction_has_a_run() -> None:
     fields = (Variable("Server.term", "Server"),)
     states = tuple((MapValue((("s0", n), ("s1", 1))),) for n in range(2))
     trace = Trace(fields, states, (step,))
-    clause = Clause("forall n in Server: n.term == 1", (("n", "s0"),))
+    clause = Clause("forall n in Server: n.term == 1", (("n", "s0"),), reads=(ReadPart("Server.term", ("s0",)),))
     failure = InductionFailure(trace, (("Server", "2"),), ("s0.term = 0",), clause, False, None, ("s0.term > 0",))
     o = ObligationResult("P kept by stand", "kept", "P", "Server.stand", Status.VIOLATED, failure=failure)
     kept = PropertyResult("P", "invariant", Status.VIOLATED)
@@ -223,6 +224,35 @@ def test_a_counterexample_to_induction_has_a_run() -> None:
     found = replace(o, failure=replace(failure, reachable=True, run=trace))
     runs = Reading(page([replace(verdict, obligations=(found,))])).text
     assert "P is not preserved by Server.stand: a run from an initial state that violates it" in runs
+
+
+COUNTER = """spec Counter
+state x: 0..9 = 4
+action up
+    require x < 9
+    x := x + 1
+step P
+    {}
+"""
+
+
+def first_run_of_proof(formula: str, directory: Path) -> str:
+    (spec := directory / "counter.spec").write_text(COUNTER.format(formula))
+    assert run(["prove", "-q", str(spec), "--html", str(directory / "page.html")]) != 0
+    return (directory / "page.html").read_text(encoding="utf-8").split("<article")[1]
+
+
+@pytest.mark.slow
+def test_the_page_of_a_failed_proof_opens_on_the_real_run_with_its_own_values(tmp_path: Path) -> None:
+    first = first_run_of_proof("x == 5 or x == 6", tmp_path)
+    assert "P does not hold for up: a run from an initial state" in first
+    assert '<code>x = 7</code> <a href="#r1-3">' in first
+
+
+@pytest.mark.slow
+def test_the_page_does_not_deny_a_property_that_is_only_unproved(tmp_path: Path) -> None:
+    first = first_run_of_proof("x != 2", tmp_path)
+    assert "P is not proved for up" in first and "does not hold" not in first
 
 
 def long_run(steps: int, nodes: int) -> Trace:

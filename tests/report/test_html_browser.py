@@ -15,6 +15,7 @@ import pytest
 from quorate.cli import run
 
 from tests.chromium import DESK, PHONE, Window, needs_chromium, start
+from tests.report.test_long_runs import WORK
 
 ROOT = Path(__file__).parent.parent.parent
 
@@ -84,6 +85,18 @@ def test_clicks_and_links_select_a_step(browser: Any, raft: Path) -> None:
     reader.click("#end")
     assert reader.step == "6 / 6"
     assert reader.ask("document.querySelector('#next').disabled") is True
+
+
+def test_the_first_screen_of_a_long_run_has_its_story_and_30_steps(browser: Any, tmp_path: Path) -> None:
+    (spec := tmp_path / "work.spec").write_text(WORK.replace("6", "12"))
+    assert run(["check", "-q", str(spec), "--html", str(tmp_path / "work.html")]) == 1
+    reader = Reader(browser, tmp_path / "work.html")
+    assert reader.count(".overview a") == 31
+    bottom, bar = (f"document.querySelector('{each}').getBoundingClientRect()" for each in (".long", ".bar"))
+    assert reader.ask(f"{bottom}.bottom + {bar}.height") <= 800
+    reader.click(".overview a:nth-of-type(20)")
+    assert reader.step == "20 / 31"
+    assert reader.complaints() == []
 
 
 def test_another_run_can_be_selected(browser: Any, raft: Path) -> None:

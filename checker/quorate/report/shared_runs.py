@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.support.frozen import frozen
-from quorate.verdict import PropertyResult, Status, Trace
+from quorate.verdict import Clause, PropertyResult, Status, Trace
 
 
 @frozen
@@ -15,6 +15,11 @@ class SharedRun:
 
     trace: Trace | None
     results: tuple[PropertyResult, ...]
+
+    @property
+    def last_clauses(self) -> tuple[Clause, ...]:
+        """The clauses of the results that are about the end of the run."""
+        return tuple(c for each in self.results if length(each) == length(self.results[-1]) for c in each.clauses)
 
     def label(self, result: PropertyResult) -> str:
         """The name of a result, with its step unless all results are about the end of the run."""

@@ -60,12 +60,12 @@ def _annotation(report: Report, finding: Finding) -> str:
 
 
 def _shortened(text: str) -> str:
-    """A text that fits into an annotation. It keeps more of its end, which has the last steps and the false clause."""
+    """A text that fits into an annotation. It keeps more of its start, which has the story of a long run."""
     units = text.encode("utf-16-le", "replace")
     if len(units) <= 2 * _MOST_UNITS:
         return text
     quarter = 2 * ((_MOST_UNITS - len(_GAP)) // 4)
-    start, end = (part.decode("utf-16-le", "ignore") for part in (units[:quarter], units[-3 * quarter :]))
+    start, end = (part.decode("utf-16-le", "ignore") for part in (units[: 3 * quarter], units[-quarter:]))
     return (start.rpartition("\n")[0] or start) + _GAP + (end.partition("\n")[2] or end)
 
 

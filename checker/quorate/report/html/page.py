@@ -9,7 +9,6 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
@@ -22,6 +21,7 @@ from quorate.report.html.openings import TONES, Opening, openings
 from quorate.report.results import Report, Result, of_verdict
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.stored_names import handled_by
+from quorate.report.story import Story, story
 from quorate.report.text import exploration, proof
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.guarantees import covered
@@ -37,17 +37,14 @@ from quorate.verdict import (
     Assurance,
     Clause,
     InductionFailure,
-    MapValue,
     ObligationResult,
     Outcome,
     Place,
     PropertyResult,
-    ShownValue,
     Status,
     Trace,
     Variable,
     Verdict,
-    show,
 )
 from quorate.verdict.check import COMPLETE
 from quorate.verdict.values import sizes_text
@@ -57,6 +54,7 @@ if TYPE_CHECKING:
     from markupsafe import Markup
 
 _WIDE = Style(width=1_000_000)  # the browser wraps lines
+_OVERVIEW = 60  # the most steps in the compact diagram of a long run
 _PROOF_TONES = {Assurance.PROVED: "good", Assurance.INDUCTIVE: "good", Assurance.VIOLATED: "bad"}
 
 
@@ -72,16 +70,6 @@ class StoryRow:
     slice: DiagramRow
     color: int | None = None  # the colour of the received message
     mark: str = ""  # why that message is repeated or late
-
-
-@frozen
-class RelevantFact:
-    """A variable that the failing clause mentions: its last value, and the step that assigned it (0: none)."""
-
-    name: str
-    value: str
-    since: int
-    variable: int
 
 
 @frozen
@@ -135,14 +123,12 @@ class _Run:
 class RunSection:
     """One run with everything that the page shows about it.
 
-    `across` is the number of facts in one row. Each of the `variables` has its number, and whether it is shown
-    initially.
+    Each of the `variables` has its number, and whether it is shown initially.
     """
 
     key: str
     run: _Run
-    facts: tuple[RelevantFact, ...]
-    across: int
+    story: Story
     variables: tuple[tuple[int, Variable, bool], ...]
     diagram: Diagram
     rows: tuple[StoryRow, ...]
@@ -199,6 +185,7 @@ def _page(runs: Sequence[_Run], summaries: Sequence[Summary], top: Sequence[Open
         summaries=summaries,
         data=data,
         nowhere=NOWHERE,
+        overview=_OVERVIEW,
     )
 
 
@@ -272,8 +259,7 @@ def _of_shared(shared: SharedRun, trace: Trace, verdict: Verdict, about: str, kn
         for result, run in zip(shared.results, runs, strict=True)
     )
     title, tone = "; ".join(run.title for run in runs), min((run.tone for run in runs), key=TONES.index)
-    why = tuple(clause for each in several if each.step == len(trace.steps) for clause in each.why)
-    return _Run(title, about, tone, trace, why, handled=_handled(verdict), several=several)
+    return _Run(title, about, tone, trace, shared.last_clauses, handled=_handled(verdict), several=several)
 
 
 def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]) -> _Run:
@@ -304,12 +290,19 @@ def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verd
         about = printable(f"{verdict.spec}, on the set of all sent messages: {sizes_text(spurious.sizes)}")
         yield _Run(title, about, tone, spurious.trace, (spurious.clause,), handled=handled, remarks=section)
         return
+    if failure.run is not None and failure.run.steps:
+        yield _Run(
+            f"{title}: a run from an initial state that violates it",
+            printable(f"{verdict.spec}, {verdict.instance}: {sizes_text(failure.larger)}") if failure.larger else about,
+            "bad",
+            failure.run,
+            failure.run_clauses or tuple(Clause(each.text, (), each.place) for each in why),
+            handled=handled,
+            remarks=section,
+        )
     start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
     run = _Run(title, about, tone, failure.trace, why, handled=handled)
     yield replace(run, place=o.place, remarks=section, start=start, given=given)
-    if failure.run is not None and failure.run.steps:
-        title += ": a run from an initial state that violates it"
-        yield _Run(title, about, "bad", failure.run, why, handled=handled)
 
 
 def _about(verdict: Verdict) -> str:
@@ -349,11 +342,11 @@ def _tone(verdict: Verdict) -> str:
 
 def _section(key: str, run: _Run) -> RunSection:
     drawn = diagram(run.trace, run.why, run.handled)
-    facts = tuple(_facts(run.trace, run.why))
-    across = max([*Counter(fact.variable for fact in facts).values(), 1])
     mentioned = " ".join(exploration.texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
-    return RunSection(key, run, facts, across, variables, drawn, tuple(_rows(run, drawn)), tables(run.trace))
+    return RunSection(
+        key, run, story(run.trace, run.why), variables, drawn, tuple(_rows(run, drawn)), tables(run.trace)
+    )
 
 
 def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
@@ -376,40 +369,6 @@ def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
         yield StoryRow(
             n, event(step), changes, sent, exploration.location(step.place), drawn.slices[n], color, marked.get(n, "")
         )
-
-
-def _facts(trace: Trace, clauses: tuple[Clause, ...]) -> Iterator[RelevantFact]:
-    """The variables that the clauses mention, for the nodes that are witnesses, unless steps of a loop change them."""
-    return (fact for fact in _mentioned(trace, clauses) if fact.since not in trace.loop)
-
-
-def _mentioned(trace: Trace, clauses: tuple[Clause, ...]) -> Iterator[RelevantFact]:
-    words = set(re.findall(r"\w+", " ".join(exploration.texts(clauses))))
-    witnesses = [show(value) for clause in clauses for _, value in clause.witnesses]
-    for i, variable in enumerate(trace.variables):
-        if variable.network or variable.short_name not in words:
-            continue
-        last = trace.states[-1][i]
-        if not isinstance(last, MapValue) or last.sparse:
-            yield RelevantFact(printable(variable.full_name), printable(brief(last)), _since(trace, i, None), i)
-            continue
-        for key, value in last.entries:
-            if show(key) in witnesses:
-                name = show(key) + "." + variable.short_name if variable.role else f"{variable.name}[{show(key)}]"
-                yield RelevantFact(printable(name), printable(brief(value)), _since(trace, i, key), i)
-
-
-def _since(trace: Trace, i: int, key: ShownValue) -> int:
-    """The step that assigned the last value of a variable or of its entry; 0 if the value never changed."""
-
-    def value(n: int) -> ShownValue:
-        whole = trace.states[n][i]
-        return dict(whole.entries)[key] if isinstance(whole, MapValue) and key is not None else whole
-
-    n = len(trace.steps)
-    while n > 0 and value(n - 1) == value(len(trace.steps)):
-        n -= 1
-    return n
 
 
 # --- the state at each step -------------------------------------------------------------------------

@@ -9,8 +9,10 @@ from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.shared_runs import SharedRun, shared_runs
+from quorate.report.story import story
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
+from quorate.report.text.story import story_blocks
 from quorate.report.text.style import TIED, Cell, Style, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.report.text.unchecked import entry_names, not_checked
@@ -30,6 +32,7 @@ from quorate.verdict import (
 )
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import FAILED_ASSERTION, unchecked
+from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import readable_sizes
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
@@ -256,12 +259,26 @@ def _render_run(run: SharedRun, verdict: Verdict, style: Style, view: View) -> s
 
 
 def evidence(run: SharedRun, style: Style, view: View) -> Iterator[str]:
-    """The paragraphs below the headlines of a run: its trace, the states that explain it, and the clauses."""
-    if run.trace is not None:
-        mentioned = " ".join(text for result in run.results for text in texts(result.clauses))
-        yield render_trace(run.trace, style, view, mentioned)
-        ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
-        yield from (_state(run.trace, n, style, view) for n in sorted(ends))
+    """The paragraphs below the headlines of a run. A long run begins with its clauses and its story."""
+    if run.trace is None:
+        yield from _reasons(run, style)
+    elif len(run.trace.steps) < LONG_RUN:
+        yield from _steps(run, run.trace, style, view)
+        yield from _reasons(run, style)
+    else:
+        yield from _reasons(run, style)
+        yield from story_blocks(story(run.trace, run.last_clauses, view, style.arrow, style.width - 4), style)
+        yield "  All steps:\n" + "\n\n".join(_steps(run, run.trace, style, view))
+
+
+def _steps(run: SharedRun, trace: Trace, style: Style, view: View) -> Iterator[str]:
+    """The trace, and the states that explain it."""
+    yield render_trace(trace, style, view, " ".join(text for result in run.results for text in texts(result.clauses)))
+    ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
+    yield from (_state(trace, n, style, view) for n in sorted(ends))
+
+
+def _reasons(run: SharedRun, style: Style) -> Iterator[str]:
     for result in run.results:
         if why := list(_why(result, style)):
             label = ["  " + style.paint(printable(run.label(result)), "strong")] if len(run.results) > 1 else []

@@ -29,15 +29,17 @@ class View:
     hide: frozenset[str] = frozenset()
     most_changes: int | None = None  # of one variable in one step
 
+    def hides(self, variable: Variable) -> bool:
+        """Whether the user has excluded the variable."""
+        names = {variable.short_name, variable.full_name}
+        return bool(names & self.hide or (self.only and not names & self.only))
+
     def shows(self, variable: Variable, mentioned: str = "") -> bool:
         """Whether to show a variable. Networks and ghosts are shown on request, or if `mentioned` contains their
         name."""
-        names = {variable.short_name, variable.full_name}
-        if names & self.hide:
+        if self.hides(variable):
             return False
-        if self.only:
-            return bool(names & self.only)
-        if self.full or not (variable.network or variable.ghost):
+        if self.only or self.full or not (variable.network or variable.ghost):
             return True
         return variable.ghost and re.search(rf"\b{re.escape(variable.short_name)}\b", mentioned) is not None
 

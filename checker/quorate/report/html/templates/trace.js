@@ -96,7 +96,7 @@
     const named = [...shown].filter(([, box]) => wanted && box.parentElement.textContent.toLowerCase().includes(wanted)).map(([i]) => i);
     const isOff = i => shown.has(i) && (named.length ? !named.includes(i) : !shown.get(i).checked);
     all("[data-var]", run.element).forEach(part => {
-      const inStory = part.matches(".change, .facts li");
+      const inStory = part.matches(".change");
       part.classList.toggle("off", inStory ? shown.has(part.dataset.var) && !shown.get(part.dataset.var).checked : isOff(part.dataset.var));
     });
     all("table.state", run.element).forEach(table => table.classList.toggle("off", !one("td:not(.off)", table)));
@@ -143,7 +143,7 @@
   };
   addEventListener("hashchange", follow);
   addEventListener("resize", straighten);
-  all(".results a").forEach(link => link.addEventListener("click", () => { if (link.hash === location.hash) follow(); }));
+  all(".results a, .long a").forEach(link => link.addEventListener("click", () => { if (link.hash === location.hash) follow(); }));
   // While a summary fills the window, the keys scroll the page.
   const placeBar = () => { one(".bar").hidden = Boolean(opening) && one(".steps", run.element).getBoundingClientRect().top > innerHeight; };
   for (const change of ["scroll", "resize"]) addEventListener(change, placeBar);

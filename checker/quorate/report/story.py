@@ -1,0 +1,230 @@
+"""The story of a run: the values that decide its clause, the key steps that led to them, and the nodes at the end.
+
+It follows from the trace and from the parts of the state that the clause reads. Text and HTML only lay it out.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from heapq import nlargest
+
+from quorate.report.arrivals import marks
+from quorate.report.html.diagram import actors
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import printable
+from quorate.report.text.trace import DEFAULT_VIEW, View, changed, event, message, sends
+from quorate.support.frozen import frozen
+from quorate.verdict import Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Trace, show
+from quorate.verdict.trace import LONG_RUN, ReadPart
+
+MOST_KEY_STEPS = 12
+_MOST_VALUES = 12
+_MOST_EFFECTS = 4  # of a key step
+_MOST_NODES = 7  # of a role
+_LONGEST = 120  # characters of a value or a change
+_WIDEST = 96  # characters of a table
+
+
+@frozen
+class EndValue:
+    """A part of the state that the clause reads, as `s0.term = 1`, and the step that wrote it (0: none)."""
+
+    text: str
+    since: int
+
+
+@frozen
+class KeyStep:
+    """A step with the effects that matter. `decides`: it wrote an `EndValue`."""
+
+    number: int
+    event: str
+    effects: tuple[str, ...]
+    mark: str
+    decides: bool
+
+
+@frozen
+class Story:
+    """No key step shows the `values`. A table has a row with a role and its fields, and one for each node."""
+
+    values: tuple[EndValue, ...]
+    steps: tuple[KeyStep, ...] = ()
+    tables: tuple[tuple[tuple[str, ...], ...], ...] = ()
+
+
+def story(
+    trace: Trace, clauses: Sequence[Clause], view: View = DEFAULT_VIEW, arrow: str = "→", width: int = _WIDEST
+) -> Story:
+    """The story of clauses about the end of a run. That of a short run has only values."""
+    teller = _Teller(trace, clauses, view)
+    if len(trace.steps) < LONG_RUN:
+        return Story(teller.values)
+    steps = tuple(teller.key_steps(arrow))
+    others = tuple(each for each in teller.values if all(each.since != step.number for step in steps))
+    return Story(others, steps, tuple(teller.tables(width)))
+
+
+class _Teller:
+    def __init__(self, trace: Trace, clauses: Sequence[Clause], view: View) -> None:
+        self._trace, self._view, self._last = trace, view, len(trace.steps)
+        self._numbers = {v.name: i for i, v in enumerate(trace.variables) if not view.hides(v)}
+        parts = dict.fromkeys(p for clause in clauses for p in clause.reads if p.variable in self._numbers)
+        self._parts = sorted(parts, key=lambda part: self._numbers[part.variable])
+        self._changes = {
+            i: [n for n in range(1, self._last + 1) if _differ(trace.states[n - 1][i], trace.states[n][i])]
+            for i in sorted({self._numbers[part.variable] for part in self._parts})
+        }
+        values = [each for each in map(self._end_value, self._parts) if each and each.since not in trace.loop]
+        latest = nlargest(_MOST_VALUES, values, key=lambda each: each.since)
+        self.values = tuple(each for each in values if each in latest)
+
+    # --- values -------------------------------------------------------------------------------------
+
+    def _at(self, n: int, part: ReadPart) -> ShownValue:
+        return _entry(self._trace.states[n][self._numbers[part.variable]], part.keys)
+
+    def _steps_that_write(self, part: ReadPart) -> list[int]:
+        if part.keys and isinstance(self._at(0, ReadPart(part.variable)), SetValue):  # it can grow with each step
+            sent = bisect_left(range(self._last - part.old), True, key=lambda n: bool(self._at(n, part)))
+            return [sent] if sent else []
+        steps = (n for n in self._changes[self._numbers[part.variable]] if n <= self._last - part.old)
+        return [n for n in steps if self._at(n - 1, part) != self._at(n, part)]
+
+    def _end_value(self, part: ReadPart) -> EndValue | None:
+        i, since = self._numbers[part.variable], max(self._steps_that_write(part), default=0)
+        variable, keys, value = self._trace.variables[i], part.keys, self._at(since, part)
+        if variable.network:
+            if keys and isinstance(keys[0], RecordValue):
+                return EndValue(_clipped(f"sent {message(keys[0])}"), since)
+            return None
+        name = variable.full_name
+        if variable.role is not None and keys:
+            name, keys = f"{show(keys[0])}.{variable.short_name}", keys[1:]
+        name += "".join(f"[{brief(key)}]" for key in keys)
+        return EndValue(_clipped(f"{f'old({name})' if part.old else name} = {brief(value)}"), since)
+
+    # --- steps --------------------------------------------------------------------------------------
+
+    def key_steps(self, arrow: str) -> Iterator[KeyStep]:
+        trace, marked, owners = self._trace, marks(self._trace), actors(self._trace)
+        weights = self._weights(marked)
+        chosen = sorted(nlargest(MOST_KEY_STEPS, weights, key=lambda n: (weights[n], n)))
+        for n in chosen:
+            step = trace.steps[n - 1]
+            effects = self._changed(n, list(self._changes), arrow) or [text for _, text in sends(step)]
+            effects = effects or self._changed(n, self._visible(), arrow)
+            if len(effects) > _MOST_EFFECTS:
+                effects[_MOST_EFFECTS - 1 :] = [f"and {len(effects) - _MOST_EFFECTS + 1:,} more"]
+            if context := ", ".join(self._context(n, owners[n - 1], chosen)):
+                effects.append(f"with {context}")
+            decides = any(each.since == n for each in self.values)
+            yield KeyStep(
+                n, _clipped(event(step), 2 * _WIDEST), tuple(map(_clipped, effects)), marked.get(n, ""), decides
+            )
+
+    def _weights(self, marked: dict[int, str]) -> dict[int, float]:
+        """How much each step explains. Similar steps share one weight, so those of a counter or a vote are light."""
+        steps, senders = dict(enumerate(self._trace.steps, start=1)), self._senders()
+        initiatives: dict[str, list[int]] = defaultdict(list)
+        for n in (n for n, step in steps.items() if step.kind != "on"):
+            initiatives[steps[n].action].append(n)
+        faults = [n for n, step in steps.items() if step.kind in ("crash", "stop", "lie", "partition")]
+        weights: dict[int, float] = defaultdict(float, {self._last: 100})
+        around = {ReadPart(part.variable, part.keys[:n]) for part in self._parts for n in (0, 1)}
+        writes = sorted(map(self._steps_that_write, around))
+        effective = [n for n in marked if self._changed(n, self._visible(), "")]
+        for similar in (*writes, faults, effective):
+            for n in similar:
+                weights[n] += 1 / len(similar)
+        for similar in initiatives.values():
+            for n in similar:
+                weights[n] += 1 if len(similar) == 1 else 0.25
+        for n in self._trace.loop:
+            weights[n] += 0.5
+        for n in sorted({self._last, *(each.since for each in self.values)} - {0}):
+            weights[n] += 10
+            while n in senders:  # back to the step that began this exchange of messages
+                n = senders[n]
+                weights[n] += 1 if n in marked else 0.1 if n in senders else 0.5
+        return weights
+
+    def _senders(self) -> dict[int, int]:
+        """For each step that receives a message, the latest step before it that sent this message."""
+        sent: dict[RecordValue | None, int] = {}
+        found = {}
+        for n, step in enumerate(self._trace.steps, start=1):
+            if step.received in sent:
+                found[n] = sent[step.received]
+            sent |= dict.fromkeys(step.sent, n)
+        return found
+
+    def _visible(self) -> list[int]:
+        return [i for i, variable in enumerate(self._trace.variables) if self._view.shows(variable)]
+
+    def _changed(self, n: int, variables: Sequence[int], arrow: str) -> list[str]:
+        trace = self._trace
+        return [text for i in variables if not trace.variables[i].network for text in changed(trace, n, i, arrow)]
+
+    def _context(self, n: int, node: str, chosen: Sequence[int]) -> Iterator[str]:
+        """The numbers that the clause reads, such as a term, if a step that is left out gave them to this node."""
+        states = self._trace.states
+        for i, steps in self._changes.items():
+            variable = self._trace.variables[i]
+            keys = () if variable.role is None else (_nodes(states[n][i]).get(node),)
+            if type(value := _entry(states[n][i], keys)) is int:
+                since = next((k for k in reversed(steps) if k <= n and _entry(states[k - 1][i], keys) != value), n)
+                if since not in chosen:
+                    yield f"{variable.short_name} = {value}"
+
+    # --- nodes --------------------------------------------------------------------------------------
+
+    def tables(self, width: int) -> Iterator[tuple[tuple[str, ...], ...]]:
+        """The roles and fields that the clause reads, or else all roles, with the other changed fields that fit."""
+        variables, first, last = self._trace.variables, self._trace.states[0], self._trace.states[-1]
+        fields: dict[str, list[int]] = defaultdict(list)
+        for i in dict.fromkeys((*self._changes, *(i for i in self._visible() if first[i] != last[i]))):
+            if (role := variables[i].role) is not None and not variables[i].network:
+                fields[role].append(i)
+        read = {part.keys[0] for part in self._parts if part.keys}
+        for role, numbers in [each for each in fields.items() if each[1][0] in self._changes] or fields.items():
+            everyone = list(_nodes(last[numbers[0]]).values())
+            nodes = sorted(nlargest(_MOST_NODES, everyone, key=read.__contains__), key=everyone.index)
+            title = role if nodes == everyone else f"{role} ({len(nodes)} of {len(everyone)})"
+            columns = [[_clipped(text) for text in (title, *map(show, nodes))]]
+            for i in numbers:
+                room = width - sum(2 + max(map(len, each)) for each in columns)
+                column = [variables[i].short_name, *(brief(_entry(last[i], (node,))) for node in nodes)]
+                if max(map(len, column)) <= room or (i in self._changes and room > width // 2):
+                    columns.append([_clipped(text, room) for text in column])
+            if len(columns) > 1:
+                yield tuple(zip(*columns, strict=True))
+
+
+def _nodes(field: ShownValue) -> dict[str, ShownValue]:
+    return {show(key): key for key, _ in field.entries} if isinstance(field, MapValue) else {}
+
+
+def _differ(old: ShownValue, new: ShownValue) -> bool:
+    return old is not new and old != new
+
+
+def _entry(value: ShownValue, keys: Sequence[ShownValue]) -> ShownValue:
+    """The part of a value at these keys. For a set, it is whether the key is a member."""
+    for key in keys:
+        match value:
+            case MapValue(entries):
+                value = next((item for other, item in entries if other == key), "(default)")
+            case SeqValue(items, first) if isinstance(key, int) and 0 <= key - first < len(items):
+                value = items[key - first]
+            case SetValue(items):
+                value = key in items
+            case _:
+                return "(default)"
+    return value
+
+
+def _clipped(text: str, most: int = _LONGEST) -> str:
+    return printable(text if len(text) <= most else text[: most - 3] + "...")

@@ -1,0 +1,161 @@
+"""The story of a run: the values that its clause reads, and for a long run its key steps, its nodes and its order."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.interpret import reads
+from quorate.language.load import load_source
+from quorate.report.formats.json import verdict_from_json, verdict_to_json
+from quorate.report.html.page import page
+from quorate.report.story import MOST_KEY_STEPS, story
+from quorate.report.text.exploration import report
+from quorate.report.text.style import Style
+from quorate.report.text.trace import View
+from quorate.source import Source
+from quorate.verdict import Clause, MapValue, Step, Trace, Variable
+from quorate.verdict.trace import ReadPart
+
+from tests.report.page_reading import Reading
+
+SHOP = """spec Shop
+order Line from zero
+message Sold(item: 0..2)
+network lossy, duplicating, reordering
+state shelf: Map[0..2, 0..2] = [i in 0..2 -> 2 - i]
+state stock: Map[0..2, 0..1] = [i in 0..2 -> 1]
+state bill: Seq[Line, 0..2] = []
+state offers: Map[Set[0..20], Bool] = []
+define left(i in 0..2) = stock[i]
+define all_stock = stock
+action sell(i in 1..2)
+    require stock[i] == 1 and (i == 2 or stock[2] == 0)
+    stock[i] := 0
+    bill := append(bill, i)
+    offers[{i}] := true
+    send Sold(i)
+instance one
+    Line = 4
+    allow deadlock
+"""
+
+# The two workers are independent, and the search finds the one with the higher ballot first.
+WORK = """spec Work
+sort Node
+order Ballot from zero
+message Go(ballot: Ballot) to Node
+network lossy, duplicating, reordering
+role Node
+    durable ballot: Ballot = zero
+    durable work: 0..6 = 0
+    durable done: Bool = false
+    on Go(m)
+        require ballot == zero
+        ballot := m.ballot
+    action advance
+        require ballot > zero and work < 6
+        work := work + 1
+    action finish
+        require work == 6
+        done := true
+constant own: Map[Node, Ballot]
+state closed: Bool = false
+action start(n in Node)
+    send Go(own[n]) to n
+action close
+    require forall n in Node: n.done
+    closed := true
+invariant OneBallot
+    forall a, b in Node: closed and a.done and b.done => a.ballot == b.ballot
+instance two
+    Node = 2
+    Ballot = 3
+    own = [n0 -> 2, n1 -> 1]
+    allow deadlock
+"""
+
+
+def verdict_of(text):
+    spec = load_source(Source("story.spec", text)).spec
+    return check(spec, spec.instances[0], Options(stop_at_first=False))
+
+
+def values(formula):
+    (result,) = verdict_of(
+        f"{SHOP}{'step' if 'old' in formula.split('(') else 'invariant'} P\n    {formula}"
+    ).violations
+    return {each.text: each.since for each in story(result.trace, result.clauses).values}
+
+
+@pytest.mark.parametrize(
+    ("formula", "expected"),
+    [
+        ("forall i in 0..2: stock[shelf[i]] > 0", {"shelf[0] = 2": 0, "stock[2] = 0": 1}),
+        ("forall i in 1..2: stock[i] == 0 => stock[i - 1] == 0", {"stock[2] = 0": 1, "stock[1] = 1": 0}),
+        ("left(0) == 1 and left(1) == 1", {"stock[1] = 0": 2}),
+        ("all_stock[1] == 1", {"stock[1] = 0": 2}),
+        ("exists i in 1..2: stock[i] == 1", {"stock[1] = 0": 2, "stock[2] = 0": 1}),
+        ("size({i in 1..2 | stock[i] == 1}) > 0", {"stock[1] = 0": 2, "stock[2] = 0": 1}),
+        ("if shelf[0] == 2 then stock[2] == 1 else stock[0] == 1", {"shelf[0] = 2": 0, "stock[2] = 0": 1}),
+        ("old(stock[2]) == stock[2]", {"old(stock[2]) = 1": 0, "stock[2] = 0": 1}),
+        ("stock[1] == 0 => bill[zero.next] == 1", {"stock[1] = 0": 2, "bill[1] = 2": 1}),
+        ("offers[{1}] => not offers[{2}]", {"offers[{1}] = true": 2, "offers[{2}] = true": 1}),
+        ("sent Sold(1) => not sent Sold(2)", {"sent Sold(item: 1)": 2, "sent Sold(item: 2)": 1}),
+        ("forall m in sent Sold: m.item == 2", {"sent Sold(item: 1)": 2}),
+    ],
+)
+def test_the_values_are_those_that_decide_the_clause(formula, expected):
+    assert values(formula) == expected
+
+
+def test_a_clause_that_takes_too_much_work_reads_whole_variables(monkeypatch):
+    monkeypatch.setattr(reads, "MOST_VISITS", 3)
+    assert values("exists i in 1..2: stock[i] == 1") == {"stock = [0 -> 1, 1 -> 0, 2 -> 0]": 2}
+
+
+@pytest.fixture(scope="module")
+def work():
+    return verdict_of(WORK)
+
+
+def test_ballots_rise_and_each_delivery_follows_its_send(work):
+    steps = work.violations[0].trace.steps
+    assert [step.node for step in steps] == [None, *["n1"] * 8, None, *["n0"] * 8, None]
+    assert [steps[n].sent for n in (0, 9)] == [(steps[n].received,) for n in (1, 10)]
+
+
+def test_rising_ballots_violate_nothing_earlier():
+    verdict = verdict_of(WORK + "invariant HighFirst\n    forall a, b in Node: a.done and own[a] < own[b] => b.done")
+    assert [step.node for step in verdict.properties[0].trace.steps if step.action == "Node.finish"] == ["n0", "n1"]
+
+
+def test_a_long_run_begins_with_its_story_in_text_and_html(work):
+    text = report(work, Style(100))
+    for top in (text.partition("All steps:")[0], Reading(page([work])).text):
+        words = " ".join(top.split())
+        for part in ("a.ballot == b.ballot", "n1 finish done: false → true", "11 n0 on Go(ballot: 2) ballot: 0 → 2"):
+            assert part in words
+        assert "Node ballot done work n0 2 true 6 n1 1 true 6" in words
+    assert report(verdict_from_json(verdict_to_json(work)), Style(100)) == text
+
+
+def test_the_story_follows_the_options_and_the_terminal(work):
+    text = report(work, Style(50, unicode=False), View(hide=frozenset({"done", "work"})))
+    told = text[text.index("Key steps") : text.index("All steps")]
+    assert told.isascii() and "done" not in told and "work" not in told
+    assert max(map(len, told.splitlines())) <= 50
+
+
+def test_the_story_of_a_huge_run_is_short_and_stays_text(work):
+    name = "<img src=x>\x1b[2J"
+    states = tuple((MapValue(tuple((f"n{k}", f"{name}{n}" * 30) for k in range(20))),) for n in range(101))
+    trace = Trace((Variable(name, name),), states, (Step(name, "action", (), "n0"),) * 100)
+    clauses = (Clause(name, (("n", "n0"),), reads=tuple(ReadPart(name, (f"n{k}",)) for k in range(20))),)
+    verdict = replace(work, properties=(replace(work.violations[0], trace=trace, clauses=clauses),))
+    top = report(verdict, Style(200)).partition("All steps")[0]
+    assert len(story(trace, clauses).steps) == MOST_KEY_STEPS
+    assert len(top.splitlines()) < 70 and "\x1b" not in top and "(7 of 20)" in top
+    assert "<img" not in page([verdict])
