@@ -88,7 +88,7 @@ def test_the_path_gives_the_node() -> None:
     found = check({"10.0.0.1.log.1": b"voted in 1", "10.0.0.2.txt": b"voted in 1"})
     assert [log.nodes for log in found.logs] == [("10.0.0.1",), ("10.0.0.2",)]
     logs = {"a/x.log": b"voted in 1", "b/x.log": b"voted in 1"}
-    with pytest.raises(SpecError, match="its node would be `x`") as error:
+    with pytest.raises(SpecError, match="the node `x` also has events") as error:
         check(logs)
     assert check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP).answer is Conforms.YES
 
@@ -98,7 +98,7 @@ def test_rotated_logs_are_not_two_nodes(names: str) -> None:
     logs = {f"{name}.log": b"voted in 1" for name in names.split()}
     with pytest.raises(SpecError, match="rotated") as error:
         check(logs)
-    with pytest.raises(SpecError, match="like that of"):
+    with pytest.raises(SpecError, match="also has events"):
         check(logs, str(error.value.diagnostics[0].hint).split("`")[1] + MAP)
 
 
@@ -173,3 +173,20 @@ def test_names_that_hide_the_node_or_the_order_are_refused(names: str) -> None:
     with pytest.raises(SpecError) as error:
         check(dict.fromkeys(names.split(), b"voted in 1"))
     assert error.value.diagnostics[0].code == "Q1004"
+
+
+NAMED = replaced(MAP, ("voted", r"(?:(?P<node>\w+) )?voted"))
+
+
+@pytest.mark.parametrize("window", [1, 100])
+@pytest.mark.parametrize(("new", "old"), [("1 ", "1 "), ("", ""), ("1 ", "")])
+def test_a_node_has_one_log_under_all_of_its_names(new: str, old: str, window: int) -> None:
+    logs = {"new.log": f"{new}voted in 3".encode(), "old.log": f"{old}voted in 5".encode()}
+    with pytest.raises(SpecError, match="the node `1` also has events in"):
+        check(logs, f"header.nodes.Node = [1]\nnodes = {{new = 1, old = '1'}}{NAMED}", window=window)
+
+
+def test_the_name_of_a_log_is_checked_if_a_line_needs_it() -> None:
+    assert check({"a.log": b"a voted in 5", "a.2026.log": b"b voted in 5"}, NAMED).answer is Conforms.YES
+    with pytest.raises(SpecError, match="rotated"):
+        check({"a.log": b"voted in 5", "a.2026.log": b"voted in 5"}, NAMED)

@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.read.text_logs import PATH_HINT
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.map_file import Renaming
 from quorate.support.frozen import frozen
@@ -24,14 +25,23 @@ class Lines:
         self._renaming = renaming
         self._last: dict[EventSource, int] = {}  # by lane: the `seq` of the last line
         self._missing: dict[EventSource, int] = {}  # how many lines are missing since the last event
+        self._files: dict[EventSource, str] = {}
 
     def event(self, line: Event) -> Event | None:
-        """The event of the next line; None if the map file excludes it. Raises SpecError (Q1001)."""
+        """The event of the next line; None if the map file excludes it. Raises SpecError (Q1001, Q1004)."""
         self._count_missing(line)
         event = self._renaming.event(line)
+        if event is not None and self._renaming.text is not None:
+            self._check_file(event)
         if event is None or line.lane not in self._missing:
             return event
         return replace(event, missing=self._missing.pop(line.lane))
+
+    def _check_file(self, event: Event) -> None:
+        """Each node must have one text log, because the order of several is unknown."""
+        if (first := self._files.setdefault(event.lane, event.where.file)) != event.where.file:
+            hint = f"join rotated logs from the oldest to the newest. For different nodes, {PATH_HINT}"
+            raise event.where.error("Q1004", f"the node `{event.node}` also has events in `{first}`", hint)
 
     def _count_missing(self, line: Event) -> None:
         if line.seq is None:

@@ -150,6 +150,7 @@ class Surveyor:
         self._early: set[str] = set()  # those that one of the first events of a node needs
         self._to_one: set[str] = set()
         self._files: dict[EventSource, str] = {}
+        self._lanes: dict[tuple[str, int], EventSource] = {}  # by node
         self._steps: set[str] = set()  # the kinds of steps that events may be
 
     def survey(self, events: Iterable[Event]) -> Survey:
@@ -196,6 +197,8 @@ class Surveyor:
             found.restarts.add(resolved.place)
             found.started |= resolved.begins
         if resolved.node is not None:
+            if (other := self._lanes.setdefault(resolved.node, lane)) != lane:
+                raise event.where.error("Q1003", f"`{other}` and `{lane}` are the same node", "use one spelling")
             found.nodes[lane] += 1
             if resolved.killed and self._renaming.lost_steps:
                 found.killed[lane] = resolved.node
@@ -405,15 +408,6 @@ def _unnamed(known: Iterable[str | int], number: int) -> list[str]:
     """Names for elements that the trace does not mention."""
     used = set(known)
     return list(islice((name for i in count() if (name := f"another{i or ''}") not in used), number))
-
-
-def open_sorts(spec: ir.Spec, names: ElementNames) -> frozenset[str]:
-    """The sorts that can have elements that the trace does not name.
-
-    These are all sorts except those that the header lists, those of nodes, and those whose elements form quorums.
-    """
-    closed = {role.name for role in spec.roles} | {ty.show(q.of) for q in spec.quorums} | names.closed
-    return frozenset(s.name for s in spec.sorts) - closed
 
 
 def chosen_at_first(spec: ir.Spec, known: Collection[str]) -> frozenset[str]:

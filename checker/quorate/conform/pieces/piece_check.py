@@ -27,7 +27,6 @@ from quorate.conform.match.trace_instance import (
     Surveyor,
     chosen_at_first,
     instance,
-    open_sorts,
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
@@ -36,7 +35,7 @@ from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
 from quorate.conform.resolve.map_file import Renaming
-from quorate.conform.resolve.node_names import ambiguity, spellings
+from quorate.conform.resolve.node_names import ambiguity, declared_nodes, spellings
 from quorate.conform.stepping.foldable import Foldable
 from quorate.conform.stepping.folding import Axis, Undecided, same
 from quorate.conform.stepping.single_step import Driver
@@ -144,9 +143,9 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
         )
     arriving = None if before.end is None else arrival(job.spec, before.end, survey, job.piece_size)
     folded = _folded(job, survey)
-    growing = {*open_sorts(job.spec, survey.names), *(o.name for o in job.spec.orders)}
+    growing = job.foldable.growing - declared_nodes(job.spec, job.renaming) - job.overrides.keys()
     # With two more elements of each sort, the search notices if a piece leaves such a choice open.
-    slack = dict.fromkeys(sorted(growing - survey.names.closed - job.overrides.keys()), 2 * survey.is_piece)
+    slack = dict.fromkeys(sorted(growing), 2 * survey.is_piece)
     slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
     while True:
         first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)

@@ -73,7 +73,7 @@ class Adapter:
     event: re.Pattern[bytes]
 
 
-EventSource = str | int | tuple[str]
+EventSource = str | tuple[str]
 """The source of a sequence of events that are in order: a node by name, or a file (in a tuple) for events without a
 node."""
 
@@ -114,7 +114,7 @@ class Event:
 
     @property
     def lane(self) -> EventSource:
-        return (self.where.file,) if self.node is None else self.node
+        return (self.where.file,) if self.node is None else str(self.node)
 
 
 @frozen

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
-from itertools import islice, permutations
+from itertools import islice
 from pathlib import Path
 
 from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, event_of
@@ -24,6 +24,8 @@ _PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # without roo
 _BROKEN = "\ufffd"
 _SUFFIXES = re.compile(r"(\.(log|txt|out)([.-][\d_.-]*\d)?)?(\.(gz|bz2|xz))?$", re.IGNORECASE)
 
+PATH_HINT = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
+
 _LONGEST = 1 << 20
 """The characters of a line. A match handles signals only after some thousand operations, which can each scan a line."""
 
@@ -38,10 +40,10 @@ class TextFormat:
 
 
 class _TextLog:
-    """The events of one file. `node` is that of the lines that do not name theirs."""
+    """The events of one file. `node` is that of the lines that do not name theirs, unless it is `unclear`."""
 
-    def __init__(self, log: LogFile, node: str, patterns: Sequence[LinePattern]) -> None:
-        self._log, self._node, self._patterns = log, node, patterns
+    def __init__(self, log: LogFile, node: str, unclear: bool, patterns: Sequence[LinePattern]) -> None:
+        self._log, self._node, self._unclear, self._patterns = log, node, unclear, patterns
         self._lines, self._matches, self._nodes = 0, Counter[int](), set[str]()
         self._held: list[Event] = []
         self._rest = self._read()
@@ -74,12 +76,19 @@ class _TextLog:
     def _of_line(self, text: str) -> Iterator[Event]:
         for i, groups in self._despite_damage(text) if _BROKEN in text else self._found(text):
             try:
-                data = self._patterns[i].filled({**groups, "node": groups.get("node") or self._node})
+                data = self._patterns[i].filled({**groups, "node": groups.get("node") or self._own_node()})
             except ValueError as error:
                 raise self._invalid(text, i, str(error)) from None
             self._matches[i] += 1
             self._nodes.add(str(data["node"]))
             yield event_of(TraceLine(self._log.name, self._lines, text), data)
+
+    def _own_node(self) -> str:
+        if self._unclear:
+            hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
+            reason = f"`{self._node}` can be a node, or a rotated log of another one"
+            raise refused("Q1004", self._log.name, reason, hint)
+        return self._node
 
     def _found(self, text: str) -> list[tuple[int, Groups]]:
         """The matches from left to right, each with the number of its pattern."""
@@ -130,25 +139,26 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
     logs = {file: LogFile(file, follow) for file in files}
     if format_.header.ordered and len(logs) > 1:
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
-    texts = {file: _TextLog(logs[file], node, format_.patterns) for file, node in _nodes(logs, format_)}
+    nodes = {file: _node(file, format_.file) for file in logs}
+    texts = {
+        file: _TextLog(logs[file], node, not format_.file and _may_be_rotated(node, nodes.values()), format_.patterns)
+        for file, node in nodes.items()
+    }
     return TextTrace(tuple(logs), format_.header, dict.fromkeys(logs, format_.header), logs, follow, texts=texts)
 
 
-def _nodes(files: Iterable[str], format_: TextFormat) -> Iterator[tuple[str, str]]:
-    """Each file with its node. Raises SpecError (Q1004) if the path does not determine it."""
-    hint = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
-    needed = any("node" not in each.regex.groupindex for each in format_.patterns)
-    first: dict[str, str] = {}
-    for file in files:
-        if format_.file is None:
-            node = _SUFFIXES.sub("", Path(file).name)
-        elif not (found := format_.file.search(file)) or not (node := found["node"]):
-            raise refused("Q1004", file, "`file` in the map file finds no node in this path", hint)
-        if needed and first.setdefault(node, file) != file:
-            advice = f"join rotated logs from the oldest to the newest. For different nodes, {hint}"
-            raise refused("Q1004", file, f"its node would be `{node}`, like that of `{first[node]}`", advice)
-        yield file, node
-    for node, other in permutations(first if format_.file is None else (), 2):
-        if not _PLAIN_NAME.fullmatch(node) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_]|(?<!\d)\d)", node):
-            hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
-            raise refused("Q1004", first[node], f"`{node}` can be a node, or a rotated log of another one", hint)
+def _node(file: str, pattern: re.Pattern[str] | None) -> str:
+    """The node in the path of a log. Raises SpecError (Q1004)."""
+    if pattern is None:
+        return _SUFFIXES.sub("", Path(file).name)
+    if not (found := pattern.search(file)) or not found["node"]:
+        raise refused("Q1004", file, "`file` in the map file finds no node in this path", PATH_HINT)
+    return found["node"]
+
+
+def _may_be_rotated(name: str, names: Collection[str]) -> bool:
+    return any(
+        not _PLAIN_NAME.fullmatch(name) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_]|(?<!\d)\d)", name)
+        for other in names
+        if other != name
+    )

@@ -19,10 +19,13 @@ def node_sorts(spec: ir.Spec, renaming: Renaming) -> frozenset[str]:
             message = f"`node_sorts` names `{name}`, which is not a sort or order of the spec"
             raise SpecError([Diagnostic("Q1004", message, hint=did_you_mean(name, names))])
     ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
-    found = {*ends, *(role.name for role in spec.roles), *(renaming.node_sorts or ())}
-    if renaming.nodes:
-        found |= {ty.show(quorum.of) for quorum in spec.quorums}
-    return frozenset(found)
+    return declared_nodes(spec, renaming) | ends
+
+
+def declared_nodes(spec: ir.Spec, renaming: Renaming) -> frozenset[str]:
+    """The sorts and orders of roles, quorums and `node_sorts`. They have only the elements that the trace shows."""
+    roles, quorums = (role.name for role in spec.roles), (ty.show(quorum.of) for quorum in spec.quorums)
+    return frozenset((*roles, *quorums, *(renaming.node_sorts or ())))
 
 
 def ambiguity(names: ElementNames, renaming: Renaming) -> str:
@@ -45,8 +48,8 @@ def ambiguity(names: ElementNames, renaming: Renaming) -> str:
 def spellings(names: ElementNames, lanes: Iterable[object]) -> Iterator[tuple[str, str]]:
     """For each sort with names that differ only in case, spaces or quotes: its name, and a warning."""
     elements = {sort: list(known) for sort, known in names.elements.items() if sort not in names.closed}
-    named = {name for known in names.elements.values() for name in known}
-    nodes = [lane for lane in lanes if isinstance(lane, str | int)]
+    named = {str(name) for known in names.elements.values() for name in known}
+    nodes = [lane for lane in lanes if isinstance(lane, str)]
     for sort, known in (elements if named.issuperset(nodes) else {**elements, "the nodes": nodes}).items():
         for one, other in _alike(known, lambda name: "".join(name.casefold().split())):
             yield sort, f"{one!r} and {other!r} count as two elements of {sort}; if they are one, use one spelling"
