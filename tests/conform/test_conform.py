@@ -263,7 +263,7 @@ def test_the_size_of_an_order_covers_unnamed_choices(follow: Callable[..., Confo
     answer = follow(PAXOS, [head, *({"action": "prepare"} for _ in range(5))])
     assert answer.answer is Conforms.YES
     answer = follow(PAXOS, [head, {"action": "prepare"}, {"node": "a0", "action": "on Accept"}])
-    assert answer.answer is Conforms.NO and "at most 8 elements of Ballot" in answer.notes[-1]
+    assert answer.answer is Conforms.NO
 
 
 def test_nodes_of_an_order_are_those_in_the_trace(follow: Callable[..., Conformance]) -> None:

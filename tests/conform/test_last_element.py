@@ -73,6 +73,7 @@ role Node
     [
         ("forall s in Slot: s in used", None, [Conforms.YES, Conforms.UNKNOWN]),
         ("not exists s in Slot: not marked[s]", None, [Conforms.YES, Conforms.UNKNOWN]),
+        ("marked == [s in Slot -> true]", None, [Conforms.YES, Conforms.UNKNOWN]),
         ("forall s in Slot: s in used", 10, [Conforms.NO, Conforms.NO]),
     ],
 )

@@ -7,13 +7,13 @@ from pathlib import Path
 import pytest
 from quorate.conform.match.conflicts import RECENT, Trail, shortened
 from quorate.conform.resolve.map_file import Renaming
-from quorate.conform.stepping.single_step import Driver
 from quorate.report.text.conform import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.verdict import Conforms
 
 from tests.conform.checking import HEAD, Json, check, journal, share, spec_of, step, store, write
+from tests.edits import replaced
 
 SLOTS = """spec Slots
 sort Slot
@@ -36,7 +36,7 @@ action take(s in Slot)
         ("size({s in Slot | not busy[s]}) > 12", Conforms.UNKNOWN),
         ("size({s in Slot | not busy[s]}) == 3", Conforms.UNKNOWN),
         ("size(Slot) < 99 and used == {}", Conforms.NO),
-        ("size(used) > size(Slot)", Conforms.NO),
+        ("size(Slot) == 20", Conforms.UNKNOWN),
         ("size({s in Slot | busy[s]}) == 0", Conforms.NO),
     ],
 )
@@ -71,14 +71,9 @@ def test_a_sort_does_not_grow_with_another_one(tmp_path: Path) -> None:
     assert check(tmp_path, spec, [step("take", s="a"), step("move", old_one="d")]).answer is Conforms.YES
 
 
-def test_a_rejection_names_the_sort_of_which_it_tried_few_sizes(tmp_path: Path) -> None:
-    found = check(tmp_path, spec_of(f"{SLOTS}action offer\n    require size(Slot) < 0\n"), [step("offer")])
-    assert found.answer is Conforms.NO and any("elements of Slot" in note for note in found.notes)
-
-
 def test_a_count_in_a_true_guard_leaves_a_rejection(tmp_path: Path) -> None:
-    spec = spec_of(f"{SLOTS}action begin(b in Set[Slot])\n    require size(b) >= 1\n    require b == {{}}\n")
-    assert check(tmp_path, spec, [step("begin")]).answer is Conforms.NO
+    begin = "action begin(b in Set[Slot])\n    require size(b) >= 1\n    require used == {}\n"
+    assert check(tmp_path, spec_of(SLOTS + begin), [step("take", s="a"), step("begin")]).answer is Conforms.NO
 
 
 def test_a_shortened_trail_has_the_last_change_of_each_cell() -> None:
@@ -160,9 +155,58 @@ def test_a_restart_is_checked_if_the_header_has_the_node_in_quotes(tmp_path: Pat
     assert check(tmp_path, journal(), events).answer is Conforms.NO
 
 
-def test_other_sizes_get_little_work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    spec = spec_of(f"{SLOTS}action drain(some in Set[Slot])\n    require size(some) < 0\n")
-    tried, attempt = [], Driver.attempt
-    monkeypatch.setattr(Driver, "attempt", lambda *args: (tried.append(1) or each for each in attempt(*args)))
-    assert check(tmp_path, spec, [step("drain")]).answer is Conforms.NO
-    assert len(tried) < 2**13
+@pytest.mark.parametrize(
+    ("more", "sizes"),
+    [
+        ("action go(b in Set[Slot])\n    require size(b) > 9", {"Slot": "10"}),
+        ("state n: 0..99 = size(Slot)\naction go\n    require n == 20", {"Slot": "20"}),
+        ("action go(k in 0..size(Slot))\n    require k == 20", {"Slot": "20"}),
+        ("order I\naction go(i in I)\n    require size({j in I | j < i}) == 20", {"I": "21"}),
+        ("sort B\naction go\n    require used != Slot and size(B) > 1", {"Slot": "2", "B": "2"}),
+        ("sort B\naction go(a, b in B)\n    require a != b and forall s in Slot: busy[s]", {"Slot": "1"}),
+    ],
+)
+def test_a_run_of_some_size_is_not_rejected(tmp_path: Path, more: str, sizes: dict[str, str]) -> None:
+    spec, events = spec_of(f"{SLOTS}{more}\n"), [step("take", s="a"), step("go")]
+    assert check(tmp_path, spec, events).answer is Conforms.UNKNOWN
+    assert check(tmp_path, spec, events, overrides=sizes).answer is Conforms.YES
+    assert check(tmp_path, spec, [events[0], *events]).answer is Conforms.NO
+
+
+COUNTER = """spec Counter
+state n: 0..9 = 0
+state done: Bool = false
+action up
+    require n < 3
+    n := n + 1
+action see(k in 0..9)
+    require not done and n == k
+    done := true
+"""
+
+
+@pytest.mark.parametrize(
+    ("seen", "most", "answer"),
+    [([2], None, Conforms.UNKNOWN), ([2], 1, Conforms.NO), ([2], 2, Conforms.YES), ([0, 0], None, Conforms.NO)],
+)
+def test_only_the_user_limits_hidden_steps(tmp_path: Path, seen: list[int], most: int | None, answer: Conforms) -> None:
+    renaming = Renaming(hidden=("up",), most_hidden=most)
+    found = check(tmp_path, spec_of(COUNTER), [step("see", k=k) for k in seen], renaming=renaming)
+    assert found.answer is answer and any("most_hidden" in note for note in found.notes) == (most == 1)
+
+
+def test_the_limit_of_hidden_steps_affects_later_pieces(tmp_path: Path) -> None:
+    spec = spec_of(replaced(COUNTER, ("n < 3", "n < 3 and not done"), ("not done and n == k", "n != 1 and n >= k")))
+    events = [{"trace": 1, "ordered": True}, *(step("see", k=k) for k in (0, 0, 0, 0, 2))]
+    assert "most_hidden" in check(tmp_path, spec, events, renaming=Renaming(hidden=("up",)), window=2).reason
+
+
+@pytest.mark.parametrize("nodes", ["quorum Most of N", "role N\n    durable x: Bool = false"])
+def test_an_order_of_nodes_does_not_grow(tmp_path: Path, nodes: str) -> None:
+    spec = spec_of(f"{SLOTS}order N\n{nodes}\naction ask(a, b in N)\n    require a < b\n")
+    assert check(tmp_path, spec, [step("ask", a=2)]).answer is Conforms.NO
+
+
+def test_the_events_of_a_node_keep_their_order_with_and_without_quotes(tmp_path: Path) -> None:
+    events = [step("see", "1", k=1), step("up") | {"node": 1}]
+    assert check(tmp_path, spec_of(COUNTER), events).answer is Conforms.NO

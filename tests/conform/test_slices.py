@@ -70,7 +70,7 @@ def test_slices_agree_with_the_search_of_all_orders(tmp_path: Path, monkeypatch:
                 | ({"is": {random.choice(["x", "m[2]"]): random.randint(1, 2)}} if random.random() < 0.15 else {})
                 for node in random.choices("uvw", k=7)
             ]
-            found, renaming = [], Renaming(hidden=("r",) * (random.random() < 0.1))
+            found, renaming = [], Renaming(hidden=("r",) * (random.random() < 0.1), most_hidden=1)
             for patience in (0, 10**6):
                 monkeypatch.setattr(search, "_PATIENCE", patience)
                 found.append(check(tmp_path, spec, events, renaming=renaming, most_states=10**6).answer)

@@ -11,7 +11,7 @@ from dataclasses import field, replace
 
 from quorate.conform.match.successors import GivenUp
 from quorate.conform.pieces.doubts import CUT_OFF
-from quorate.conform.pieces.piece_check import MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
+from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
@@ -275,9 +275,6 @@ def _notes(job: PieceJob, found: Findings) -> Iterator[str]:
     yield from sorted(found.remarks)
     for name in ordered_sorts(job.spec):
         yield f"`choose` took the elements of {name} in the order of the header; the trace may fit another order"
-    if job.renaming.hidden:
+    if job.renaming.hidden and job.renaming.most_hidden is not None:
         names, most = ", ".join(job.renaming.hidden), job.renaming.most_hidden
-        yield f"the search tried at most {most} hidden step{'s' * (most != 1)} ({names}) before each event"
-    if found.unnamed:
-        names = ", ".join(sorted(found.unnamed))
-        yield f"the search tried at most {MOST_UNNAMED} elements of {names} that the trace does not name"
+        yield f"`most_hidden` assumes at most {most} hidden step{'s' * (most != 1)} ({names}) before each event"

@@ -19,7 +19,7 @@ from quorate.conform.match.slices import Slicer, Writers
 from quorate.conform.match.successors import MOST_TRIED, Attempt, Successors
 from quorate.conform.match.trace_instance import received_by
 from quorate.conform.read.events import Event, EventSource
-from quorate.conform.stepping.cells import Cell
+from quorate.conform.stepping.cells import Cell, Cells
 from quorate.conform.stepping.folding import Undecided
 from quorate.language import ir
 from quorate.language import types as ty
@@ -74,10 +74,14 @@ class Rejection:
 
 @frozen
 class Unseen:
-    """The hidden actions, by number, and how many hidden steps there may be between two events."""
+    """The hidden actions, by number, and how many hidden steps there may be between two events.
+
+    `is_stated`: the user has given this number, so it is not a limit of the search.
+    """
 
     hidden: tuple[int, ...]
     most: int
+    is_stated: bool
 
 
 class BehaviourSearch:
@@ -91,6 +95,7 @@ class BehaviourSearch:
         self.rejection: Rejection | None = None
         self.accepted = 0  # events of the longest run
         self.longest: Hypothesis | None = None
+        self.hides_more = False  # a further hidden step would have reached a new run
         self._next_round = next((i for i, a in enumerate(self.spec.actions) if a.origin is ir.Origin.NEXT_ROUND), None)
         self._writers: Writers | None = None
         self._missing = {lane: gap.node for (lane, _), gap in self.survey.gaps.items()}
@@ -197,13 +202,22 @@ class BehaviourSearch:
 
     def _all_writers(self) -> Writers:
         if self._writers is None:
-            unlogged = [
-                i
-                for i, action in enumerate(self.spec.actions)
-                if self.survey.gaps or action.kind == "lose" or i in (*self.unseen.hidden, self._next_round)
-            ]
-            self._writers = Writers(self.steps, self.tape.rest(), unlogged)
+            self._writers = self._writers_of(self.steps.cells)
         return self._writers
+
+    def _writers_of(self, cells: Cells) -> Writers:
+        unlogged = [
+            i
+            for i, action in enumerate(self.spec.actions)
+            if self.survey.gaps or action.kind == "lose" or i in (*self.unseen.hidden, self._next_round)
+        ]
+        return Writers(self.steps, cells, self.tape.rest(), unlogged)
+
+    def confirms(self, rejection: Rejection, first: Iterable[Hypothesis], cells: Cells) -> bool:
+        """Whether a slice without unknown cells confirms the rejection of another search. This one must be unused."""
+        writers, last = self._writers_of(cells), self.survey.events if self.survey.open_order else rejection.place
+        slicer = Slicer(self.steps, writers, [run.state for run in first], lambda place: place <= last)
+        return slicer.refutes(rejection.place, {c for c in self._at_fault(rejection) if c[0] not in writers.unknown})
 
     # --- what comes next ------------------------------------------------------------------------------
 
@@ -251,6 +265,13 @@ class BehaviourSearch:
                         following.append(new := replace(new, trail=self._trail(each, new.run)))
                         yield new
             edge = following
+        if may_hide and not self.unseen.is_stated and not self.hides_more:
+            self.hides_more = self._can_hide_more(reached)
+
+    def _can_hide_more(self, reached: Set[SearchPoint]) -> bool:
+        known = {(each.run, each.gaps) for each in reached}
+        at_limit = (replace(each, hidden=0) for each in reached if each.hidden == self.unseen.most)
+        return any((new.run, new.gaps) not in known for each in at_limit for new in self._by_unseen(each))
 
     def _by_event(self, point: SearchPoint, place: int) -> list[SearchPoint]:
         """The points after the event at a position."""

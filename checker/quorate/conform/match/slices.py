@@ -19,7 +19,7 @@ from quorate.conform.match.conflicts import cell_of, contradicted
 from quorate.conform.match.successors import Successors
 from quorate.conform.read.events import EventSource
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.stepping.cells import ANY, Cell, Effect, overlap
+from quorate.conform.stepping.cells import ANY, Cell, Cells, Effect, overlap
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
@@ -42,9 +42,11 @@ class _NoSlice(Exception):
 class Writers:
     """The events, by position, that may write each cell. `unlogged` are the actions that can occur without an event."""
 
-    def __init__(self, steps: Successors, events: Mapping[int, ResolvedEvent], unlogged: Iterable[int]) -> None:
-        self.events, self._cells, self._spec = events, steps.cells, steps.driver.spec
-        self.unknown = {cell[0] for number in unlogged for cell in steps.cells.effect(number, {}).writes}
+    def __init__(
+        self, steps: Successors, cells: Cells, events: Mapping[int, ResolvedEvent], unlogged: Iterable[int]
+    ) -> None:
+        self.events, self.cells, self._spec, self._ordered = events, cells, steps.driver.spec, steps.survey.ordered
+        self.unknown = cells.unknown | {cell[0] for number in unlogged for cell in cells.effect(number, {}).writes}
         self.unknown |= {i for i, variable in enumerate(self._spec.variables) if variable.holds_messages}
         self.inputs: _ByEvent = defaultdict(set)
         self._writes: dict[int, dict[Value, list[tuple[Cell, int]]]] = defaultdict(dict)  # by variable and first key
@@ -56,15 +58,15 @@ class Writers:
                     self._writes[cell[0]].setdefault((*cell, ANY)[1], []).append((cell, place))
 
     def _effects(self, resolved: ResolvedEvent) -> Iterator[Effect]:
-        yield from (self._cells.effect(each.action, each.given) for each in resolved.candidates)
+        yield from (self.cells.effect(each.action, each.given) for each in resolved.candidates)
         if not _is_plain(resolved):  # its values can be applied unchecked
-            yield Effect({cell_of(self._cells, each) for each in (*resolved.set, *resolved.present)}, set())
+            yield Effect({cell_of(self.cells, each) for each in (*resolved.set, *resolved.present)}, set())
         if resolved.restored and resolved.node is not None:  # it can follow lost steps, or give a first state
             role, node = resolved.node
             yield Effect({(i, node) for i, v in enumerate(self._spec.variables) if v.role == role}, set())
             for number, action in enumerate(self._spec.actions):
                 if action.role == role:
-                    yield self._cells.effect(number, {action.parameters[0].uid: node})
+                    yield self.cells.effect(number, {action.parameters[0].uid: node})
 
     def of(self, cell: Cell) -> set[int]:
         by_key, key = self._writes[cell[0]], (*cell, ANY)[1]
@@ -72,7 +74,7 @@ class Writers:
         return {place for each in keys for other, place in by_key.get(each, ()) if overlap(cell, other)}
 
     def lane(self, place: int) -> EventSource:
-        return self.events[place].event.lane
+        return "" if self._ordered else self.events[place].event.lane
 
 
 def _is_plain(resolved: ResolvedEvent) -> bool:
@@ -158,7 +160,7 @@ class Slicer:
         def passes(guard: ir.Expr, here: State, names: Env) -> bool:
             with suppress(EvaluationError):
                 if not steps.driver.evaluate(guard, here, names, names[OLD]):
-                    return not counts(steps.cells.deciding(guard, False, here, names))
+                    return not counts(self._writers.cells.deciding(guard, False, here, names))
             return True
 
         found = [state] if resolved.idle else []

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
-from math import inf
 from typing import TypeAlias
 
 from quorate.bounds import EndOf
 from quorate.conform.match.kills import LostSteps
 from quorate.conform.match.messages import UNKNOWN_CONTENT, Hypothesis, MessageMatcher
 from quorate.conform.match.reported_state import Reported
+from quorate.conform.match.unnamed_choices import UnnamedChoices
 from quorate.conform.read.events import Nth
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import ResolvedEvent
@@ -48,7 +48,7 @@ class Successors:
     order that was folded too much. `assumed` has the events that were not checked, since their message is unknown.
     """
 
-    def __init__(self, messages: MessageMatcher, growing: Set[str], most_states: int, budget: Budget) -> None:
+    def __init__(self, messages: MessageMatcher, slack: Mapping[str, int], most_states: int, budget: Budget) -> None:
         self.messages, self.most_states, self.budget = messages, most_states, budget
         self.matcher, self.survey, self.driver = messages.matcher, messages.survey, messages.driver
         self.short: set[str] = set()
@@ -57,25 +57,25 @@ class Successors:
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
         self.assumed: set[Nth] = set()
-        self.attempts, self.most_attempts = 0, inf
+        self.unnamed = UnnamedChoices(self.matcher.domains, slack)
         self.cells = Cells(self.driver, self.matcher.domains)
         self.reported = Reported(messages)
         self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
-        self._choices = [list(self._chosen(action, growing)) for action in self.driver.spec.actions]
+        self._choices = [list(self._chosen(action, slack.keys())) for action in self.driver.spec.actions]
         spec, transit = self.driver.spec, messages.transit
         lost = {str(action.message) for action in spec.actions if action.kind == "lose"}
         self._lost_heads = {kind for kind in lost if transit.kinds[kind] == "fifo"}
         exact = (peeked(spec, action) for action in with_sent_for_flying(spec).actions)
         self._seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
 
-    def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[tuple[int | str, frozenset[str]]]:
+    def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[tuple[int | str, ty.Type, Set[str]]]:
         """The choices among all elements of a sort or order that can grow: parameters by uid, picks by name."""
         chosen: list[tuple[int | str, ir.Binder]] = [(b.uid, b) for b in action.parameters]
         chosen += [(b.name, b) for b in picks(self.driver.spec, action.body)]
         for key, binder in chosen[action.role is not None :]:
             names = sorts_in(binder.type, self.driver.spec) & growing
             if binder.domain is None and names:
-                yield key, names
+                yield key, binder.type, names
 
     def too_many(self) -> GivenUp:
         return GivenUp(f"the trace allows more than {self.most_states:,} alternative states")
@@ -115,9 +115,14 @@ class Successors:
                         continue
                     if isinstance(result, Done) and (runs := self._by_step(before, resolved, result)):
                         accepted = result
+                        self._note_choices(run, result)
                         yield from [run] if self._waits(resolved) else runs
                     elif len(tried) < MOST_TRIED:
                         tried.append((before.state, result))
+
+    def _note_choices(self, run: Hypothesis, done: Done) -> None:
+        if self.free:
+            self.unnamed.take(done, self.here + run.unseen)
 
     def _is_alike(self, one: Done, other: Done) -> bool:
         """Whether two choices for an action, such as two quorums, have the same effect."""
@@ -154,14 +159,12 @@ class Successors:
         self, state: State, candidate: Candidate, given: Mapping[int, Value], passes: Passes | None = None
     ) -> Iterator[Done | Blocked]:
         """Like `Driver.attempt`, and notes where the instance is too small."""
-        for key, names in self._choices[candidate.action]:
+        for key, type_, names in self._choices[candidate.action]:
             if key not in given and key not in candidate.picks:
                 self.free |= names
+                self.unnamed.offer(type_)
         for result in self.driver.attempt(state, candidate.action, given, passes):
             self.budget.check_time()
-            self.attempts += 1
-            if self.attempts > self.most_attempts:
-                raise self.too_many()
             if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
                 if isinstance(result.stop.bound, EndOf):
                     self.short.add(result.stop.bound.order)
@@ -179,6 +182,7 @@ class Successors:
         given = {action.parameters[0].uid: node[1]} if node is not None and action.role is not None else {}
         for before in self._after_losses(run, node, [number]):
             for step in self._exact_attempt(before.state, Candidate(number, given), given):
+                self._note_choices(run, step)
                 yield from self.messages.unseen(before, step, count=True)
 
     def after_round(self, run: Hypothesis, number: int) -> Iterator[Hypothesis]:

@@ -410,12 +410,7 @@ def _unnamed(known: Iterable[str | int], number: int) -> list[str]:
     return list(islice((name for i in count() if (name := f"another{i or ''}") not in used), number))
 
 
-def chosen_at_first(spec: ir.Spec, known: Collection[str]) -> frozenset[str]:
-    """The sorts and orders from which a value is chosen before the first event.
-
-    This is the value of a constant that is not `known`, or of a variable without an initial value.
-    """
-    types = [c.type for c in spec.constants if c.name not in known]
-    types += [v.type for v in spec.variables if v.initial is None]
-    types += [part.type for part in reached(spec, spec.initially) if isinstance(part, ir.Binder)]
-    return frozenset(name for type_ in types for name in sorts_in(type_, spec))
+def chosen_at_first(spec: ir.Spec, known: Collection[str]) -> dict[str, ty.Type]:
+    """The types of the constants that are not `known`, and of the variables without an initial value."""
+    constants = {c.name: c.type for c in spec.constants if c.name not in known}
+    return constants | {v.name: v.type for v in spec.variables if v.initial is None}

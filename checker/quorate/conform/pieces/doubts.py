@@ -21,6 +21,8 @@ CUT_OFF = "the earlier events allow several states or orders, and only one was k
 
 UNCHECKED = "an earlier event could not be checked, and the trace does not determine the state after it"
 
+HIDDEN = "the answer depends on the number of hidden steps before an event; give `most_hidden` in the map file"
+
 
 def of_size(name: str) -> str:
     """The doubt if another number of elements that the trace does not name can help."""
@@ -59,7 +61,7 @@ class Doubts:
 
     def standing(self) -> str:
         """The doubt about each later rejection."""
-        if (orders := self.steps.driver.past_end) and not self.earlier:
+        if (orders := self.steps.driver.watch.past_end & self.steps.survey.names.axes.keys()) and not self.earlier:
             return f"a step depends on whether {min(orders)} has a last element; try a larger `--window`"
         return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
 

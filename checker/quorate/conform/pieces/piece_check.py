@@ -9,7 +9,6 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import field, replace
-from itertools import product
 
 from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
@@ -30,7 +29,7 @@ from quorate.conform.match.trace_instance import (
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
-from quorate.conform.pieces.doubts import CUT_OFF, UNCHECKED, Doubts, of_division, of_size
+from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, Doubts, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
@@ -39,10 +38,12 @@ from quorate.conform.resolve.node_names import ambiguity, declared_nodes, spelli
 from quorate.conform.stepping.foldable import Foldable
 from quorate.conform.stepping.folding import Axis, Undecided, same
 from quorate.conform.stepping.single_step import Driver
-from quorate.conform.stepping.trace_values import ElementNames, ValueReader
+from quorate.conform.stepping.sizeless_cells import SizelessCells, in_bounds
+from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sorts_in
 from quorate.explore.problem import first_state
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
+from quorate.language.traverse import reached
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen
@@ -54,7 +55,6 @@ _MOST_SLACK = 1 << 12
 MOST_UNNAMED = 8
 """A sort or order gets at most this many extra elements for choices that the trace does not name."""
 
-_LEAST_PROBING = 2000  # steps that are tried with other sizes before a rejection, beside twice those of its search
 _MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
 
 
@@ -95,7 +95,6 @@ class Findings:
 
     Of the `events` that were read, `checked` were accepted or rejected. `stopped` is the reason why the check cannot
     continue, and `cut` the limit behind it.
-    `unnamed`: the sorts and orders of which the search tried elements that the trace does not name.
     `remarks` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
     """
 
@@ -110,7 +109,6 @@ class Findings:
     shown: Shown | None = None
     stopped: str = ""
     cut: Cut = ""
-    unnamed: frozenset[str] = frozenset()
     remarks: frozenset[str] = frozenset()
     sizes: tuple[tuple[str, str], ...] = ()
     margins: Mapping[str, int] = field(default_factory=dict)
@@ -206,7 +204,8 @@ class _Task:
     ) -> None:
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
         made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
-        self.driver = Driver(made, axes if axes or survey.started else None, branches=False)
+        named = {name: max(1, made.worlds[0].domains.sizes[name] - more) for name, more in slack.items()}
+        self.driver = Driver(made, axes if axes or survey.started else None, branches=False, named=named)
         self.hidden = tuple(self._hidden(name) for name in job.renaming.hidden)
         reader = ValueReader(spec, survey.names, made.worlds[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
@@ -215,13 +214,15 @@ class _Task:
         commuting = Commuting(spec, survey, bool(self.hidden))
         unseen = received_by(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
         self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)
-        hidden = Unseen(self.hidden, job.renaming.most_hidden)
-        self.steps = Successors(self.messages, slack.keys(), job.most_states, job.budget)
+        most = job.renaming.most_hidden
+        hidden = Unseen(self.hidden, 1 if most is None else most, most is not None)
+        self.steps = Successors(self.messages, slack, job.most_states, job.budget)
         self.search = BehaviourSearch(self.steps, self._tape(events), commuting, hidden, self._progress)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}
         doubt = of_division(survey, before.end, commuting, unseen) if survey.is_piece else ""
         unclear = before.ambiguity or ambiguity(survey.names, job.renaming)
         self.doubts = Doubts(self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear))
+        self.given = {*job.trace.header.constants, *job.overrides}
         self.events, self.has_rejected = events, False
         self.found = replace(
             before,
@@ -270,21 +271,25 @@ class _Task:
 
     @property
     def _chosen(self) -> Set[str]:
-        """The sorts and orders with elements that the trace does not name, but a step, constant or quantifier may use.
+        """The sorts and orders whose unnamed elements a step, constant or quantifier may use."""
+        spec = self.job.spec
+        types = [part.type for part in reached(spec, spec.initially) if isinstance(part, ir.Binder)]
+        types += chosen_at_first(spec, self.given).values()
+        at_first = {name for type_ in types for name in sorts_in(type_, spec)}
+        return (self.steps.free | self.driver.watch.endless | at_first) & self.slack.keys()
 
-        Nodes are never added.
-        """
-        given = {*self.job.trace.header.constants, *self.job.overrides}
-        roles = {role.name for role in self.driver.spec.roles}
-        looked_for = (chosen_at_first(self.driver.spec, given) | self.driver.endless) - roles
-        return (self.steps.free | looked_for) & self.slack.keys()
+    @property
+    def _short(self) -> Set[str]:
+        """The orders whose end has disabled a step, or has left no room for a choice."""
+        watch = self.driver.watch
+        return (self.steps.short | (watch.filled & (self.steps.free | watch.ranged))) & self.slack.keys()
 
     def grown(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
         grown = {}
-        for name in (self.steps.short & self.slack.keys()) | self._chosen:
+        for name in self._short | self._chosen:
             more = max(1, 2 * self.slack[name])
-            if more <= (_MOST_SLACK if name in self.steps.short else MOST_UNNAMED):
+            if more <= (_MOST_SLACK if name in self._short else MOST_UNNAMED):
                 grown[name] = more
         return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
 
@@ -298,8 +303,8 @@ class _Task:
                 rejection = self.search.blamed()
                 if self.grown():
                     return None
-                if not self.has_rejected and not self.doubts.earlier:
-                    self.doubts.earlier = self._doubt_about_sizes(first)
+                if not self.found.deviates and not self.doubts.earlier:
+                    self.doubts.earlier = self._doubt_about_limits(first, rejection)
                 self.has_rejected = True
                 self._reject(rejection)
                 if not self.job.all_deviations:
@@ -312,29 +317,35 @@ class _Task:
         except (GivenUp, Undecided, *STOPS) as reason:
             return self._stopped().stopped_by(reason)
 
-    def _doubt_about_sizes(self, first: Arrival | None) -> str:
-        """A doubt if another size of one sort or order explains more events. Only the user knows the real size."""
-        names, driver = self.survey.names, self.driver
-        ranged = (driver.ranged - names.of_nodes) & self.slack.keys()
-        self.found = replace(self.found, unnamed=self.found.unnamed.union(ranged - names.axes.keys()))
-        sorts = self._chosen & {sort.name for sort in driver.spec.sorts}
-        exact = (sorts & driver.endless) | ranged
-        more = (sorts | ranged) - chosen_at_first(driver.spec, self.job.overrides.keys())  # too many first states
-        probes = [*product(range(MOST_UNNAMED), sorted(exact)), *product([2 * MOST_UNNAMED], sorted(more))]
-        left = _LEAST_PROBING + 2 * self.steps.attempts
-        for extra, name in probes:
-            if left <= 0 or name in names.axes or extra == self.slack[name]:
-                continue
+    def _doubt_about_limits(self, first: Arrival | None, rejection: Rejection) -> str:
+        """A rejection counts if no limit has affected the search, or if a slice confirms it without any limit."""
+        sizes = self._sizes_that_matter(first)
+        doubt = HIDDEN if self.search.hides_more else of_size(min(sizes)) if sizes else ""
+        if doubt and not self.has_rejected:
+            other = _Task(self.job, self.before, self.survey, self.events, self.slack)
+            cells = SizelessCells(other.driver, other.matcher.domains, self.slack.keys(), self.given)
+            if other.search.confirms(rejection, other._first_runs(first), cells):
+                return ""
+        return doubt
+
+    def _sizes_that_matter(self, first: Arrival | None) -> Set[str]:
+        """The sorts and orders whose size may have affected the search. `Doubts` handles the folded ones."""
+        spec, watch, unfolded = self.job.spec, self.driver.watch, self.slack.keys() - self.survey.names.axes.keys()
+        for name, type_ in chosen_at_first(spec, self.given).items():
+            self.steps.unnamed.start(name, type_)
+        bounds = in_bounds(spec, (spec.variables, spec.constants, spec.records, spec.messages, spec.actions))
+        found = (watch.past_end | self.steps.unnamed.scarce() | self._short | bounds) & unfolded
+        # Only an instance with unnamed elements shows that they make no difference.
+        few = {name: MOST_UNNAMED for name in watch.ranged & unfolded if self.slack[name] < MOST_UNNAMED}
+        if few and not found and not self.has_rejected:
             with suppress(SpecError, GivenUp, Undecided):  # an assumption excludes the size, or it is too large
-                other = _Task(self.job, self.before, self.survey, self.events, {**self.slack, name: extra})
-                other.steps.most_attempts = left
-                ends = other.search.behaviours(other.search.first_points(other._first_runs(first)), set())
-                try:
-                    if next(ends, None) is not None or other.search.accepted > self.search.accepted:
-                        return of_size(name)
-                finally:
-                    left -= other.steps.attempts
-        return ""
+                other = _Task(self.job, self.before, self.survey, self.events, {**self.slack, **few})
+                if (
+                    next(other.search.behaviours(other.search.first_points(other._first_runs(first)), set()), None)
+                    is None
+                ):
+                    return other._sizes_that_matter(first)
+        return found or few.keys()
 
     def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
         if first is not None:
@@ -362,7 +373,6 @@ class _Task:
             unseen=found.unseen + run.unseen,
             lost=found.lost + run.lost,
             assumed=found.assumed + len(self.steps.assumed),
-            unnamed=found.unnamed.union(self._chosen),
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),
@@ -377,7 +387,7 @@ class _Task:
         end = checkpoint(self.before.end, run, self.messages, exporter, job.window, job.piece_size)
         unnamed = any(last >= len(sorts[sort]) for sort, last in exporter.greatest.items())
         doubt = self.doubts.standing() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
-        return replace(end, doubt=doubt)
+        return replace(end, doubt=doubt or self.doubts.standing() or (HIDDEN if self.search.hides_more else ""))
 
     def _is_only(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
         """Whether the rest of the search finds no other state after the last event."""

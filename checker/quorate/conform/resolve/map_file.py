@@ -61,7 +61,7 @@ class Renaming:
     ignore: frozenset[str] = frozenset()
     unlogged: frozenset[str] = frozenset()
     hidden: tuple[str, ...] = ()
-    most_hidden: int = 1
+    most_hidden: int | None = None
     lost_steps: bool = True
     node_sorts: tuple[str, ...] | None = None
     text: TextFormat | None = field(default=None, compare=False)
@@ -74,7 +74,7 @@ class Renaming:
         for name, table in tables.items():
             if keys := sorted(f"`{key}`" for key in table if (name, key) not in self.used):
                 yield f"nothing in the trace matches {', '.join(keys)} in `{name}` of the map file"
-        if self.most_hidden != 1 and not self.hidden:
+        if self.most_hidden is not None and not self.hidden:
             yield "`most_hidden` in the map file has no effect without `hidden`"
 
     def _applies(self, table: str, key: str) -> bool:

@@ -51,6 +51,7 @@ class Cells:
         self._definitions = {each.name: each for each in self._spec.definitions}
         self._procedures = {each.name: each for each in self._spec.procedures}
         self._fields = [(i, v.type) for i, v in enumerate(self._spec.variables) if not v.holds_messages]
+        self.unknown: set[int] = set()  # variables whose first value a slice must not use
 
     def effect(self, number: int, names: Mapping[int, Value]) -> Effect:
         """The cells of an action."""

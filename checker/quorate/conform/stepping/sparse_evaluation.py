@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, partial
 from typing import TypeAlias
 
-from quorate.conform.stepping.trace_values import sorts_in
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
 from quorate.interpret.evaluate import Evaluator
@@ -49,37 +48,11 @@ _Piece: TypeAlias = Callable[[StateValues, Env, int, int], tuple[Value, ...]]
 
 
 class NarrowEvaluator(Evaluator):
-    """An `Evaluator` that tries only the values that can affect the result.
-
-    `endless`: the sorts and orders for which some quantifier tries all values up to the last one. The result of such a
-    quantifier can depend on the size of the instance. `ranged` has those on whose size another expression can depend.
-    For `past_end` see `FoldedEvaluator`.
-    """
+    """An `Evaluator` that tries only the values that can affect the result."""
 
     def __init__(self, domains: Domains, reads: Mapping[str, Eval]) -> None:
         super().__init__(domains, reads)
         self._narrow: dict[int, Candidates | None] = {}
-        self.endless: set[str] = set()
-        self.past_end: set[str] = set()
-        self.ranged: set[str] = set()
-
-    def _compile(self, expr: ir.Expr) -> Eval:
-        value = super()._compile(expr)
-        match expr:
-            case ir.SetOf(binders=ranging):
-                self._range_over(b.type for b in ranging if self._is_open(b))
-            case ir.Extreme(binder=binder) if binder.domain is None:
-                self._range_over([binder.type])
-            case ir.Binary("==" | "!=", left):
-                self._range_over(t.key for t in ty.types_in(left.type, self.spec) if isinstance(t, ty.Map))
-            case ir.Fold(binders=(element, _)):
-                self._range_over([element.type] if element.domain is None else [])
-            case ir.SizeOf(counted):
-                self._range_over([counted])
-        return value
-
-    def _range_over(self, types: Iterable[ty.Type]) -> None:
-        self.ranged.update(name for type_ in types for name in sorts_in(type_, self.spec))
 
     def check_size(self, binders: Iterable[ir.Binder], span: Span) -> None:
         """Accept domains of any size, because most of their values are never tried."""
@@ -117,9 +90,6 @@ class NarrowEvaluator(Evaluator):
 
     def _quantified(self, expr: ir.Quantified) -> Eval:
         self._narrow_binders(expr.binders, _decisive(expr))
-        for binder in expr.binders:
-            if self._is_open(binder):
-                self.endless |= sorts_in(binder.type, self.domains.spec)
         return super()._quantified(expr)
 
     def _is_open(self, binder: ir.Binder) -> bool:
@@ -130,6 +100,10 @@ class NarrowEvaluator(Evaluator):
     def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
         self._narrow_binders(binders, () if where is None else tuple(conjuncts(where)))
         return super()._set_of(binders, where, item)
+
+    def _extreme(self, expr: ir.Extreme) -> Eval:
+        self._narrow_binders([expr.binder], () if expr.where is None else tuple(conjuncts(expr.where)))
+        return super()._extreme(expr)
 
     def _narrow_binders(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
         for i, binder in enumerate(binders):

@@ -374,6 +374,28 @@ def sorts_in(type_: ty.Type, spec: ir.Spec) -> frozenset[str]:
     return frozenset(part.name for part in ty.types_in(type_, spec) if isinstance(part, ty.Sort | ty.Order))
 
 
+def elements_in(domains: Domains, type_: ty.Type, value: Value) -> Iterator[tuple[str, int]]:
+    """The elements in a value that a step has chosen, each with its sort or order."""
+    match type_:
+        case ty.Sort(name) | ty.Order(name):
+            yield name, value
+        case ty.Option(item):
+            if value is not None:
+                yield from elements_in(domains, item, value)
+        case ty.Record():
+            for (_, item), part in zip(domains.fields(type_), value, strict=True):
+                yield from elements_in(domains, item, part)
+        case ty.Set(item) | ty.Map(_, item) | ty.Seq(_, item):
+            for part in value:
+                yield from elements_in(domains, item, part)
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Quorum() | ty.Enum():
+            pass
+        case ty.Message() | ty.Bag() | ty.Queue():
+            pass  # a step does not choose the content of a message
+        case _:
+            assert_never(type_)
+
+
 def parts(place: str) -> Iterator[str]:
     """The parts of a place: `log`, `[3]` and `.term` for `log[3].term`. Raises InvalidValue."""
     found = re.findall(r"\[[^\[\]]*\]|\.?[^.\[\]]+", place)
