@@ -49,7 +49,7 @@ def spellings(names: ElementNames, lanes: Iterable[object]) -> Iterator[tuple[st
     """For each sort with names that differ only in case, spaces or quotes: its name, and a warning."""
     elements = {sort: list(known) for sort, known in names.elements.items() if sort not in names.closed}
     named = {str(name) for known in names.elements.values() for name in known}
-    nodes = [lane for lane in lanes if isinstance(lane, str)]
+    nodes: list[str | int] = [lane for lane in lanes if isinstance(lane, str)]
     for sort, known in (elements if named.issuperset(nodes) else {**elements, "the nodes": nodes}).items():
         for one, other in _alike(known, lambda name: "".join(name.casefold().split())):
             yield sort, f"{one!r} and {other!r} count as two elements of {sort}; if they are one, use one spelling"
