@@ -1,14 +1,8 @@
 # A textbook's simplified description of Paxos, modelled literally. It is not Paxos, and is wrong.
 #
-# The description, in our translation:
-#
-#   1. The proposer sends its proposal to all acceptors.
-#   2. An acceptor that receives a proposal votes for it if the proposal's value is the same as its
-#      own latest value; otherwise the vote fails.
-#   3. The proposer collects the votes; if more than half of the acceptors voted for the proposal,
-#      it succeeds, otherwise it fails.
-#   4. The proposer starts again, until it succeeds.
-#   5. Once a proposal has succeeded, the proposer broadcasts its value to all learners.
+# The only safeguard is a comparison of values: an acceptor supports nothing but the value that it
+# already has (step 2 of the description). The rest is a plain poll (1), which a majority wins (3),
+# with retries (4) and an announcement of the winner (5).
 #
 # There are no ballots and no promises, so a later proposal cannot learn from an earlier one or take
 # precedence over it. This has two consequences, one for each instance below.

@@ -1,15 +1,8 @@
 # A textbook's simplified description of Raft, modelled literally. It is not Raft, and it is wrong.
 #
-# The description, in our translation:
-#
-#   1. Each node, at the beginning of each term, tries to become a candidate.
-#   2. The candidate sends requests for votes to the other nodes.
-#   3. A node that receives the request votes if the present leader's term is the same as the term
-#      in the request; otherwise it ignores the request.
-#   4. The candidate collects the votes; if more than half of the nodes voted for it, it becomes the
-#      new leader.
-#   5. The leader receives a request of a client and broadcasts it to all nodes.
-#   6. A node that receives the request executes it and updates its own state.
+# Equal terms are the only condition for a vote (step 3 of the description). Anybody can stand in a
+# term (1 and 2), and a majority elects (4). There is no log: commands go from the leader (5)
+# straight into each state machine (6).
 #
 # A node can vote twice in a term, so a term may have two leaders. And requests have no order, so
 # two nodes may execute different requests at the same position.

@@ -1,15 +1,6 @@
 # A textbook's simplified description of Zab, modelled literally. It is not Zab, and it is wrong.
 #
-# It describes Zab by the same six steps as Raft, word for word; in our translation:
-#
-#   1. Each node, at the beginning of each term, tries to become a candidate.
-#   2. The candidate sends requests for votes to the other nodes.
-#   3. A node that receives the request votes if the present leader's term is the same as the term
-#      in the request; otherwise it ignores the request.
-#   4. The candidate collects the votes; if more than half of the nodes voted for it, it becomes the
-#      new leader.
-#   5. The leader receives a request of a client and broadcasts it to all nodes.
-#   6. A node that receives the request executes it and updates its own state.
+# The book gives Zab the same six steps as Raft, which raft_same_term.spec explains.
 #
 # Zab is an atomic broadcast (Junqueira, Reed and Serafini, "Zab: High-performance broadcast for
 # primary-backup systems", DSN 2011): all processes deliver messages in the same order. The
