@@ -21,6 +21,12 @@ liveness FollowersLearnCommits
     forall n, m in Server, t in Term, i in Index:
         leads(n, t) and i <= n.commit leads to i <= m.commit or not leads(n, t)
 
+# No term has one leader after another. It replaces `OneLeaderEver`, which needs the proof's ghosts.
+# It is not in raft.spec, because a property that reads `sent` slows the reduced search.
+invariant TermKeepsItsLeader
+    forall m in sent AppendEntries, n in Server:
+        n.mode == leader and n.term == m.term => n == m.from
+
 instance two_servers
     Server = 2
     Value = 1

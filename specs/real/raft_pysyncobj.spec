@@ -75,6 +75,12 @@ role Server
 
 # --- instances ------------------------------------------------------------------------------------
 
+# No term has one leader after another. It replaces `OneLeaderEver`, which needs the proof's ghosts.
+# It is not in raft.spec, because a property that reads `sent` slows the reduced search.
+invariant TermKeepsItsLeader
+    forall m in sent AppendEntries, n in Server:
+        n.mode == leader and n.term == m.term => n == m.from
+
 instance corrected
     always_truncates = false
     Server = 3

@@ -14,5 +14,4 @@ def test_an_extension_has_the_definitions_of_raft_and_nothing_of_the_private_pro
     names = {d.name for d in spec.definitions}
     assert {"escaped", "committable"} <= names
     assert "may_commit" not in names
-    assert "TermKeepsItsLeader" in {p.name for p in spec.properties}
     assert not [p.name for p in spec.properties if p.kind == "lemma"]
