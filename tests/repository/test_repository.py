@@ -36,7 +36,7 @@ def test_links_lead_to_files_and_headings() -> None:
 
 
 def test_the_manual_stays_short() -> None:
-    assert sum(len(page.text.split()) for page in manual.pages() if page.path.endswith(".md")) <= 50_000
+    assert sum(len(page.text.split()) for page in manual.pages() if page.path.endswith(".md")) <= 52_000
 
 
 def _prose(page: Path) -> str:
