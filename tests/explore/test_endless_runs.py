@@ -175,6 +175,33 @@ instance one
 LATE_START = replaced(DUEL, ("owner != p", "owner != p and (owner == none or highest > zero.next.next.next)"))
 COUNTED = "define full = size({b in Ballot | b <= highest}) == size(Ballot)\nreachable Full\n    full\n"
 
+GAP = """
+order B from zero
+state a: B = zero
+state b: B = zero
+define wide = exists x, y in B: b < x and x < y and y < a
+action lead
+    fair
+    require not wide
+    a := a.next
+action follow
+    fair
+    require wide
+    b := a
+liveness L
+    eventually a < b
+instance three
+    B = 3
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("stride", [1, 5])
+def test_a_livelock_can_depend_on_wide_gaps(stride: int) -> None:
+    text = replaced(GAP, ("    a := a.next\n", "    a := a.next\n" * stride))
+    assert result(verdict_of(text, stop_at_first=False), "L").trace.repeats is not None
+
+
 HIDDEN = {
     "more proposers than ballots": IN_TURNS,
     "many more proposers": replaced(IN_TURNS, ("Proposer = 4", "Proposer = 5")),

@@ -159,6 +159,8 @@ class EndlessRuns:
                 sizes = tuple(size * (1 + (top + 1 + SPARE >= size)) for top, size in tops)
             if any(candidates(search, lambda _: True)):
                 return search
+            if search.cut_off and sizes == system.sizes:  # a step has jumped past the spare elements
+                sizes = tuple(2 * size for size in sizes)
             if sizes == system.sizes:
                 break
         return None

@@ -52,10 +52,17 @@ class Bounds:
 
     @cached_property
     def far(self) -> list[int]:
-        """For each order, the least distance that no chain of `.next` or `.prev` in a step spans."""
-        chains = [x for x in reached(self.spec, self.spec.actions) if isinstance(x, ir.Next | ir.Previous | ir.Call)]
+        """For each order, the least distance that a step spans neither by `.next` and `.prev`, nor by a quantifier."""
+        parts = list(reached(self.spec, self.spec.actions))
+        chains = [x for x in parts if isinstance(x, ir.Next | ir.Previous | ir.Call)]
         bare, stepped = replace(self.spec, actions=()), stepped_orders(self.spec)
-        return [1 + max(name in stepped, Reach(bare, chains, [name]).neighbours()) for name in self.orders]
+        bound = [[b.type for b in x.binders if b.domain is None] for x in parts if isinstance(x, ir.Quantified)]
+
+        def span(name: str) -> int:
+            between = (types.count(ty.Order(name)) for types in bound)
+            return max(1, Reach(bare, chains, [name]).neighbours(), *between) if name in stepped else 0
+
+        return [1 + span(name) for name in self.orders]
 
     @cached_property
     def _message_count(self) -> ir.Expr | None:
