@@ -135,6 +135,9 @@ def _disk_faults(disks: Sequence[Disk]) -> Iterator[str]:
         changed = [
             each.zxid for each in disk.transactions if contents.setdefault(each.zxid, each.content) != each.content
         ]
-        for fault, zxids in (("stored more than once", repeated), ("different in another copy", changed)):
+        order = pairwise([0, *dict.fromkeys(each.zxid for each in disk.transactions)])
+        stray = [new for last, new in order if new != last + 1 and (epoch(new) <= epoch(last) or counter(new) != 1)]
+        faults = {"stored more than once": repeated, "different in another copy": changed, "out of sequence": stray}
+        for fault, zxids in faults.items():
             if zxids:
                 yield f"{disk.name}: transactions that are {fault}: {len(zxids)}, from {zxids[0]:#x}"

@@ -25,12 +25,14 @@ class Leader:
         """By socket: the follower's answer, and the packets up to NEWLEADER."""
         self.moved: set[Line] = set()
         self.unlogged: dict[int, Line] = {}
-        self.commit = term.vote.zxid
+        self.commit = self.applied = term.vote.zxid
         self.discovered = False
 
     def translate(self) -> None:
         for line in self.term.lines:
             self._read(line)
+            if line.kind in (Kind.ESTABLISHED, Kind.APPLIES):
+                self.applied = line.zxid
         for zxid, line in list(self.unlogged.items()):
             if zxid in self.term.stored:  # the leader has died between the write and its line
                 self._log(INFERRED, line)
@@ -66,6 +68,8 @@ class Leader:
                 term.receive(LOGGED, line, self._peer(line).id("Ack", line.zxid))
             case Kind.ACK:
                 self._log(LOGGED, line)
+            case Kind.APPLIES if line.zxid != self.applied + 1:
+                raise Unsupported(f"{line.place}: the leader applies {line.zxid:#x} out of sequence")
             case Kind.APPLIES | Kind.SENT_COMMIT if line.zxid > self.commit:
                 self.commit = line.zxid
                 sent = self._broadcast("Commit", Kind.SENT_COMMIT, line.zxid)

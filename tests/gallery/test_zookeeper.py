@@ -106,6 +106,11 @@ def test_a_repeated_transaction_on_a_disk_fails_the_check(run: Path, capsys: pyt
     assert "s1: transactions that are stored more than once: 2, from 0x100000002" in capsys.readouterr().out
 
 
+def test_the_zxids_of_a_disk_must_be_in_sequence(run: Path) -> None:
+    edit_disk(run, lambda contents: [contents[0][:19] + b"\x77" + contents[0][20:], *contents[1:]])
+    assert "s1: transactions that are out of sequence: 2, from 0x100000077" in translate(run).disk_faults
+
+
 def test_disks_must_have_the_same_data(run: Path) -> None:
     edit_disk(run, lambda contents: [contents[0] + b"x", *contents[1:]])
     assert "s2: transactions that are different in another copy: 1, from 0x100000001" in translate(run).disk_faults
@@ -126,6 +131,7 @@ def test_uptodate_can_arrive_after_the_first_proposal(run: Path) -> None:
         ("s1.log", " - TRACE .*", "", "needs the level TRACE"),
         ("s3.log", "highest zxid is 0x10000000c", "", "2 disks of s3, but the number of its starts is 1"),
         ("s1.log", "i COMMIT 100000001", "o COMMIT 100000001", "does not expect this line from a follower"),
+        ("s2.log", "^.*Committing request.*zxid:0x200000008.*\n", r"\g<0>\g<0>", "0x200000008 out of sequence"),
         ("s1/currentEpoch", "2", "", "does not contain a number"),
     ],
 )
