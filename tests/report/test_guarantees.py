@@ -42,7 +42,8 @@ Ping guarantees
   lemmas      9, which --full lists
 
 The proof covers
-  sizes       any number of Node; exactly one Hub; any value of weak
+  sizes       any number of Node; exactly one Hub; any value of weak in
+              Set[Node]
   network     lossy, duplicating, reordering
   faults      Hub can crash and restart
               Node can stop forever where self in weak
@@ -81,3 +82,22 @@ def test_a_proof_of_nothing_covers_and_guarantees_nothing() -> None:
 def test_the_scope_names_each_fault_with_its_condition(line: str, words: str) -> None:
     spec = load_source(Source("ping.spec", PING.replace("fault stop where self in weak", line))).written
     assert scope_of(spec).faults == ("Hub can crash and restart", f"Node can {words}")
+
+
+RESTART = (
+    "    durable up: Bool = true\n    fault crash\n    on restart\n        pick n in weak\n        up := n == self\n"
+)
+DISK = "    durable up: Bool = true\n    buffered up\n    action drop\n        up := false\n"
+
+
+@pytest.mark.parametrize(
+    ("members", "items", "more"),
+    [
+        ("", "initially weak == {}\n", ("initially weak == {}",)),
+        (RESTART, "", ("Node crashes only if each `pick` of its restart has a choice",)),
+        (DISK, "", ()),
+    ],
+)
+def test_the_scope_has_the_assumptions_outside_of_assume(members: str, items: str, more: tuple[str, ...]) -> None:
+    text = PING.replace("    fault stop where self in weak\n", members) + items
+    assert scope_of(load_source(Source("ping.spec", text)).written).assumptions[2:] == more

@@ -6,6 +6,8 @@ from collections.abc import Iterator
 
 from quorate.interpret.replay import text
 from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import reached
 from quorate.verdict import ProofScope
 
 _FAULTS = {
@@ -26,9 +28,14 @@ def _sizes(spec: ir.Spec) -> Iterator[str]:
     groups = {
         "any number of": [each.name for each in (*spec.sorts, *spec.orders) if each.name not in spec.fixed_sizes],
         "exactly one": [*spec.fixed_sizes],
-        "any value of": [each.name for each in spec.constants if each.origin is None],
+        "any value of": [_constant(each) for each in spec.constants if each.origin is None],
+        "no bound on": [each.name for each in spec.constants if each.origin is ir.Origin.BOUND],
     }
     yield from (f"{words} {', '.join(names)}" for words, names in groups.items() if names)
+
+
+def _constant(decl: ir.ConstantDecl) -> str:
+    return f"{decl.name} in {ty.show(decl.type)}"
 
 
 def _networks(spec: ir.Spec) -> Iterator[str]:
@@ -50,3 +57,14 @@ def _assumptions(spec: ir.Spec) -> Iterator[str]:
     for a, b in dict.fromkeys((min(q.name, other), max(q.name, other)) for q in spec.quorums for other in q.meets):
         yield f"each {a} intersects each {'other one' if a == b else b}"
     yield from (text(clause.span) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
+    conditions = {where for role in spec.roles for _, where in role.faults}  # only evaluated at the start
+    yield from dict.fromkeys(f"initially {text(x.span)}" for x in spec.initially if x.span not in conditions)
+    for action in spec.actions:
+        if action.kind == "crash" and not action.interrupts and _can_block(spec, action):
+            yield f"{action.role} crashes only if each `pick` of its restart has a choice"
+
+
+def _can_block(spec: ir.Spec, crash: ir.ActionDecl) -> bool:
+    """Whether a `pick` can be empty. Only those in the text of the spec can."""
+    picks = (x for x in reached(spec, crash.body) if isinstance(x, ir.Pick) and x.span.text.startswith("pick "))
+    return any(each.where is not None or each.binder.domain is not None for each in picks)

@@ -15,7 +15,7 @@ def guarantees(verdict: Verdict, style: Style) -> str:
     """The properties of a complete proof, by their kinds. Lemmas have one line."""
     names: dict[str, list[str]] = {}
     for p in verdict.properties:
-        names.setdefault(p.kind, []).append(p.name)
+        names.setdefault(p.kind, []).append(f"{p.name} ({p.message})" if p.message else p.name)
     lemmas = names.pop("lemma", [])
     rows = [_row(_LABELS.get(kind, kind), ", ".join(same)) for kind, same in names.items()]
     if lemmas:
@@ -36,8 +36,9 @@ def _scope_rows(verdict: Verdict) -> Iterator[tuple[str, str]]:
     scope = verdict.scope
     if scope is None or (verdict.properties and all(p.status is not Status.HOLDS for p in verdict.properties)):
         return
+    sizes = "; ".join(scope.sizes) or "only those in the spec: it has no sort, order or constant"
     parts = {
-        "sizes": ["; ".join(scope.sizes) or "only those in the spec: it has no sort, order or constant"],
+        "sizes": [f"{sizes}; but {verdict.size_limit}" if verdict.size_limit else sizes],
         "network": scope.networks,
         "faults": scope.faults or ["none of nodes, unless an action models one"],
         "assuming": scope.assumptions,
