@@ -159,6 +159,7 @@ def test_a_name_has_the_relations_and_negations_of_its_lemma(body: str, name: st
     [
         ("stock < 2", "StockIsBelow2"),
         ("stock <= 2", "StockIsAtMost2"),
+        ("stock <= stock + 1", "StockIsAtMostStockPlus1"),
         ("stock > 1", "StockIsAbove1"),
         ("stock >= -1", "StockIsAtLeastMinus1"),
         ("stock == 2", "StockIs2"),

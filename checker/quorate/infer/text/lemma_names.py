@@ -155,6 +155,8 @@ def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
             return _prefixed("No" if equal else "", left)
         if equal and left and any(isinstance(part, ir.Size | ir.Fold) for part in subterms(literal)):
             return f"{left}{verb}Counted"
+    if literal.operator in _MIRRORED and left and right:
+        left, right = left + _offset(literal.left), right + _offset(literal.right)
     if right and literal.operator in _MIRRORED and (number := _number(literal.left)):
         return f"{right}{verb}{_MIRRORED[literal.operator]}{number}"
     if left and not right:
@@ -162,6 +164,15 @@ def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
     both, only_right, only_left, same = _RELATIONS[literal.operator]
     form = (same if left == right else both) if left and right else only_left if left else only_right if right else ""
     return form.format(left=left, right=right, verb=verb)
+
+
+def _offset(expr: ir.Expr) -> str:
+    """The second operand of a sum or difference, without which the name of a comparison would be false."""
+    match plain(expr):
+        case ir.Binary("+" | "-" as operator, left, right) if _subject(left):
+            return _prefixed("Plus" if operator == "+" else "Minus", _subject(right) or _number(right))
+        case _:
+            return ""
 
 
 def _number(expr: ir.Expr) -> str:
