@@ -247,6 +247,7 @@ def test_a_broken_compiler_is_not_an_internal_error(
         (("show", "missing.json"), "error[Q0701]: there is no file `missing.json`", ""),
         (("show", "a", "b"), "error[Q0713]: got unexpected extra argument (b)", "--help"),
         (("explain", "Q9999"), "error[Q0718]: there is no page `Q9999`", "explain list"),
+        (("explain", "tcp"), "error[Q0718]", "`quorate explain language/messages`"),
         (("explain", "exit-code"), "error[Q0718]", "did you mean `exit-codes`?"),
         (("--nonsense",), "error[Q0712]: there is no option `--nonsense` of `quorate`", ""),
     ],

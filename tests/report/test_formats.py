@@ -384,7 +384,7 @@ def idle(verdict: Verdict, *names: str) -> Result:
 def test_an_action_is_reported_only_if_no_instance_takes_it() -> None:
     one, other = idle(holding(), "prepare", "propose"), idle(holding(), "propose")
     assert [f.title for f in remarks([one, other])] == [
-        "propose is never taken in any instance",
+        "propose is never taken in any instance; a bound may prevent it",
         "vacuous: the left side of `a => b` is never true in any instance",
     ]
     assert remarks([one, idle(holding())]) == ()

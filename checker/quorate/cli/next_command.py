@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,7 +16,7 @@ from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.report.results import Result
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Outcome, Status, Verdict
 
 _WITHOUT_ADVICE = (Exit.OK, Exit.INTERRUPTED, Exit.INTERNAL)
@@ -58,6 +59,11 @@ def recommend(
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
     if result.verdict is not None and _lacks_coverage(result.verdict, context):
         console.note("  `--coverage` shows which variables make the states grow")
+    if result.verdict is not None and _may_fill_network(result.verdict, result.file):
+        console.note("  a step that sends again can fill this network without end: try `--set messages=3`")
+    if result.verdict is not None and context.info_name == "ci" and _only_lemmas_fail(result.verdict):
+        words = ["quorate", "prove", result.file]
+        console.note(f"  only a lemma is violated so far; look for a run that breaks a guarantee: {shlex.join(words)}")
     if result.verdict is not None and _may_be_proved(result.verdict, context) and Path(result.file).is_file():
         words = ["quorate", "prove", result.file, *_expressions(context)]
         console.note(f"  a proof covers every size, and does not visit the states: {shlex.join(words)}")
@@ -76,6 +82,22 @@ def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
     from quorate.checking import obstacle_to_plain_search
 
     return not obstacle_to_plain_search(given["engine"], on_disk=bool(given["disk"]), hashed=given["hash_compact"])
+
+
+def _may_fill_network(verdict: Verdict, file: str) -> bool:
+    """Whether a search has reached its limit in an instance with any number of messages in transit."""
+    is_large = verdict.cut in ("time", "memory") and verdict.census.states and not verdict.failures
+    if is_large and verdict.engine not in ("hunt", "reduced") and "messages" not in dict(verdict.sizes):
+        from quorate.language.load import load
+
+        with suppress(SpecError):
+            networks = load(file).written.networks if Path(file).is_file() else ()
+            return any(each.kind != "set" and not each.synchronous for each in networks)
+    return False
+
+
+def _only_lemmas_fail(verdict: Verdict) -> bool:
+    return {p.kind for p in verdict.failures} == {"lemma"}
 
 
 def _may_be_proved(verdict: Verdict, context: click.Context) -> bool:

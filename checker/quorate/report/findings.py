@@ -285,6 +285,7 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:
             title = f"{action.name} is never taken in any instance"
+            title += "; a bound may prevent it" if any(cut for v in whole for _, cut in v.census.bounds) else ""
             yield Finding("idle-action", level, file, title, title, action.name, action.place)
     untested = _in_all([{(c.text, c.place) for c in v.census.vacuous} for v in whole])
     for clause in whole[0].census.vacuous if whole else ():

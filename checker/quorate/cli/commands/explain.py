@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from textwrap import indent
 
 import click
@@ -92,9 +93,18 @@ def _page(name: str, style: Style) -> str:
 def _manual_page(name: str) -> str:
     found = manual.find(name)
     if found is None:
-        hint = did_you_mean(name, _names()) or "`quorate explain list` shows all codes, topics and pages"
+        hints = filter(None, (did_you_mean(name, _names()), _mentions(name)))
+        hint = " Otherwise, ".join(hints) or "`quorate explain list` shows all codes, topics and pages"
         raise usage("Q0718", f"there is no page `{name}`", hint)
     return manual.for_terminal(found.text, found.path.rpartition("/")[0]) if found.path.endswith(".md") else found.text
+
+
+def _mentions(word: str) -> str:
+    """A hint at the pages that use a word most often, with those about the language first."""
+    pattern = re.compile(rf"\b{re.escape(word)}s?\b", re.IGNORECASE)
+    uses = [p for p in manual.pages() if p.path.endswith(".md") and pattern.search(p.text)]
+    uses.sort(key=lambda p: (not p.path.startswith("docs/language"), -len(pattern.findall(p.text))))
+    return "see " + " or ".join(f"`quorate explain {p.name}`" for p in uses[:3]) if uses else ""
 
 
 def _operations(style: Style) -> str:

@@ -8,9 +8,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from quorate.report.stored_names import denial_of, is_about_statement, variable_of
+from quorate.report.story import story
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.guarantees import covered, guarantees
 from quorate.report.text.state_changes import brief
+from quorate.report.text.story import story_blocks
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View, message, render_trace
 from quorate.support.plurals import count
@@ -152,7 +154,7 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
     parts = [style.paragraph(printable(opening), "bad")]
     if run is not None and only_run:  # the witnesses of the clause belong to the state that is left out
         failure = replace(failure, clause=failure.clause and replace(failure.clause, witnesses=()))
-        return "\n\n".join([*parts, _run(run, style, view), "\n".join(_why(o, failure, style))])
+        return "\n\n".join([*parts, _run(run, failure, style, view), "\n".join(_why(o, failure, style))])
     if failure.relevant:
         facts = (line for fact in failure.relevant for line in style.indented(printable(fact), 7, "strong"))
         parts.append("\n".join(["  In a state that satisfies all assumptions, and", *facts]))
@@ -160,12 +162,14 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
         parts.append(render_trace(failure.trace, style, view))
     parts.append("\n".join(_why(o, failure, style)))
     if run is not None:
-        parts.append(_run(run, style, view))
+        parts.append(_run(run, failure, style, view))
     return "\n\n".join(parts)
 
 
-def _run(run: Trace, style: Style, view: View) -> str:
-    return "  A run from an initial state that violates it:\n\n" + render_trace(run, style, view)
+def _run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str:
+    told, steps = story(run, failure.run_clauses, view, style.arrow, style.width - 4), render_trace(run, style, view)
+    blocks = [*story_blocks(told, style), f"  All steps:\n{steps}"] if told.steps else [steps]
+    return "\n\n".join(["  A run from an initial state that violates it:", *blocks])
 
 
 def headline(o: ObligationResult) -> str:

@@ -31,7 +31,9 @@ def _failure(result: Result, style: Style) -> str:
     verdict = result.verdict
     if verdict is None or result.outcome in (Outcome.PASSED, Outcome.KNOWN):
         return ""
-    blocks = exploration.render_results([p for p in verdict.failures if result.is_new(p)], verdict, style)
+    of_proof = [o.failure.run for o in verdict.obligations if o.failure and o.failure.run]
+    new = [p for p in verdict.failures if result.is_new(p) and p.trace not in of_proof]
+    blocks = exploration.render_results(new, verdict, style)
     blocks += [exploration.render_result(p, verdict, style) for p in verdict.doubts]
     blocks += proof.counterexamples(verdict, style, View(), printable(f"`quorate prove --full {result.file}`"))
     return "\n\n".join(blocks)

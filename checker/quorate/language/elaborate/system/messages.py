@@ -70,6 +70,8 @@ def _mark_read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, 
     scope.reads.mark("state", span)
     network = ex.symbols.network_of(decl.name)
     if flying and network.kind == "set" and not network.abstract:
+        if network.span is None:  # the `network` line is wrong or missing, which has its own error
+            raise Failed
         message = "a `duplicating` network does not know which messages are in transit"
         hint = f"write `sent {decl.name}`: each message that was sent can still arrive"
         ex.report.error("Q0422", message, span, hint)

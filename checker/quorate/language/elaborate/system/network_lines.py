@@ -64,7 +64,7 @@ def _of_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
     flags = {word.text for word in item.flags}
     for word in item.flags:
         if word.text not in FLAGS:
-            hint = "use one of " + ", ".join(f"`{k}`" for k in FLAGS)
+            hint = "use one of " + ", ".join(f"`{k}`" for k in FLAGS) + "; TCP is `fifo, breaking`"
             symbols.not_among(word, Alternatives(FLAGS), "Q0405", f"`{word.text}` is not a property of networks", hint)
     span = item.flags[0].span.to(item.flags[-1].span)
     if "synchronous" in flags:
