@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from enum import Enum
 from functools import lru_cache
 from typing import NamedTuple, TypeAlias
 
@@ -15,16 +16,23 @@ Element: TypeAlias = tuple[int, int]
 """The number of an order, and a position in it."""
 
 
+class Kept(Enum):
+    """Where the state keeps a fact."""
+
+    HELD = "in a variable or field"
+    STORED = "as a member of a set, or an entry of a map or sequence over an order"
+    WAITING = "as a message in a bag or queue"
+
+
 class StatePart(NamedTuple):
     """A part of a state. `shape` is its place and value without the `elements`.
 
-    `is_member`: it is in a set, bag or queue, or an entry of a map or sequence over an order.
     `number` is the number of copies of a message in a bag, or its position in a queue, from 1.
     """
 
     shape: Hashable
     elements: tuple[Element, ...] = ()
-    is_member: bool = False
+    kept: Kept = Kept.HELD
     number: int = 0
 
 
@@ -107,21 +115,21 @@ class Facts:
             case ty.Set(item):
                 return self._set(item)
             case ty.Bag(item):
-                message = self._whole(item)
+                message = self._whole(item, Kept.WAITING)
                 return lambda value: [message(each)._replace(number=copies) for each, copies in value]
             case ty.Queue(kinds):
-                messages = {kind: self._whole(ty.Message(kind)) for kind in kinds}
+                messages = {kind: self._whole(ty.Message(kind), Kept.WAITING) for kind in kinds}
                 return lambda value: list(_queued(value, messages))
             case _:
                 return lambda value: (StatePart(value),)
 
-    def _whole(self, type_: ty.Type) -> Callable[[Value], StatePart]:
+    def _whole(self, type_: ty.Type, kept: Kept) -> Callable[[Value], StatePart]:
         read = self.reader(type_)
-        return lru_cache(_CACHED)(lambda value: _joined(read(value), is_member=True))
+        return lru_cache(_CACHED)(lambda value: _joined(read(value), kept))
 
     def _entry(self, key: ty.Type, item: ty.Type) -> Callable[[Value, Value], StatePart]:
         read_key, read_item = self.reader(key), self.reader(item)
-        return lru_cache(_CACHED)(lambda k, value: _joined((*read_key(k), *read_item(value)), is_member=True))
+        return lru_cache(_CACHED)(lambda k, value: _joined((*read_key(k), *read_item(value)), Kept.STORED))
 
     def _map(self, key: ty.Type, item: ty.Type) -> Reader:
         """The value at the last key, and the entries that differ from it."""
@@ -134,7 +142,7 @@ class Facts:
 
     def _set(self, item: ty.Type) -> Reader:
         """The members. If a set of elements has the last one, the elements that it lacks."""
-        member, ordered = self._whole(item), self.domains.ordered(item)
+        member, ordered = self._whole(item, Kept.STORED), self.domains.ordered(item)
         if not isinstance(item, ty.Order):
             return lambda value: [member(each) for each in ordered(value)]
         every = range(self.domains.size(item))
@@ -149,12 +157,12 @@ def _at(place: Hashable, read: Reader) -> Reader:
 
 
 def _placed(place: Hashable, facts: Iterable[StatePart]) -> list[StatePart]:
-    return [StatePart((place, f.shape), f.elements, f.is_member, f.number) for f in facts]
+    return [StatePart((place, f.shape), f.elements, f.kept, f.number) for f in facts]
 
 
-def _joined(facts: Iterable[StatePart], *, is_member: bool = False) -> StatePart:
+def _joined(facts: Iterable[StatePart], kept: Kept = Kept.HELD) -> StatePart:
     found = list(facts)
-    return StatePart(tuple(fact.shape for fact in found), tuple(e for fact in found for e in fact.elements), is_member)
+    return StatePart(tuple(fact.shape for fact in found), tuple(e for fact in found for e in fact.elements), kept)
 
 
 def _queued(queue: Value, messages: dict[str, Callable[[Value], StatePart]]) -> Iterator[StatePart]:

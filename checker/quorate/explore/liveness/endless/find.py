@@ -12,7 +12,7 @@ from quorate.explore.liveness.endless.counterparts import Counterparts
 from quorate.explore.liveness.endless.headroom import headroom
 from quorate.explore.liveness.endless.larger import initial_states, retaken
 from quorate.explore.liveness.endless.loops import candidates
-from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, ShiftEdge
+from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, Node, ShiftEdge
 from quorate.explore.liveness.endless.system import System, bounds_of
 from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
@@ -42,7 +42,10 @@ MOST_STATES_AND_STEPS = 8_000
 
 _LEAST = 5  # elements of an order
 _BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
+_AGAIN = 500  # work for each further search, which has more detail
+_FINEST = 2  # the most detail
 _FIRST = 128  # states in the first turn
+_DEEP = 40  # steps of the first walk of a further search
 _TRIES = 12  # candidates
 _FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the states of their graph that add one to it
 _REFUTED = 100  # work that a loop counts as if no real run follows it
@@ -103,10 +106,23 @@ class EndlessRuns:
         return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
 
     def find(self, property_: ir.Liveness) -> EndlessRun | None:
-        """A run that begins to repeat near the initial states. None says nothing about the property. Raises Stopped."""
-        if self.can_search(property_):
-            with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
-                return self._in_turns(property_)
+        """A run that begins to repeat near the initial states. None says nothing about the property. Raises Stopped.
+
+        If a search ends early, but has dropped or merged states, another one has longer orders and finer outlines.
+        """
+        if not self.can_search(property_):
+            return None
+        spent, far, end = 0, _BEYOND, MOST_STATES_AND_STEPS
+        with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
+            system = self.system
+            while True:
+                start = system.work
+                found, searches = self._in_turns(system, property_, start + far, start + end)
+                spent += system.work - start
+                is_coarse = all(each.ended for each in searches) and any(each.has_lost_states for each in searches)
+                if found or spent + _AGAIN > _BEYOND or system.detail == _FINEST or not is_coarse:
+                    return found
+                system, far, end = system.finer(), _AGAIN, _AGAIN
         return None
 
     def follow(
@@ -157,10 +173,8 @@ class EndlessRuns:
                 self.budget.check()
                 tops = zip(search.view.outline(node.state).tops, system.sizes, strict=True)
                 sizes = tuple(size * (1 + (top + 1 + SPARE >= size)) for top, size in tops)
-            if any(candidates(search, lambda _: True)):
+            if any(candidates(search, lambda *_: True)):
                 return search
-            if search.cut_off and sizes == system.sizes:  # a step has jumped past the spare elements
-                sizes = tuple(2 * size for size in sizes)
             if sizes == system.sizes:
                 break
         return None
@@ -173,13 +187,14 @@ class EndlessRuns:
                     for names in bindings(self.instance, clause.binders, state, {}):
                         yield ClauseChoice(property_, clause, world, names)
 
-    def _in_turns(self, property_: ir.Liveness) -> EndlessRun | None:
-        """A run for some target. Their searches take turns, with twice as many states each time.
+    def _in_turns(
+        self, system: System, property_: ir.Liveness, far: int, end: int
+    ) -> tuple[EndlessRun | None, list[LoopSearch]]:
+        """A run for some target, or else their searches. They take turns, with twice as many states each time, until
+        the work reaches `end`. From `far` on, they continue only for states within the bounds.
 
-        Endless faults come last, since they say least about a protocol. Runs for which there was no room are leads.
+        Endless faults are the last resort, since they say least about a protocol.
         """
-        system = self.system
-        far, end = system.work + _BEYOND, system.work + MOST_STATES_AND_STEPS
         begun, quota = list[_Turns](), _FIRST
         new = (_Turns(LoopSearch(ClauseView(system, target)), self.budget) for target in self._targets(property_))
         while system.work < end:
@@ -189,12 +204,11 @@ class EndlessRuns:
                 if system.work >= end:
                     break
                 if (found := each.take(quota, end)) is not None:
-                    return found
+                    return found, []
             if all(each.search.has_left_bounds if system.work >= far else each.search.ended for each in begun):
                 break
             quota *= 2
-        found = next(filter(None, (each.run(last=True) for each in begun)), None)
-        return found or self.follow(property_, (lead for each in begun for lead in each.leads()), system.interpreter, 0)
+        return next(filter(None, (each.run(last=True) for each in begun)), None), [each.search for each in begun]
 
 
 class _Turns:
@@ -210,29 +224,28 @@ class _Turns:
         """Explores some more states, until the work reaches `end`, and tries the loops."""
         if self.search.ended:
             return None
-        for _ in chain(islice(self._in_order, quota), islice(self._by_walks, 0 if quota == _FIRST else quota)):
+        if self.search.system.detail and quota == _FIRST:  # the states near the start had no run, so go deep at once
+            steps = chain(islice(self._in_order, 1), islice(self._by_walks, _DEEP), islice(self._in_order, quota))
+        else:
+            steps = chain(islice(self._in_order, quota), islice(self._by_walks, 0 if quota == _FIRST else quota))
+        for _ in steps:
             self._budget.check()
             if self.search.system.work >= end:
                 break
         return self.run(last=False)
 
-    def leads(self) -> Iterator[Lead]:
-        target = self.search.view.target
-        for node in self.search.cut_off:
-            yield Lead(target.clause, target.names, 0, (each.state for each in node.ancestors))
-
     def run(self, *, last: bool) -> EndlessRun | None:
         """A run that follows a loop of the graph.
 
-        Only the `last` attempt has loops with faults that the instance limits.
+        Only the `last` attempt has loops with faults that the instance limits, or with steps that forget a fair one.
         """
         search, excluded = self.search, self.search.view.violation.excluded
 
-        def usable(edge: ShiftEdge) -> bool:
+        def usable(node: Node, edge: ShiftEdge) -> bool:
             action = edge.step.taken.action
             if action in excluded or id(edge) in self._refuted:
                 return False
-            return last or set(search.limits[action]) <= {"timeouts"}
+            return last or (set(search.limits[action]) <= {"timeouts"} and not search.forgets(node, edge))
 
         while self._tries < _TRIES and (candidate := next(candidates(search, usable), None)):
             if (found := confirmed(self.search.view, candidate, self._budget)) is not None:

@@ -22,12 +22,12 @@ class LoopCandidate:
     loop: Sequence[ShiftEdge]
 
 
-def candidates(search: LoopSearch, usable: Callable[[ShiftEdge], bool]) -> Iterator[LoopCandidate]:
+def candidates(search: LoopSearch, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
     """Runs that stop or loop within the bounds, then those that grow. Loops have only `usable` edges."""
     waiting = [node for node in search.nodes if node.key.assumed and node.edges is not None]
     for node in waiting:
         if node.inside and node.key.again and not node.failed and not search.system.enabled(node.state).groups:
-            yield LoopCandidate([node.ancestors], ())
+            yield LoopCandidate([_ancestors(node)], ())
     for growing in (False, True):
         nodes = [node for node in waiting if growing or node.inside]
         for component in _components(nodes, usable, growing):
@@ -35,12 +35,16 @@ def candidates(search: LoopSearch, usable: Callable[[ShiftEdge], bool]) -> Itera
 
 
 def _components(
-    nodes: list[Node], usable: Callable[[ShiftEdge], bool], growing: bool
+    nodes: list[Node], usable: Callable[[Node, ShiftEdge], bool], growing: bool
 ) -> Iterator[dict[Node, list[ShiftEdge]]]:
     """The strongly connected components, with their edges. With `growing`, those in which a step grows."""
     number = {node: n for n, node in enumerate(nodes)}
     edges = [
-        [edge for edge in node.edges or () if edge.target in number and (growing or not edge.grows) and usable(edge)]
+        [
+            edge
+            for edge in node.edges or ()
+            if edge.target in number and (growing or not edge.grows) and usable(node, edge)
+        ]
         for node in nodes
     ]
     targets = {n: [number[edge.target] for edge in out] for n, out in enumerate(edges)}
@@ -86,7 +90,7 @@ def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: 
             continue
         stem = _shortest(search, starts)
         loop = fair_loop(graph, place[stem[-1]], fair)
-        yield LoopCandidate([stem, stem[-1].ancestors], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
+        yield LoopCandidate([stem, _ancestors(stem[-1])], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
 
 
 def _strong_groups(search: LoopSearch, nodes: Sequence[Node]) -> dict[Hashable, list[tuple[int, int]]]:
@@ -104,9 +108,16 @@ def _strong_groups(search: LoopSearch, nodes: Sequence[Node]) -> dict[Hashable, 
     return found
 
 
+def _ancestors(node: Node) -> list[Node]:
+    found = [node]
+    while (parent := found[-1].parent) is not None:
+        found.append(parent)
+    return found[::-1]
+
+
 def _shortest(search: LoopSearch, goals: set[Node]) -> list[Node]:
     """A shortest path to one of the goals, on which no step grows."""
-    paths = {node: node.ancestors for node in search.initial}
+    paths = {node: _ancestors(node) for node in search.initial}
     todo = deque(paths)
     while (node := todo.popleft()) not in goals:
         for edge in node.edges or ():

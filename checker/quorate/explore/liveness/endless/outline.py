@@ -9,21 +9,21 @@ from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from typing import NamedTuple
 
-from quorate.explore.liveness.endless.facts import Element, StatePart
-
-_MANY = 2  # greater numbers of copies are alike
+from quorate.explore.liveness.endless.facts import Element, Kept, StatePart
 
 
 class StateOutline(NamedTuple):
     """The `pattern` of a state has its facts, with ranks in place of elements.
 
     `marks` are the elements by which the ranks are counted, for each order: those in variables, and the greatest one.
-    `extent` has the distances between them, and last the number of messages in transit.
+    `extent` has the distances between them, and last the number of messages in transit. `omitted` is what the
+    pattern would have in addition with more detail.
     """
 
     pattern: Hashable
     marks: tuple[tuple[int, ...], ...]
     extent: tuple[int, ...]
+    omitted: Hashable
 
     def ranks(self, elements: Iterable[Element]) -> tuple[int, ...]:
         """For each element, an odd number if it is a mark, and otherwise the even number of the gap that it is in."""
@@ -47,33 +47,48 @@ class StateOutline(NamedTuple):
 class VariableFacts:
     """The facts of one value of a variable. A step changes few variables, so many states share them."""
 
-    def __init__(self, facts: Sequence[StatePart]) -> None:
-        self._facts = facts
-        self.held = {element for fact in facts if not fact.is_member for element in fact.elements}
+    def __init__(self, facts: Sequence[StatePart], detail: int) -> None:
+        self._facts, self._detail = facts, detail
+        self.held = {element for fact in facts if fact.kept is Kept.HELD for element in fact.elements}
         self.elements = {element for fact in facts for element in fact.elements}
         self.numbers = [fact.number for fact in facts if fact.number]
-        self._ranked: dict[tuple[int, ...], Hashable] = {}
+        self._ranked: dict[tuple[int, ...], tuple[Hashable, Hashable]] = {}
 
-    def ranked(self, rank: Callable[[Element], int]) -> Hashable:
-        """Its part of the pattern."""
+    def ranked(self, rank: Callable[[Element], int]) -> tuple[Hashable, Hashable]:
+        """Its part of the pattern, and what that omits."""
         key = tuple(map(rank, self.elements))
         if key not in self._ranked:
-            facts = ((fact.shape, tuple(map(rank, fact.elements)), min(fact.number, _MANY)) for fact in self._facts)
-            self._ranked[key] = frozenset(facts)
+            pattern, omitted = set(), set()
+            for shape, elements, kept, number in self._facts:
+                ranks = tuple(map(rank, elements))
+                if self._detail or kept is not Kept.STORED or any(ranks):
+                    pattern.add((shape, ranks, min(number, 2 + self._detail)))
+                else:
+                    omitted.add(shape)
+            self._ranked[key] = frozenset(pattern), frozenset(omitted)
         return self._ranked[key]
 
 
-def outline(variables: Sequence[VariableFacts], fixed: frozenset[Element], far: Sequence[int]) -> StateOutline:
-    """The outline of a state. `fixed` are marks in each state. For each order, distances from `far` on are alike."""
+def outline(
+    variables: Sequence[VariableFacts], fixed: frozenset[Element], stepped: Sequence[bool], detail: int
+) -> StateOutline:
+    """The outline of a state. `fixed` are marks in each state. For the orders that are `stepped`, the pattern also
+    records which marks are neighbours.
+
+    If `detail` is above 0, it includes the values below all marks, and distinguishes more distances and copies.
+    """
     held = fixed.union(*[each.held for each in variables])
     every = held.union(*[each.elements for each in variables])
-    marks = tuple(_marks(order, held, every) for order in range(len(far)))
+    marks = tuple(_marks(order, held, every) for order in range(len(stepped)))
     rank = {(order, position): _rank(marks[order], position) for order, position in every}.__getitem__
+    ranked, most = [each.ranked(rank) for each in variables], 2 + detail
     numbers = [number for each in variables for number in each.numbers]
     gaps = [[b - a for a, b in zip((0, *each), each, strict=False)] for each in marks]
-    near = (tuple(min(gap, most) for gap in each) for each, most in zip(gaps, far, strict=True))
+    near = (tuple(min(gap, most if exact else 1) for gap in each) for each, exact in zip(gaps, stepped, strict=True))
     extent = (*(gap for each in gaps for gap in each), sum(numbers))
-    return StateOutline((*(each.ranked(rank) for each in variables), *near), marks, extent)
+    far = (tuple(gap > most for gap in each) for each, exact in zip(gaps, stepped, strict=True) if exact)
+    omitted = hash((*(part for _, part in ranked), max(numbers, default=0) > most, *far))
+    return StateOutline((*(part for part, _ in ranked), *near), marks, extent, omitted)
 
 
 def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:

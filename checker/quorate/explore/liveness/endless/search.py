@@ -30,7 +30,7 @@ from quorate.support.frozen import frozen
 SPARE = 2
 """The number of elements of each order that the search never uses, so that no step sees the end."""
 
-_MORE = 2  # timeouts and messages beyond the limit
+_MORE = 2  # timeouts and messages beyond the limit, for each level of detail
 _WALK, _LONG_WALK = 80, 240  # steps from an initial state, and after a stem
 _PATIENCE = 8  # steps after a stem that pass over the same oldest fair step
 _VISITS = 4  # of one node after a stem
@@ -107,17 +107,9 @@ class Node:
     edges: list[ShiftEdge] | None = field(default=None, repr=False)
     failed: bool = False
 
-    @property
-    def ancestors(self) -> list[Node]:
-        """The path on which the search has found it."""
-        found = [self]
-        while (parent := found[-1].parent) is not None:
-            found.append(parent)
-        return found[::-1]
-
 
 class LoopSearch:
-    """The graph for one target. `cut_off` has the nodes with a pending goal and a step for which it has no room.
+    """The graph for one target. `has_lost_states`: a search with more detail could find others.
 
     It begins in the initial states, or at the end of a `stem`.
     """
@@ -125,7 +117,7 @@ class LoopSearch:
     def __init__(self, view: ClauseView, stem: Run | None = None) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
-        self.cut_off: dict[Node, None] = {}
+        self.has_lost_states = False
         self._alike: dict[Key, list[Node]] = {}
         self._inside: deque[Node] = deque()
         self._outside: deque[Node] = deque()
@@ -134,7 +126,7 @@ class LoopSearch:
         self.limits = [self.bounds.limits_of(action) for action in range(len(self.bounds.spec.actions))]
         self.initial: list[Node] = []
         self._begun = False
-        self._stem, self._extra = stem, inf if stem else _MORE
+        self._stem, self._extra = stem, inf if stem else _MORE * (1 + self.system.detail)
 
     @property
     def has_left_bounds(self) -> bool:
@@ -144,6 +136,19 @@ class LoopSearch:
     @property
     def ended(self) -> bool:
         return self.has_left_bounds and all(node.edges is not None for node in self._outside)
+
+    def forgets(self, node: Node, edge: ShiftEdge) -> bool:
+        """Whether a fair step stays enabled, but falls below all marks. The target of the edge need not show it."""
+        after = edge.step.taken.state
+        here, there = self.view.outline(node.state), self.view.outline(after)
+        if here.marks == there.marks or after == edge.target.state:
+            return False
+        about = ((group, self.system.parameters(group).elements) for group in self.system.enabled(node.state).groups)
+        fallen = {group for group, elements in about if any(here.ranks(elements)) and not any(there.ranks(elements))}
+        try:
+            return bool(fallen and fallen & self.system.enabled(after).groups)
+        except EvaluationError:
+            return True
 
     def in_order(self) -> Iterator[None]:
         """Explores breadth first, and the states within the bounds before the others. Yields after each state."""
@@ -248,6 +253,7 @@ class LoopSearch:
         extent = (*outline.extent, *used)
         for known in self._alike.setdefault(key, []):
             if all(map(ge, extent, known.extent)):
+                self.has_lost_states |= outline.omitted != self.view.outline(known.state).omitted
                 return known, extent != known.extent
         counts = [*zip(self.bounds.limits.items(), used, strict=True)]
         # More faults than the limit would be another model of failures, in which the property need not hold.
@@ -259,8 +265,7 @@ class LoopSearch:
             or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
             or (more > extra and self.bounds.spec.has_transit)
         ):
-            if parent is not None and parent.key.assumed:
-                self.cut_off[parent] = None
+            self.has_lost_states = True
             return None
         inside = not more and all(count <= most for (_, most), count in counts)
         inside &= all(top < size for top, size in zip(outline.tops, self.bounds.orders.values(), strict=True))

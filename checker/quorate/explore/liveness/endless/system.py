@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
-from dataclasses import replace
 from functools import cached_property, lru_cache
 
 from quorate.explore.liveness.endless.facts import Element, Facts, StatePart
 from quorate.explore.liveness.endless.larger import larger
 from quorate.explore.liveness.endless.outline import StateOutline, VariableFacts, outline
-from quorate.explore.liveness.endless.reach import Reach
 from quorate.explore.liveness.endless.start import Start
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.interpret.closures import Env
@@ -19,7 +17,6 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import counted_types, stepped_orders
 from quorate.language.passes.limits import LIMITED, message_count
-from quorate.language.traverse import reached
 from quorate.support.frozen import frozen
 
 _CACHED = 4096  # values of variables
@@ -51,20 +48,6 @@ class Bounds:
         return [*self.orders, *limits, *(["messages"] if self.messages is not None and self.spec.has_transit else [])]
 
     @cached_property
-    def far(self) -> list[int]:
-        """For each order, the least distance that a step spans neither by `.next` and `.prev`, nor by a quantifier."""
-        parts = list(reached(self.spec, self.spec.actions))
-        chains = [x for x in parts if isinstance(x, ir.Next | ir.Previous | ir.Call)]
-        bare, stepped = replace(self.spec, actions=()), stepped_orders(self.spec)
-        bound = [[b.type for b in x.binders if b.domain is None] for x in parts if isinstance(x, ir.Quantified)]
-
-        def span(name: str) -> int:
-            between = (types.count(ty.Order(name)) for types in bound)
-            return max(1, Reach(bare, chains, [name]).neighbours(), *between) if name in stepped else 0
-
-        return [1 + span(name) for name in self.orders]
-
-    @cached_property
     def _message_count(self) -> ir.Expr | None:
         return None if self.messages is None else message_count(self.spec, self.spec.span)
 
@@ -93,17 +76,17 @@ def bounds_of(instance: Instance, spec: ir.Spec, without_end: frozenset[str]) ->
 
 class System:
     """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
-    counts this as `work`."""
+    counts this as `work`. `detail` is that of its outlines."""
 
-    def __init__(self, bounds: Bounds, sizes: Mapping[str, int]) -> None:
-        self.bounds, self.sizes = bounds, tuple(sizes.values())
+    def __init__(self, bounds: Bounds, sizes: Mapping[str, int], detail: int = 0) -> None:
+        self.bounds, self.sizes, self.detail = bounds, tuple(sizes.values()), detail
         self.interpreter = larger(bounds.instance, bounds.spec, sizes)
         self.steps = FairSteps(self.interpreter)
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(sizes))
         self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
         readers = self.facts.variables
-        self._variable = lru_cache(_CACHED)(lambda number, value: VariableFacts(readers[number](value)))
+        self._variable = lru_cache(_CACHED)(lambda number, value: VariableFacts(readers[number](value), detail))
         self._enabled: dict[State, Enabled] = {}
         self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
         self._groups: dict[Group, StatePart] = {}
@@ -111,9 +94,19 @@ class System:
 
     def with_sizes(self, sizes: Iterable[int]) -> System:
         """The system for orders of other sizes. Outlines of both can be compared."""
-        other = System(self.bounds, dict(zip(self.bounds.orders, sizes, strict=True)))
+        other = System(self.bounds, dict(zip(self.bounds.orders, sizes, strict=True)), self.detail)
         other._patterns = self._patterns
         return other
+
+    def finer(self) -> System:
+        """The system with longer orders and more detail."""
+        sizes = {name: 2 * size for name, size in zip(self.bounds.orders, self.sizes, strict=True)}
+        return System(self.bounds, sizes, self.detail + 1)
+
+    @cached_property
+    def _stepped(self) -> list[bool]:
+        stepped = stepped_orders(self.bounds.spec)
+        return [name in stepped for name in self.facts.orders]
 
     def enabled(self, state: State) -> Enabled:
         """The steps from a state. Raises EvaluationError."""
@@ -126,7 +119,7 @@ class System:
         found = self._outlines.get((state, fixed))
         if found is None:
             variables = [self._variable(number, value) for number, value in enumerate(state[:-1])]
-            found = outline(variables, fixed, self.bounds.far)
+            found = outline(variables, fixed, self._stepped, self.detail)
             found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
             self._outlines[state, fixed] = found
             self.work += 1
