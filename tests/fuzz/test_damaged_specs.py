@@ -38,7 +38,7 @@ def damaged(rng: random.Random, damages: Sequence[Damage], most: int) -> str:
     return mutated(rng.choices(TEXTS, WEIGHTS)[0], rng, damages, most)
 
 
-def load(text: str) -> Loaded | None:
+def load(text: str, read=read) -> Loaded | None:
     """Return the spec, or None if it has errors. All errors are checked."""
     try:
         return load_source(Source("damaged.spec", text), read=read)
@@ -63,10 +63,17 @@ def test_damaged_specs_give_only_diagnostics(batch: int) -> None:
 
 @pytest.mark.slow
 def test_work_on_damaged_specs_is_limited_by_their_length() -> None:
+    bases: set[str] = set()
+
+    def recording(path):
+        bases.add((source := read(path)).text)
+        return source
+
     for seed in range(0, BATCHES * READ_EACH, 100):
         text = damaged(random.Random(seed), ALL, 3)
-        _, calls = counted(lambda text=text: load(text))  # type: ignore[misc]
-        assert calls < 1_000 * len(text), f"seed {seed}"
+        bases.clear()
+        _, calls = counted(lambda text=text: load(text, recording))  # type: ignore[misc]
+        assert calls < 1_000 * sum(map(len, (text, *bases))), f"seed {seed}"
 
 
 @pytest.mark.slow
