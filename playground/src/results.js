@@ -3,14 +3,14 @@ export const element = id => document.getElementById(id);
 
 const TONES = { "1": "strong", "32;1": "good", "31;1": "bad", "33": "warn", "2": "soft", "36": "token-type" };
 // Without the base, links to the steps of a trace would open the playground in the frame.
-// The status line already names a failure, so the run comes first, and the failing clause follows its last step.
+// The status line already names a failure, so a short run comes first, and the failing clause follows its last step.
 const EMBEDDED = `<base href="about:srcdoc"><style>
   .brand, #theme, .top:not(:has(.pick)) { display: none; }
   body :is(.top, main) { padding-block: .3rem; }
   body h1 { font-size: 1.05rem; }
   .run { display: flex; flex-direction: column; gap: .6rem; }
   .run .columns { margin: 0; }
-  .what:is(.bad, .expected, .warn) { order: 1; }
+  .run > .what:is(.bad, .expected, .warn) { order: 1; }
   @media (max-width: 60rem) { .run .columns { display: contents; } .panel { order: 2; } }
 </style>`;
 const narrow = matchMedia("(max-width: 56rem)");

@@ -164,7 +164,7 @@ def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Vis
 def test_paxos_is_proved(page: Visitor) -> None:
     page.follow("#example=paxos")
     assert page.result("#prove") == "holds: proved for every size"
-    assert "ProposalIsSafe" in page.text("#text")
+    assert "invariants  Agreement" in page.text("#text")
 
 
 def test_a_false_property_is_not_proved(page: Visitor) -> None:
