@@ -58,5 +58,5 @@ def test_a_refused_log_is_shown_with_its_last_accepted_steps(quorate):
 @pytest.mark.slow
 def test_a_proof_counts_what_the_abstract_spec_has_proved(quorate):
     Path("copy.spec").write_text(replaced(CLOCK, ("Clock", "Copy")) + "refinement Same of clock\n    now = now\n")
-    code, printed = quorate("prove copy.spec")
+    code, printed = quorate("prove --full copy.spec")
     assert code == 0 and "1 proved in an abstract spec" in printed

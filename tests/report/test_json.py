@@ -27,6 +27,7 @@ from quorate.verdict import (
     ObligationResult,
     Place,
     ProofGraph,
+    ProofScope,
     PropertyResult,
     RecordValue,
     SeqValue,
@@ -140,6 +141,7 @@ def everything() -> Verdict:
         assumes_view=True,
         agenda=(NO_ERRORS,),
         error_free=Assurance.BOUNDED,
+        scope=ProofScope(("any number of Node",), ("fifo",), ("Node can stop forever",), ("f > 0",)),
         checks_assertions=True,
         coverage=Coverage(
             True,
