@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.liveness.endless.counterparts import Counterparts
+from quorate.explore.liveness.longer.counterparts import Counterparts
 from quorate.verdict import Status
 
 from tests.explore.exploring import result, verdict_of

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from quorate.explore.liveness import check, scope
-from quorate.explore.liveness.endless import find
+from quorate.explore.liveness.longer import bounds
 from quorate.language import ir
 from quorate.language.constructs.allowlist import Form
 from quorate.language.passes import fair_loss, observers
@@ -56,6 +56,6 @@ def test_a_property_holds_only_within_the_bounds(forget) -> None:
 
 
 def test_no_run_beyond_the_bounds_is_reported(forget) -> None:
-    forget(find, Form(ir.Next))
+    forget(bounds, Form(ir.Next))
     verdict = verdict_of(DUEL)
     assert result(verdict, "L").only_within_bounds and any("does not support `Next`" in note for note in verdict.notes)

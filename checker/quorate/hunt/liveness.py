@@ -20,7 +20,7 @@ from quorate.explore.interpreted.simulate import WalkProgress
 from quorate.explore.liveness.check import LivenessResults, graphs_of, unknown, unsupported
 from quorate.explore.liveness.confirmation import Confirmation
 from quorate.explore.liveness.endless.confirm import EndlessRun
-from quorate.explore.liveness.endless.larger import larger
+from quorate.explore.liveness.longer.resizing import larger
 from quorate.explore.liveness.questions import FoundRun, Lead
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
@@ -96,7 +96,7 @@ class _Graph:
 
         In a short order, a run that recovers can last longer than one that needs some elements to get stuck.
         """
-        spec, orders = self.interpreter.spec, self.confirmation.endless.bounds.orders
+        spec, orders = self.interpreter.spec, self.confirmation.bounds.orders
         interpreter = larger(self.interpreter.instance, spec, {name: n + MORE_ELEMENTS for name, n in orders.items()})
         return _Graph(self.confirmation, interpreter, min(2 * self._capacity, MOST_CAPACITY))
 

@@ -15,6 +15,7 @@ would need fewer states, but it accepts a retry with ever new ballots, which suc
 * A bound can hide an endless run, which uses ever more ballots or timeouts. `scope.py` decides whether this is
   possible. `endless/` looks for steps that repeat up to a shift of the orders. It is a heuristic, so it can find a run
   but never excludes one.
+* The end of an order can make a run look fair. `longer/` checks each violation against longer orders.
 * Fairness has one definition. A hunt samples a subgraph, in which a fair step that leaves it is enabled and never
   taken. The search for fair runs and `confirmation.py` are those of `check`.
 """

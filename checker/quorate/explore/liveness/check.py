@@ -179,9 +179,9 @@ def _on_graph(
     cut: Cut = ""
     states = 0
     confirmation = Confirmation.of(unlimited, decl, without_end, budget)
-    steps, endless, exact = confirmation.steps, confirmation.endless, confirmation.exact
+    steps, bounds, exact = confirmation.steps, confirmation.bounds, confirmation.exact
     small = steps.interpreter.spec
-    remarks = tuple(filter(None, (endless.obstacle, None if exact else scope.ALLOWED.obstacle(small, decl))))
+    remarks = tuple(filter(None, (bounds.obstacle, None if exact else scope.ALLOWED.obstacle(small, decl))))
     try:
         if next(steps.interpreter.initial(), None) is None:
             why = "vacuous: it is about no initial state"
@@ -242,7 +242,7 @@ class _Checker:
             return result
         if property_.clauses[0].form == "always":
             return _holds(property_, "", all_runs=self.covers_all_runs())
-        if found is not None and (within := endless.steps_within) is not None:
+        if found is not None and (within := self.confirmation.longer.steps_within) is not None:
             self.confirmation = replace(self.confirmation, steps=within)
             self.runs = ReferenceRuns(within, endless.budget)
             found = self.violation()

@@ -14,6 +14,8 @@ from quorate.explore.liveness.endless.confirm import EndlessRun
 from quorate.explore.liveness.endless.find import EndlessRuns
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.labelling import labelled
+from quorate.explore.liveness.longer.bounds import Bounds, bounds_of
+from quorate.explore.liveness.longer.fairness import LongerOrders
 from quorate.explore.liveness.questions import FoundRun
 from quorate.explore.liveness.replay import loop_of, violation_of
 from quorate.explore.liveness.results import beyond_bounds, known, violated
@@ -31,6 +33,8 @@ class Confirmation:
     """Judges the runs of one graph. `exact`: the bounds of the instance have no effect but to stop steps."""
 
     steps: FairSteps
+    bounds: Bounds
+    longer: LongerOrders
     endless: EndlessRuns
     exact: bool
 
@@ -39,25 +43,29 @@ class Confirmation:
         """The confirmation for a spec from `split_liveness`. `without_end` has the endless orders as written."""
         small = with_limits(unlimited, decl, changes_only=True)
         steps = FairSteps(Interpreter(instantiate(small, decl)))
-        endless = EndlessRuns(steps.interpreter, unlimited, without_end, budget)
-        return Confirmation(steps, endless, scope.bounds_only_stop_steps(small, decl))
+        bounds, exact = bounds_of(steps.interpreter, unlimited, without_end), scope.bounds_only_stop_steps(small, decl)
+        return Confirmation(steps, bounds, LongerOrders(bounds, budget), EndlessRuns(bounds, budget), exact)
 
     def confirmed(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult | None:
         """The violation that a fair run of the instance shows, or None unless it is also fair with longer orders.
 
         Raises NotARun if it is not such a run.
         """
+        interpreter = self.steps.interpreter
+        violation = violation_of(interpreter, property_, clause, run.names)
+        shown = labelled(self.steps, run.states, run.loop_from, violation.excluded)
+        if not (clause.form == "always" or self.exact or self.longer.is_fair(shown, run.loop_from, violation.excluded)):
+            return None
+        loop = loop_of(self.steps, shown, run.loop_from, violation)
+        found = violated(interpreter, property_, clause, run.names, shown, run.loop_from)
         if clause.form == "always":
-            found = self._violated(property_, clause, run)
             assert found.trace is not None
             return replace(found, trace=replace(found.trace, loop_from=None), message="")
-        if self.exact or self.endless.is_fair_with_more(self.steps, property_, clause, run):
-            return self._violated(property_, clause, run)
-        return None
+        return replace(found, message=advice(interpreter, loop, violation))
 
     def doubted(self, property_: ir.Liveness) -> PropertyResult:
         """The result if the only violations are not `confirmed`."""
-        orders = listed([*self.endless.bounds.orders, *self.endless.bounds.counted])
+        orders = listed([*self.bounds.orders, *self.bounds.counted])
         why = f"a run violates it, but may be fair only because of the end of {orders}"
         return known(property_, Status.UNKNOWN, why)
 
@@ -68,11 +76,3 @@ class Confirmation:
             names = listed([f"`{name}`" for name in run.invented])
             return known(property_, Status.UNKNOWN, f"a run violates it if longer orders repeat the pattern of {names}")
         return beyond_bounds(run) if run.is_fair_with_more else self.doubted(property_)
-
-    def _violated(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
-        interpreter = self.steps.interpreter
-        violation = violation_of(interpreter, property_, clause, run.names)
-        shown = labelled(self.steps, run.states, run.loop_from, violation.excluded)
-        loop = loop_of(self.steps, shown, run.loop_from, violation)
-        found = violated(interpreter, property_, clause, run.names, shown, run.loop_from)
-        return replace(found, message=advice(interpreter, loop, violation))

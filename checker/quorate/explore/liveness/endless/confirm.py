@@ -10,12 +10,12 @@ from typing import Literal
 
 from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.endless.forever import Period, period
-from quorate.explore.liveness.endless.headroom import headroom
-from quorate.explore.liveness.endless.larger import retaken
 from quorate.explore.liveness.endless.loops import LoopCandidate
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, Node, ShiftEdge
 from quorate.explore.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
 from quorate.explore.liveness.fair_steps import Group
+from quorate.explore.liveness.longer.headroom import headroom
+from quorate.explore.liveness.longer.resizing import retaken
 from quorate.explore.liveness.replay import loop_of
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter

@@ -8,34 +8,21 @@ from functools import cached_property
 from itertools import chain, islice
 
 from quorate.explore.liveness.endless.confirm import EndlessRun, confirmed
-from quorate.explore.liveness.endless.counterparts import Counterparts
-from quorate.explore.liveness.endless.headroom import headroom
-from quorate.explore.liveness.endless.larger import initial_states, retaken
 from quorate.explore.liveness.endless.loops import candidates
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, Node, ShiftEdge
-from quorate.explore.liveness.endless.system import System, bounds_of
-from quorate.explore.liveness.endless.within import StepsWithin
-from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.liveness.labelling import labelled
-from quorate.explore.liveness.questions import FoundRun, Lead
-from quorate.explore.liveness.replay import violation_of
+from quorate.explore.liveness.endless.system import System
+from quorate.explore.liveness.longer.bounds import Bounds
+from quorate.explore.liveness.longer.resizing import initial_states, retaken
+from quorate.explore.liveness.questions import Lead
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.runs import Run
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses import expanded_size
 from quorate.language.analyses.endless import counted_types
-from quorate.language.constructs import groups
-from quorate.language.constructs.allowlist import Allowlist
 from quorate.source import SpecError
 from quorate.support.budget import Budget
-
-ALLOWED = Allowlist(
-    "the search for runs beyond the bounds",
-    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
-)
 
 MOST_STATES_AND_STEPS = 8_000
 """The number of states and steps that the search for one property may look at."""
@@ -54,54 +41,18 @@ _LONGER = 2  # times that the orders are doubled for a lead
 
 
 class EndlessRuns:
-    """Finds such runs for the properties of one instance. With an `obstacle`, it finds none."""
+    """Finds such runs for the properties of one instance."""
 
-    def __init__(self, instance: Interpreter, unlimited: ir.Spec, without_end: frozenset[str], budget: Budget) -> None:
-        self.instance, self.bounds, self.budget = instance, bounds_of(instance.instance, unlimited, without_end), budget
-        self.obstacle = ALLOWED.obstacle(unlimited, instance.instance.decl) if self.bounds.names else None
-        if self.bounds.orders and (size := expanded_size.obstacle(unlimited)):
-            self.obstacle = f"{ALLOWED.name} is not possible: {size}"
+    def __init__(self, bounds: Bounds, budget: Budget) -> None:
+        self.instance, self.bounds, self.budget = bounds.instance, bounds, budget
 
     @cached_property
     def system(self) -> System:
-        return System(self.bounds, {name: max(size + 1, _LEAST) + SPARE for name, size in self.bounds.orders.items()})
-
-    @cached_property
-    def _counterparts(self) -> Counterparts | None:
-        with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
-            return None if self.obstacle else Counterparts(self.instance, self.system.steps)
-        return None
-
-    @cached_property
-    def _far_counterparts(self) -> Counterparts | None:
-        """The counterparts with orders so long that longer ones would enable the same fair steps."""
-        if self._counterparts is None or (more := headroom(self.bounds.spec, self.bounds.orders)) is None:
-            return None
-        pairs = zip(self.bounds.orders.values(), self.system.sizes, strict=True)
-        sizes = tuple(max(size + more, least) for size, least in pairs)
-        if sizes == self.system.sizes:
-            return self._counterparts
-        with suppress(SpecError, EvaluationError):
-            return Counterparts(self.instance, self.system.with_sizes(sizes).steps)
-        return None
-
-    @cached_property
-    def steps_within(self) -> FairSteps | None:
-        """The steps of the instance with the fairness of longer orders, if these can be had. Raises Stopped."""
-        return None if self._counterparts is None else StepsWithin(self.instance, self._counterparts, self.budget)
-
-    def is_fair_with_more(self, source: FairSteps, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> bool:
-        """Whether a run is shown not to owe its fairness to the end of an order."""
-        if self.bounds.counted or not self.bounds.orders:
-            return not self.bounds.counted
-        excluded = violation_of(source.interpreter, property_, clause, run.names).excluded
-        steps = labelled(source, run.states, run.loop_from, excluded)
-        longer = self._far_counterparts
-        return longer is not None and longer.has_fair_run(steps, run.loop_from, excluded)
+        return System(self.bounds, [max(size + 1, _LEAST) + SPARE for size in self.bounds.orders.values()])
 
     def can_search(self, property_: ir.Liveness) -> bool:
         """Whether a bound can hide an endless run, and the property means the same with longer orders."""
-        if not self.bounds.names or self.obstacle or property_.clauses[0].form == "always":
+        if not self.bounds.names or self.bounds.obstacle or property_.clauses[0].form == "always":
             return False
         return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
 

@@ -19,9 +19,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
 from quorate.explore.liveness.endless.facts import Element, StatePart
-from quorate.explore.liveness.endless.reach import Reach
-from quorate.explore.liveness.endless.start import Start
 from quorate.explore.liveness.endless.unrolling import RepeatedRun
+from quorate.explore.liveness.longer.reach import Reach
+from quorate.explore.liveness.longer.start import Start
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import binders, children, reached

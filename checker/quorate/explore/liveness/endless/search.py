@@ -15,10 +15,10 @@ from operator import ge
 from random import Random
 from typing import NamedTuple
 
-from quorate.explore.liveness.endless.larger import initial_states
 from quorate.explore.liveness.endless.outline import StateOutline
 from quorate.explore.liveness.endless.system import System
 from quorate.explore.liveness.fair_steps import FairStep, Group
+from quorate.explore.liveness.longer.resizing import initial_states
 from quorate.explore.liveness.replay import Violation, violation_of
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import EvaluationError

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from operator import ge
 
-from quorate.explore.liveness.endless.larger import initial_states
 from quorate.explore.liveness.endless.search import SPARE, ClauseView, Key, Node, ShiftEdge
 from quorate.explore.liveness.fair_steps import FairStep
+from quorate.explore.liveness.longer.resizing import initial_states
 from quorate.interpret.interpreter import State, Taken
 
 _OLD_STEPS = 20  # in a row

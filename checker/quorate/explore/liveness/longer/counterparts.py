@@ -6,9 +6,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
 
-from quorate.explore.liveness.endless.larger import Resizing, initial_states, is_assumed, label_of
 from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.labelling import labelled
+from quorate.explore.liveness.longer.resizing import Resizing, initial_states, is_assumed, label_of
 from quorate.explore.liveness.replay import loop_from_state, unserved
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError

@@ -1,4 +1,4 @@
-"""An instance without its limits and with longer orders, which stands for the real system near a run."""
+"""Instances, values and runs with other sizes of orders."""
 
 from __future__ import annotations
 

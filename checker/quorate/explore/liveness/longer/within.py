@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.explore.liveness.endless.counterparts import Counterparts
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.explore.liveness.longer.counterparts import Counterparts
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.support.budget import Budget
 

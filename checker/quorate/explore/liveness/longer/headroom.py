@@ -12,8 +12,8 @@ import math
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from quorate.explore.liveness.endless.reach import Reach, expressions
-from quorate.explore.liveness.endless.start import Start
+from quorate.explore.liveness.longer.reach import Reach, expressions
+from quorate.explore.liveness.longer.start import Start
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
