@@ -250,8 +250,8 @@ class _Checker:
                 return result
         all_runs = self.covers_all_runs()
         if not all_runs:
-            leads = runs.leads(property_)
-            if run := endless.find(property_) or endless.follow(property_, leads, endless.instance, runs.states):
+            leads, instance = runs.leads(property_), endless.bounds.instance
+            if run := endless.find(property_) or endless.follow(property_, leads, instance, runs.states):
                 return self.confirmation.beyond(run)
         return self.without_violation(all_runs=all_runs) if found is None else self.confirmation.doubted(property_)
 

@@ -1,6 +1,9 @@
 """Runs that the bounds of an instance hide: they use ever more elements of an order, timeouts, faults or messages.
 
-`search` looks for steps that can repeat, `unrolling` repeats them in a larger instance, and `forever` decides whether
-that can go on without end. `find` is the interface. The search begins in the initial states, or at the end of a lead
-from compiled code (`native/runtime/liveness/leads.h`).
+`find` is the interface. A run is found in three steps:
+
+1. A `graph` merges states with the same `outline`, so that steps which repeat up to a shift form a loop. It is explored
+   `near` the initial states, or after the `leads` of compiled code (`native/runtime/liveness/leads.h`).
+2. `loops` lists its fair loops. Up to here, all is heuristic.
+3. `confirm` has the interpreter repeat a loop with longer orders, and `forever` decides whether that never ends.
 """

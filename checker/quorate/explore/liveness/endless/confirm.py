@@ -10,9 +10,10 @@ from typing import Literal
 
 from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.endless.forever import Period, period
-from quorate.explore.liveness.endless.loops import LoopCandidate
-from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, Node, ShiftEdge
+from quorate.explore.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
+from quorate.explore.liveness.endless.loops import candidates
 from quorate.explore.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
+from quorate.explore.liveness.endless.view import ClauseChoice, ClauseView
 from quorate.explore.liveness.fair_steps import Group
 from quorate.explore.liveness.longer.headroom import headroom
 from quorate.explore.liveness.longer.resizing import retaken
@@ -29,6 +30,7 @@ ROUNDS, MOST_ROUNDS = 12, 80
 """The number of times that a loop must repeat to be reported, and the most rounds to show that it does so forever."""
 
 _MOST = 400  # elements of an order
+_TRIES = 12  # candidates of one graph
 
 
 @frozen
@@ -51,12 +53,34 @@ class EndlessRun:
     invented: tuple[str, ...] = ()
 
 
-def confirmed(view: ClauseView, candidate: LoopCandidate, budget: Budget) -> EndlessRun | None:
-    """The real run for a candidate, if there is a fair one. Raises Stopped."""
-    for stem in candidate.stems:
-        with suppress(Stuck, NotARun, EvaluationError, SpecError):
-            return _Confirmation(view, stem, candidate.loop, budget).result()
-    return None
+class Trials:
+    """Tries the fair loops of a graph, which may grow between two attempts."""
+
+    def __init__(self, graph: OutlineGraph, budget: Budget) -> None:
+        self._graph, self._budget = graph, budget
+        self._refuted: set[int] = set()
+        self._tries = 0
+
+    def run(self, *, last: bool) -> EndlessRun | None:
+        """A real run that follows a loop. Raises Stopped.
+
+        Only the `last` attempt has steps that forget a fair one, or endless faults, which say least about a protocol.
+        """
+        graph = self._graph
+
+        def usable(node: Node, edge: ShiftEdge) -> bool:
+            action = edge.step.taken.action
+            if action in graph.view.violation.excluded or id(edge) in self._refuted:
+                return False
+            return last or (set(graph.limits[action]) <= {"timeouts"} and not graph.forgets(node, edge))
+
+        while self._tries < _TRIES and (candidate := next(candidates(graph, usable), None)):
+            for stem in candidate.stems:
+                with suppress(Stuck, NotARun, EvaluationError, SpecError):
+                    return _Confirmation(graph.view, stem, candidate.loop, self._budget).result()
+            self._tries += 1
+            self._refuted.update(map(id, [edge for edge in candidate.loop if edge.grows][:1] or candidate.loop[:1]))
+        return None
 
 
 def _loop_start(run: RepeatedRun) -> int:

@@ -1,11 +1,11 @@
-"""The fair loops in the graph of a search. They are candidates: only a real run can confirm one."""
+"""The fair loops in a graph of outlines. They are candidates: only a real run can confirm one."""
 
 from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterator, Sequence
 
-from quorate.explore.liveness.endless.search import LoopSearch, Node, ShiftEdge
+from quorate.explore.liveness.endless.graph import Node, OutlineGraph, ShiftEdge
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.explore.liveness.fair_runs import fair_loop
 from quorate.support.frozen import frozen
@@ -22,16 +22,16 @@ class LoopCandidate:
     loop: Sequence[ShiftEdge]
 
 
-def candidates(search: LoopSearch, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
+def candidates(graph: OutlineGraph, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
     """Runs that stop or loop within the bounds, then those that grow. Loops have only `usable` edges."""
-    waiting = [node for node in search.nodes if node.key.assumed and node.edges is not None]
+    waiting = [node for node in graph.nodes if node.key.assumed and node.edges is not None]
     for node in waiting:
-        if node.inside and node.key.again and not node.failed and not search.system.enabled(node.state).groups:
+        if node.inside and node.key.again and not node.failed and not graph.system.enabled(node.state).groups:
             yield LoopCandidate([_ancestors(node)], ())
     for growing in (False, True):
         nodes = [node for node in waiting if growing or node.inside]
         for component in _components(nodes, usable, growing):
-            yield from _loops(search, component, growing)
+            yield from _loops(graph, component, growing)
 
 
 def _components(
@@ -54,23 +54,23 @@ def _components(
             yield inner
 
 
-def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: bool) -> Iterator[LoopCandidate]:
+def _loops(graph: OutlineGraph, component: dict[Node, list[ShiftEdge]], growing: bool) -> Iterator[LoopCandidate]:
     """A fair loop in each fair part of a component.
 
-    Each edge becomes a state of the graph, since steps between the same two nodes can lead to different real states.
+    Each edge becomes a state of a `FairGraph`, since steps between the same nodes can lead to different real states.
     """
-    view, nodes = search.view, list(component)
+    view, nodes = graph.view, list(component)
     place, edges = {node: n for n, node in enumerate(nodes)}, list[ShiftEdge]()
     groups: dict[Hashable, int] = {None: _GROWTH}
     strong: set[int] = set()
     steps: list[list[GraphStep]] = [[] for _ in nodes]
     enabled = [frozenset[int]()] * len(nodes)
-    about = _strong_groups(search, nodes)
+    about = _strong_groups(graph, nodes)
     for node, out in component.items():
-        here, found = view.outline(node.state), search.system.enabled(node.state)
+        here, found = view.outline(node.state), graph.system.enabled(node.state)
         real = dict.fromkeys([*(step.group for step in found.steps if step.group is not None), *found.cut])
         named = {group: groups.setdefault(view.name(group, here), len(groups)) for group in real}
-        strong.update(number for group, number in named.items() if search.system.steps.strong(group))
+        strong.update(number for group, number in named.items() if graph.system.steps.strong(group))
         enabled[place[node]] = frozenset([*named.values(), *([_GROWTH] if growing else [])])
         for edge in out:
             there = view.outline(edge.step.taken.state)
@@ -83,28 +83,28 @@ def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: 
             steps.append([GraphStep(place[edge.target], 0, group) for group in served])
             enabled.append(enabled[place[node]])
             edges.append(edge)
-    graph = FairGraph(steps, enabled, frozenset(strong))
-    for fair in sorted((each for each in fair_components(graph, range(len(steps))) if len(each) > 1), key=min):
+    numbered = FairGraph(steps, enabled, frozenset(strong))
+    for fair in sorted((each for each in fair_components(numbered, range(len(steps))) if len(each) > 1), key=min):
         starts = {nodes[n] for n in fair if n < len(nodes) and nodes[n].key.again}
         if not starts:
             continue
-        stem = _shortest(search, starts)
-        loop = fair_loop(graph, place[stem[-1]], fair)
+        stem = _shortest(graph, starts)
+        loop = fair_loop(numbered, place[stem[-1]], fair)
         yield LoopCandidate([stem, _ancestors(stem[-1])], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
 
 
-def _strong_groups(search: LoopSearch, nodes: Sequence[Node]) -> dict[Hashable, list[tuple[int, int]]]:
+def _strong_groups(graph: OutlineGraph, nodes: Sequence[Node]) -> dict[Hashable, list[tuple[int, int]]]:
     """The names of the strongly fair groups that these nodes enable, with the order and the rank of each element.
 
     Such a name can stand for another group in each round, even if it is disabled while the marks move.
     """
-    system, found = search.system, {}
+    system, found = graph.system, {}
     for node in nodes:
-        outline = search.view.outline(node.state)
+        outline = graph.view.outline(node.state)
         for group in filter(system.steps.strong, system.enabled(node.state).groups):
             elements = system.parameters(group).elements
             ranks = zip((order for order, _ in elements), outline.ranks(elements), strict=True)
-            found[search.view.name(group, outline)] = list(ranks)
+            found[graph.view.name(group, outline)] = list(ranks)
     return found
 
 
@@ -115,9 +115,9 @@ def _ancestors(node: Node) -> list[Node]:
     return found[::-1]
 
 
-def _shortest(search: LoopSearch, goals: set[Node]) -> list[Node]:
+def _shortest(graph: OutlineGraph, goals: set[Node]) -> list[Node]:
     """A shortest path to one of the goals, on which no step grows."""
-    paths = {node: _ancestors(node) for node in search.initial}
+    paths = {node: _ancestors(node) for node in graph.initial}
     todo = deque(paths)
     while (node := todo.popleft()) not in goals:
         for edge in node.edges or ():

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from operator import ge
 
-from quorate.explore.liveness.endless.search import SPARE, ClauseView, Key, Node, ShiftEdge
+from quorate.explore.liveness.endless.graph import SPARE, Node, ShiftEdge
+from quorate.explore.liveness.endless.view import ClauseView, Key
 from quorate.explore.liveness.fair_steps import FairStep
 from quorate.explore.liveness.longer.resizing import initial_states
 from quorate.interpret.interpreter import State, Taken

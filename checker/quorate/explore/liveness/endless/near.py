@@ -1,0 +1,86 @@
+"""The search for a run that begins to repeat near the initial states.
+
+Coarse outlines come first, since they close a loop soonest. Specs can expect the length of the run that is found,
+so a change must keep the order of this search.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import chain, islice
+
+from quorate.explore.liveness.endless.confirm import EndlessRun, Trials
+from quorate.explore.liveness.endless.graph import OutlineGraph
+from quorate.explore.liveness.endless.system import System
+from quorate.explore.liveness.endless.view import ClauseView, clause_choices
+from quorate.explore.liveness.endless.walks import random_walks
+from quorate.language import ir
+from quorate.support.budget import Budget
+
+MOST_WORK = 8_000
+"""The number of states and steps that the search for one property may look at."""
+
+_BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
+_AGAIN = 500  # work for each further search, which has more detail
+_FINEST = 2  # the most detail
+_MORE = 2  # timeouts and messages beyond the limit, for each level of detail
+_FIRST = 128  # states in the first turn
+_DEEP = 40  # steps of the first walk of a further search
+
+
+def near_start(system: System, property_: ir.Liveness, budget: Budget) -> EndlessRun | None:
+    """If a search ends early, but is not exact, another one has longer orders and finer outlines."""
+    spent, far, end = 0, _BEYOND, MOST_WORK
+    while True:
+        start, targets = system.work, clause_choices(system.bounds.instance, property_)
+        new = (_Search(ClauseView(system, target), budget) for target in targets)
+        found, is_coarse = _in_turns(system, new, start + far, start + end)
+        spent += system.work - start
+        if found or not is_coarse or spent + _AGAIN > _BEYOND or system.detail == _FINEST:
+            return found
+        system, far, end = system.finer(), _AGAIN, _AGAIN
+
+
+def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> tuple[EndlessRun | None, bool]:
+    """A run of some search, and whether only more detail can find another.
+
+    The searches take turns, with twice as many states each time, until the work reaches `end`. From `far` on, they
+    continue only for states within the bounds.
+    """
+    begun, quota = list[_Search](), _FIRST
+    while system.work < end:
+        for each in chain(tuple(begun), new):
+            if quota == _FIRST:
+                begun.append(each)
+            if system.work >= end:
+                break
+            if found := each.take(quota, end):
+                return found, False
+        if all(each.graph.has_left_bounds if system.work >= far else each.graph.ended for each in begun):
+            break
+        quota *= 2
+    found = next(filter(None, (each.trials.run(last=True) for each in begun)), None)
+    return found, all(each.graph.ended for each in begun) and not all(each.graph.is_exact for each in begun)
+
+
+class _Search:
+    """The work on one target."""
+
+    def __init__(self, view: ClauseView, budget: Budget) -> None:
+        self.graph, self._budget = OutlineGraph(view, _MORE * (1 + view.system.detail)), budget
+        self.trials = Trials(self.graph, budget)
+        self._in_order, self._by_walks = self.graph.in_order(), random_walks(self.graph)
+
+    def take(self, quota: int, end: int) -> EndlessRun | None:
+        """Explores some more states, until the work reaches `end`, and tries the loops."""
+        if self.graph.ended:
+            return None
+        if self.graph.system.detail and quota == _FIRST:  # the states near the start had no run, so go deep at once
+            steps = chain(islice(self._in_order, 1), islice(self._by_walks, _DEEP), islice(self._in_order, quota))
+        else:
+            steps = chain(islice(self._in_order, quota), islice(self._by_walks, 0 if quota == _FIRST else quota))
+        for _ in steps:
+            self._budget.check()
+            if self.graph.system.work >= end:
+                break
+        return self.trials.run(last=False)
