@@ -40,6 +40,7 @@ def test_a_wrong_network_is_one_error(output) -> None:
 @pytest.mark.slow
 def test_an_endless_queue_gets_the_advice_of_a_limit(output) -> None:
     assert "--set messages=3" in output(METER, "check", "--engine", "interpreter", "--time-limit", "2")
+    assert "`messages <= 3` in the instance" in output(METER, "ci", "--time-limit", "3")
     assert "holds" in output(METER, "check", "--set", "messages=3")
 
 

@@ -60,7 +60,8 @@ def recommend(
     if result.verdict is not None and _lacks_coverage(result.verdict, context):
         console.note("  `--coverage` shows which variables make the states grow")
     if result.verdict is not None and _may_fill_network(result.verdict, result.file):
-        console.note("  a step that sends again can fill this network without end: try `--set messages=3`")
+        limit = "`messages <= 3` in the instance" if context.info_name == "ci" else "`--set messages=3`"
+        console.note(f"  a step that sends again can fill this network without end: try {limit}")
     if result.verdict is not None and context.info_name == "ci" and _only_lemmas_fail(result.verdict):
         words = ["quorate", "prove", result.file]
         console.note(f"  only a lemma is violated so far; look for a run that breaks a guarantee: {shlex.join(words)}")
