@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.engines import engine
+from quorate.engines import EVALUATOR, engine
 from quorate.explore.liveness.endless import find
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.results import PLAIN
@@ -286,3 +286,34 @@ def test_the_verdict_line_shows_a_vacuous_property() -> None:
 def test_the_verdict_says_what_a_fair_handler_assumes() -> None:
     for verdict in (verdict_of(LOSSY), proving.verdict(f"spec Lossy{LOSSY}")):
         assert any("no Note is lost, and each arrives again and again" in note for note in verdict.notes)
+
+
+BY_A_LEAD = """
+order B from zero
+state x: B = zero
+state done: Bool = false
+state n: 0..5 = 0
+state t: 0..2 = 0
+action up
+    fair
+    pick b in B where b > x
+    x := b
+    n := min(n + 1, 5)
+action spin
+    fair
+    t := (t + 1) % 3
+action fin
+    fair
+    require n < 1
+    done := true
+liveness L
+    eventually done
+instance i
+    B = 3
+    allow deadlock
+"""
+
+
+def test_a_finer_search_does_not_replace_the_run_of_a_lead() -> None:
+    found = result(verdict_of(BY_A_LEAD, EVALUATOR), "L")
+    assert found.status is Status.VIOLATED and len(found.trace.steps) == 12

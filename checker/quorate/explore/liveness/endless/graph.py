@@ -52,13 +52,13 @@ class Node:
 class OutlineGraph:
     """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits.
 
-    `is_exact`: it has neither merged nor dropped a state.
+    `has_lost_states`: a graph with more detail could have others.
     """
 
     def __init__(self, view: ClauseView, extra: float) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
-        self.is_exact = True
+        self.has_lost_states = False
         self._alike: dict[Key, list[Node]] = {}
         self._inside: deque[Node] = deque()
         self._outside: deque[Node] = deque()
@@ -149,7 +149,7 @@ class OutlineGraph:
         extent = (*outline.extent, *used)
         for known in self._alike.setdefault(key, []):
             if all(map(ge, extent, known.extent)):
-                self.is_exact &= state == known.state
+                self.has_lost_states |= outline.omitted != self.view.outline(known.state).omitted
                 return known, extent != known.extent
         over = {name: count - most for (name, most), count in zip(self.bounds.limits.items(), used, strict=True)}
         messages = self.bounds.excess(self.system.interpreter, state)
@@ -160,7 +160,7 @@ class OutlineGraph:
             or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
             or (messages > self._extra and self.bounds.spec.has_transit)
         ):
-            self.is_exact = False
+            self.has_lost_states = True
             return None
         inside = all(more <= 0 for more in (messages, *over.values()))
         inside &= all(top < size for top, size in zip(outline.tops, self.bounds.orders.values(), strict=True))

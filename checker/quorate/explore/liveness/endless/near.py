@@ -29,7 +29,10 @@ _DEEP = 40  # steps of the first walk of a further search
 
 
 def near_start(system: System, property_: ir.Liveness, budget: Budget) -> EndlessRun | None:
-    """If a search ends early, but is not exact, another one has longer orders and finer outlines."""
+    """If a search ends early, but has lost states, another one has longer orders and finer outlines.
+
+    It is not repeated otherwise: with longer orders, a step with several parameters can take seconds.
+    """
     spent, far, end = 0, _BEYOND, MOST_WORK
     while True:
         start, targets = system.work, clause_choices(system.bounds.instance, property_)
@@ -60,7 +63,7 @@ def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> tup
             break
         quota *= 2
     found = next(filter(None, (each.trials.run(last=True) for each in begun)), None)
-    return found, all(each.graph.ended for each in begun) and not all(each.graph.is_exact for each in begun)
+    return found, all(each.graph.ended for each in begun) and any(each.graph.has_lost_states for each in begun)
 
 
 class _Search:

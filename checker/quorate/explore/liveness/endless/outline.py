@@ -16,12 +16,14 @@ class StateOutline(NamedTuple):
     """The `pattern` of a state has its facts, with ranks in place of elements.
 
     `marks` are the elements by which the ranks are counted, for each order: those in variables, and the greatest one.
-    `extent` has the distances between them, and last the number of messages in transit.
+    `extent` has the distances between them, and last the number of messages in transit. `omitted` is what the
+    pattern would have in addition with more detail.
     """
 
     pattern: Hashable
     marks: tuple[tuple[int, ...], ...]
     extent: tuple[int, ...]
+    omitted: Hashable
 
     def ranks(self, elements: Iterable[Element]) -> tuple[int, ...]:
         """For each element, an odd number if it is a mark, and otherwise the even number of the gap that it is in."""
@@ -49,19 +51,21 @@ class VariableFacts:
         self._facts, self._detail = facts, detail
         self.held = {element for fact in facts if fact.kept is Kept.HELD for element in fact.elements}
         self.elements = {element for fact in facts for element in fact.elements}
-        self.in_transit = sum(fact.number for fact in facts)
-        self._ranked: dict[tuple[int, ...], Hashable] = {}
+        self.numbers = [fact.number for fact in facts if fact.number]
+        self._ranked: dict[tuple[int, ...], tuple[Hashable, Hashable]] = {}
 
-    def ranked(self, rank: Callable[[Element], int]) -> Hashable:
-        """Its part of the pattern."""
+    def ranked(self, rank: Callable[[Element], int]) -> tuple[Hashable, Hashable]:
+        """Its part of the pattern, and what that omits."""
         key = tuple(map(rank, self.elements))
         if key not in self._ranked:
-            ranked = ((fact, tuple(map(rank, fact.elements))) for fact in self._facts)
-            self._ranked[key] = frozenset(
-                (fact.shape, ranks, min(fact.number, 2 + self._detail))
-                for fact, ranks in ranked
-                if self._detail or fact.kept is not Kept.STORED or any(ranks)
-            )
+            pattern, omitted = set(), set()
+            for shape, elements, kept, number in self._facts:
+                ranks = tuple(map(rank, elements))
+                if self._detail or kept is not Kept.STORED or any(ranks):
+                    pattern.add((shape, ranks, min(number, 2 + self._detail)))
+                else:
+                    omitted.add(shape)
+            self._ranked[key] = frozenset(pattern), frozenset(omitted)
         return self._ranked[key]
 
 
@@ -78,10 +82,13 @@ def outline(
     marks = tuple(_marks(order, held, every) for order in range(len(stepped)))
     rank = {(order, position): _rank(marks[order], position) for order, position in every}.__getitem__
     ranked, most = [each.ranked(rank) for each in variables], 2 + detail
+    numbers = [number for each in variables for number in each.numbers]
     gaps = [[b - a for a, b in zip((0, *each), each, strict=False)] for each in marks]
     near = (tuple(min(gap, most if exact else 1) for gap in each) for each, exact in zip(gaps, stepped, strict=True))
-    extent = (*(gap for each in gaps for gap in each), sum(each.in_transit for each in variables))
-    return StateOutline((*ranked, *near), marks, extent)
+    extent = (*(gap for each in gaps for gap in each), sum(numbers))
+    far = (tuple(gap > most for gap in each) for each, exact in zip(gaps, stepped, strict=True) if exact)
+    omitted = hash((*(part for _, part in ranked), max(numbers, default=0) > most, *far))
+    return StateOutline((*(part for part, _ in ranked), *near), marks, extent, omitted)
 
 
 def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:
