@@ -4,6 +4,6 @@
 
 1. A `graph` merges states with the same `outline`, so that steps which repeat up to a shift form a loop. It is explored
    `near` the initial states, or after the `leads` of compiled code (`native/runtime/liveness/leads.h`).
-2. `loops` lists its fair loops. Up to here, all is heuristic.
+2. `loops` lists its fair loops. These two steps are heuristic.
 3. `confirm` has the interpreter repeat a loop with longer orders, and `forever` decides whether that never ends.
 """

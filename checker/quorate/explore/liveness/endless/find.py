@@ -28,7 +28,7 @@ _FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the stat
 
 
 class EndlessRuns:
-    """Finds such runs for the properties of one instance. To find none says nothing about a property."""
+    """Finds such runs for the properties of one instance. Finding none does not show that a property holds."""
 
     def __init__(self, bounds: Bounds, budget: Budget) -> None:
         self.bounds, self.budget = bounds, budget

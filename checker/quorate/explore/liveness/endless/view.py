@@ -1,4 +1,4 @@
-"""What a state means for one clause of a property."""
+"""The keys by which states are merged for one clause of a property."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a run of an instance can use up: elements of orders, limited steps, and messages."""
+"""The bounds that a run of an instance can reach: elements of orders, limited steps, and messages."""
 
 from __future__ import annotations
 
