@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.cli import run
+from quorate.support.budget import Stopped
 
 METER = """\
 spec Meter
@@ -42,6 +43,15 @@ def test_an_endless_queue_gets_the_advice_of_a_limit(output) -> None:
     assert "--set messages=3" in output(METER, "check", "--engine", "interpreter", "--time-limit", "2")
     assert "`messages <= 3` in the instance" in output(METER, "ci", "--time-limit", "3")
     assert "holds" in output(METER, "check", "--set", "messages=3")
+
+
+@pytest.mark.slow
+def test_a_limit_is_also_advised_if_the_time_ends_in_the_compiler(output, monkeypatch) -> None:
+    def too_late(*_):
+        raise Stopped("time")
+
+    monkeypatch.setattr("quorate.native.engine.libraries", too_late)
+    assert "--set messages=3" in output(METER, "check", "--engine", "native")
 
 
 @pytest.mark.slow

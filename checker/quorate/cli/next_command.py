@@ -86,9 +86,12 @@ def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
 
 
 def _may_fill_network(verdict: Verdict, file: str) -> bool:
-    """Whether a search has reached its limit in an instance with any number of messages in transit."""
-    is_large = verdict.cut in ("time", "memory") and verdict.census.states and not verdict.failures
-    if is_large and verdict.engine not in ("hunt", "reduced") and "messages" not in dict(verdict.sizes):
+    """Whether a search has reached its limit in an instance with any number of messages in transit.
+
+    It may have no states: each time that a queue is full, the search is compiled again with more room.
+    """
+    is_cut = verdict.cut in ("time", "memory") and not verdict.failures
+    if is_cut and verdict.engine not in ("hunt", "reduced") and "messages" not in dict(verdict.sizes):
         from quorate.language.load import load
 
         with suppress(SpecError):
