@@ -221,6 +221,10 @@ def test_the_members_get_more_time_while_the_plain_search_grows():
     assert policy.share(Progress(1000, 0, 10**6, 1000, 0.0)) == policy.most
 
 
+def test_a_search_that_grows_tenfold_in_its_first_levels_is_far_from_its_end():
+    assert Policy().share(Progress(1_000_000, 0, 3, 900_000, 0.0)) == Policy().most
+
+
 def test_a_plain_search_that_is_far_from_its_end_optimises_late():
     policy, near, far = Policy(), Progress(900, 0, 20, 10, 0.0), Progress(900, 0, 20, 600, 0.0)
     assert policy.may_optimise(1, near) and not policy.may_optimise(1, far)
@@ -260,10 +264,10 @@ def test_a_member_that_is_near_its_end_has_more_weight():
     assert policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0, found=(2,))) == policy.bias
 
 
-def test_a_small_frontier_lowers_the_weight_only_after_a_longer_trial():
+def test_a_small_frontier_never_lowers_the_weight():
     policy, small, large = Policy(), Progress(900, 0, 0, 900, 0.0), Progress(90_000, 0, 0, 90_000, 0.0)
-    assert policy.weight(REDUCED, policy.trial, small) == 1
-    assert policy.weight(REDUCED, policy.trial, large) == policy.weight(REDUCED, 3 * policy.trial, small) < 1
+    assert policy.weight(REDUCED, policy.trial, small) == policy.weight(REDUCED, 3600, small) == 1
+    assert policy.weight(REDUCED, policy.trial, large) < 1
 
 
 @pytest.mark.parametrize(

@@ -44,7 +44,7 @@ class Policy:
     trial: float = 4.0
     """The first seconds of an exhaustive member. Each search begins with a large frontier, so this says little then."""
     small_frontier: int = 10_000
-    """A frontier below this says little for three times as long, since a few costly states can be all there are."""
+    """A frontier below this says little, since a few costly states can be all there are."""
     turn: float = 0.25
     """The most seconds of one turn."""
     grace: float = 5.0
@@ -64,11 +64,12 @@ class Policy:
         """The seconds that the members may have for each second of a plain search that has come this far.
 
         The estimate is that the search keeps its present growth until it is a quarter deeper, and then ends.
+        These are at least two levels, since hardly any protocol has all its states within a few steps.
         The forecast from the last levels counts instead if it is higher, as for very few levels that grow very fast.
         """
         growth = max(1, now.states) / max(1, now.states - now.frontier)
         ahead = 0.0 if now.growth is None else states_ahead(now.growth.levels, now.depth, Options())
-        factor = max(exp(min(log(growth) * now.depth / 4, 10)), ahead / max(1, now.states))
+        factor = max(exp(min(log(growth) * max(now.depth / 4, 2), 10)), ahead / max(1, now.states))
         return min(self.most, self.fraction * factor)
 
     def may_optimise(self, seconds: float, now: Progress) -> bool:
@@ -89,7 +90,7 @@ class Policy:
             return self.bias
         if now is None or not now.frontier:
             return max(least, 1.0)
-        if now.frontier < self.small_frontier and seconds < 3 * self.trial:
+        if now.frontier < self.small_frontier:
             least = max(least, 1.0)
         promise = ((now.states - now.frontier) / now.frontier) ** 2
         return min(self.bias, max(least, promise))

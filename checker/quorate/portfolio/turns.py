@@ -29,7 +29,8 @@ def take_turns(
     """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
     results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
     if any(p.kind == "liveness" for p in results.wanted):
-        policy = replace(policy, trial=0)  # no exhaustive member can spare the plain search, so none gets a head start
+        # No exhaustive member can spare the plain search, so none gets a head start.
+        policy = replace(policy, trial=0, small_frontier=0)
     with closing(Team(spec, results, policy)) as team:
         return _Turns(team, results, options, progress, plain).verdict()
 
