@@ -317,3 +317,27 @@ instance i
 def test_a_finer_search_does_not_replace_the_run_of_a_lead() -> None:
     found = result(verdict_of(BY_A_LEAD, EVALUATOR), "L")
     assert found.status is Status.VIOLATED and len(found.trace.steps) == 12
+
+
+LATE = replaced(
+    BY_A_LEAD, ("0..5", "0..9"), ("n + 1, 5", "n + 1, 9"), ("n < 1", "n < 9"), ("t := (t + 1) % 3", "require false")
+)
+LATE_FORMS = {
+    "a pick": LATE,
+    "a parameter": replaced(LATE, ("action up", "action up(b in B)"), ("pick b in B where", "require")),
+    "a premise": replaced(LATE, ("eventually done", "n == 1 leads to done")),
+    "many rounds": replaced(LATE, ("pick b in B where b > x", "let b = x.next")).replace("9", "30"),
+}
+
+
+@pytest.mark.parametrize("text", LATE_FORMS.values(), ids=LATE_FORMS)
+def test_a_livelock_can_begin_after_more_rounds_than_the_order_has(text: str) -> None:
+    found = result(verdict_of(text), "L")
+    assert found.status is Status.VIOLATED and found.trace.repeats.forever
+    repaired = result(verdict_of(replaced(text, ("require n <", "require n <="))), "L")
+    assert repaired.status is Status.HOLDS and repaired.only_within_bounds
+
+
+def test_costly_steps_end_the_search_for_a_late_livelock(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(find, "PER_SECOND", 100)
+    assert result(verdict_of(LATE), "L").only_within_bounds

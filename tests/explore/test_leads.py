@@ -76,7 +76,7 @@ REPAIRS = {
 
 @pytest.fixture(autouse=True)
 def only_leads(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(find.EndlessRuns, "find", lambda *_: None)
+    monkeypatch.setattr(find, "near_start", lambda *_: [])
 
 
 @pytest.mark.parametrize("text", LIVELOCKS.values(), ids=LIVELOCKS)

@@ -10,7 +10,7 @@ from unittest.mock import patch
 
 from quorate.explore.check import check
 from quorate.explore.interpreted.reference import up_to
-from quorate.explore.liveness.endless.find import EndlessRuns
+from quorate.explore.liveness.endless import find
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
 from quorate.verdict import PropertyResult, Status, Verdict
@@ -162,7 +162,7 @@ def leads_show_nothing_false(case: Case) -> Finding | None:
     endless = _without_bounds(case)
     if endless is None or not endless.written.complete or not case.written.complete:
         return case.skip(NO_ENDLESS if endless is None else INCOMPLETE)
-    with patch.object(EndlessRuns, "find", return_value=None):
+    with patch.object(find, "near_start", return_value=[]):
         found = check(case.spec, case.decl, ALL_FINDINGS, engine=engine_named("evaluator"))
     for name, p in _liveness(found).items():
         if p.trace is not None and _has(endless.written.verdict, name, Status.HOLDS):

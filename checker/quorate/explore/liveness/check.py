@@ -249,10 +249,8 @@ class _Checker:
             if found is not None and (result := self.confirmation.confirmed(property_, *found)):
                 return result
         all_runs = self.covers_all_runs()
-        if not all_runs:
-            leads, instance = runs.leads(property_), endless.bounds.instance
-            if run := endless.find(property_) or endless.follow(property_, leads, instance, runs.states):
-                return self.confirmation.beyond(run)
+        if not all_runs and (run := endless.find(property_, runs.leads(property_), runs.states)):
+            return self.confirmation.beyond(run)
         return self.without_violation(all_runs=all_runs) if found is None else self.confirmation.doubted(property_)
 
     def covers_all_runs(self) -> bool:

@@ -48,6 +48,14 @@ class Node:
     edges: list[ShiftEdge] | None = field(default=None, repr=False)
     failed: bool = False
 
+    @property
+    def path(self) -> list[Node]:
+        """The nodes by which it was first reached, ending with itself."""
+        found = [self]
+        while (parent := found[-1].parent) is not None:
+            found.append(parent)
+        return found[::-1]
+
 
 class OutlineGraph:
     """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits.
@@ -76,6 +84,15 @@ class OutlineGraph:
     @property
     def ended(self) -> bool:
         return self.has_left_bounds and all(node.edges is not None for node in self._outside)
+
+    def deepest_cut(self) -> Node | None:
+        """The deepest node in which the goal is pending, and an order has only spare elements left."""
+
+        def is_cut(node: Node) -> bool:
+            tops = zip(self.view.outline(node.state).tops, self.system.sizes, strict=True)
+            return node.key.assumed and any(top + 1 + SPARE >= size for top, size in tops)
+
+        return max(filter(is_cut, self.nodes), key=lambda node: len(node.path), default=None)
 
     def forgets(self, node: Node, edge: ShiftEdge) -> bool:
         """Whether a fair step stays enabled, but falls below all marks. The target of the edge need not show it."""

@@ -28,24 +28,28 @@ _FIRST = 128  # states in the first turn
 _DEEP = 40  # steps of the first walk of a further search
 
 
-def near_start(system: System, property_: ir.Liveness, budget: Budget) -> EndlessRun | None:
-    """If a search ends early, but has lost states, another one has longer orders and finer outlines.
+def near_start(system: System, property_: ir.Liveness, budget: Budget) -> EndlessRun | list[OutlineGraph]:
+    """A run, or else the graphs of the last search.
 
+    If a search ends early, but has lost states, another one has longer orders and finer outlines.
     It is not repeated otherwise: with longer orders, a step with several parameters can take seconds.
     """
     spent, far, end = 0, _BEYOND, MOST_WORK
     while True:
         start, targets = system.work, clause_choices(system.bounds.instance, property_)
         new = (_Search(ClauseView(system, target), budget) for target in targets)
-        found, is_coarse = _in_turns(system, new, start + far, start + end)
+        found = _in_turns(system, new, start + far, start + end)
+        if isinstance(found, EndlessRun):
+            return found
+        is_coarse = all(graph.ended for graph in found) and any(graph.has_lost_states for graph in found)
         spent += system.work - start
-        if found or not is_coarse or spent + _AGAIN > _BEYOND or system.detail == _FINEST:
+        if not is_coarse or spent + _AGAIN > _BEYOND or system.detail == _FINEST:
             return found
         system, far, end = system.finer(), _AGAIN, _AGAIN
 
 
-def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> tuple[EndlessRun | None, bool]:
-    """A run of some search, and whether only more detail can find another.
+def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> EndlessRun | list[OutlineGraph]:
+    """A run of some search, or else the graphs of all that have begun.
 
     The searches take turns, with twice as many states each time, until the work reaches `end`. From `far` on, they
     continue only for states within the bounds.
@@ -58,12 +62,12 @@ def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> tup
             if system.work >= end:
                 break
             if found := each.take(quota, end):
-                return found, False
+                return found
         if all(each.graph.has_left_bounds if system.work >= far else each.graph.ended for each in begun):
             break
         quota *= 2
     found = next(filter(None, (each.trials.run(last=True) for each in begun)), None)
-    return found, all(each.graph.ended for each in begun) and any(each.graph.has_lost_states for each in begun)
+    return found or [each.graph for each in begun]
 
 
 class _Search:

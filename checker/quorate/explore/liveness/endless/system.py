@@ -12,19 +12,22 @@ from quorate.explore.liveness.longer.bounds import Bounds
 from quorate.explore.liveness.longer.start import Start
 from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import State
+from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.language.analyses.endless import stepped_orders
+from quorate.support.work import Meter
 
 _CACHED = 4096  # values of variables
 
 
 class System:
     """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
-    counts this as `work`. `detail` is that of its outlines."""
+    counts this as `work`. `detail` is that of its outlines. With a `meter`, each evaluation can raise TooCostly."""
 
-    def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0) -> None:
-        self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
-        self.interpreter = bounds.lifted(self.sizes)
+    def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
+        self.bounds, self.sizes, self.detail, self._meter = bounds, tuple(sizes), detail, meter
+        lifted = bounds.lifted(self.sizes)
+        self.interpreter = lifted if meter is None else MeteredInterpreter(lifted, meter)
         self.steps = FairSteps(self.interpreter)
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.orders))
         self.start = Start(bounds.spec, self.facts.orders)
@@ -38,13 +41,13 @@ class System:
 
     def with_sizes(self, sizes: Iterable[int]) -> System:
         """The system for orders of other sizes. Outlines of both can be compared."""
-        other = System(self.bounds, sizes, self.detail)
+        other = System(self.bounds, sizes, self.detail, self._meter)
         other._patterns = self._patterns
         return other
 
     def finer(self) -> System:
         """The system with longer orders and more detail."""
-        return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1)
+        return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, self._meter)
 
     @cached_property
     def _stepped(self) -> list[bool]:
