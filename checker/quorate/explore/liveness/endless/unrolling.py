@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from operator import ge
 
@@ -39,7 +40,7 @@ class RepeatedRun:
         self.states: list[State] = [first]
         self._node = stem[0]
         for node in stem[1:]:
-            self._go(node, self._enabled())
+            self._go(node, self._without_extra_faults())
         self.rounds = [len(self.steps)]
 
     def repeat(self, loop: Sequence[ShiftEdge]) -> None:
@@ -54,7 +55,15 @@ class RepeatedRun:
         self.rounds.append(len(self.steps))
 
     def _enabled(self) -> Sequence[FairStep]:
-        return self.system.enabled(self.states[-1]).steps
+        excludes = self.system.bounds.excludes
+        return [step for step in self.system.enabled(self.states[-1]).steps if not excludes(step.taken.action)]
+
+    def _without_extra_faults(self) -> Sequence[FairStep]:
+        """The steps that a stem can take. As in the graph, only timeouts may exceed their limit."""
+        bounds = self.system.bounds
+        used = Counter(name for step in self.steps for name in bounds.limits_of(step.action))
+        spent = {name for name, most in bounds.limits.items() if used[name] >= most} - {"timeouts"}
+        return [step for step in self._enabled() if spent.isdisjoint(bounds.limits_of(step.taken.action))]
 
     def _is_like(self, state: State, before: Key | None, node: Node) -> bool:
         return self.view.key(state, before) == node.key and all(map(ge, self.view.outline(state).extent, node.extent))

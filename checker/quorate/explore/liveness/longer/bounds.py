@@ -73,6 +73,10 @@ class Bounds:
         decl = self.spec.actions[action]
         return [name for name in self.limits if decl.kind in LIMITED[name] or decl.interrupts in LIMITED[name]]
 
+    def excludes(self, action: int) -> bool:
+        """Whether a limit of 0 forbids the steps of an action, also beyond the bounds."""
+        return any(self.limits[name] == 0 for name in self.limits_of(action))
+
 
 def bounds_of(interpreter: Interpreter, spec: ir.Spec, without_end: frozenset[str]) -> Bounds:
     """The bounds of an instance. `spec` is its spec without limits, and `without_end` has its endless orders."""
