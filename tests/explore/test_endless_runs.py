@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.engines import EVALUATOR, engine
-from quorate.explore.liveness.endless import find
+from quorate.explore.liveness.endless import find, near
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.results import PLAIN
 from quorate.report.text.verdicts import answer, report
@@ -339,5 +339,40 @@ def test_a_livelock_can_begin_after_more_rounds_than_the_order_has(text: str) ->
 
 
 def test_costly_steps_end_the_search_for_a_late_livelock(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(find, "PER_SECOND", 100)
+    monkeypatch.setattr(near, "_METERED", 100)
     assert result(verdict_of(LATE), "L").only_within_bounds
+
+
+TWINS = """
+order B from zero
+single role R
+    fault crash
+    durable x: B = zero
+    durable n: 0..3 = 0
+    volatile busy: Bool = false
+    timeout give_up
+        busy := false
+    action begin
+        fair
+        require not busy
+        busy := true
+        x := x.next
+        n := min(n + 1, 3)
+action end
+    fair
+    R.busy := false
+liveness L
+    eventually false
+instance i
+    B = 3
+    timeouts <= 0
+    crashes <= {crashes}
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("crashes", [0, 1])
+def test_a_step_beyond_its_limit_does_not_stand_in_for_one_with_the_same_effect(crashes: int) -> None:
+    found = result(verdict_of(TWINS.format(crashes=crashes)), "L")
+    kinds = [step.kind for step in found.trace.steps]
+    assert found.status is Status.VIOLATED and "timeout" not in kinds and kinds.count("crash") <= crashes

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import cached_property
 
 from quorate.explore.liveness.endless.confirm import EndlessRun
-from quorate.explore.liveness.endless.graph import SPARE, OutlineGraph
+from quorate.explore.liveness.endless.graph import SPARE
 from quorate.explore.liveness.endless.leads import Follower
-from quorate.explore.liveness.endless.near import MOST_WORK, near_start
+from quorate.explore.liveness.endless.near import MOST_WORK, near_start, with_longer_orders
 from quorate.explore.liveness.endless.system import System
 from quorate.explore.liveness.endless.view import ClauseChoice
 from quorate.explore.liveness.longer.bounds import Bounds
@@ -23,7 +22,6 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import counted_types
 from quorate.source import SpecError
 from quorate.support.budget import Budget
-from quorate.support.work import PER_SECOND, Meter
 
 _LEAST = 5  # elements of an order
 _FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the states of their graph that add one to it
@@ -47,32 +45,14 @@ class EndlessRuns:
 
     def find(self, property_: ir.Liveness, leads: Iterable[Lead] = (), states: int = 0) -> EndlessRun | None:
         """A run that begins to repeat near the initial states, after one of the instance's `leads` (see `follow`), or
-        where the first search has used up an order. Raises Stopped."""
+        after more rounds than the first search has room for. Raises Stopped."""
         try:
             near = near_start(self._system, property_, self.budget) if self.can_search(property_) else []
         except (SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
             near = []
         if isinstance(near, EndlessRun):
             return near
-        return self.follow(property_, leads, self.bounds.instance, states) or self._after_cuts(near)
-
-    def _after_cuts(self, graphs: Sequence[OutlineGraph]) -> EndlessRun | None:
-        """A run that repeats only after more rounds than these graphs have room for, as when a backoff reaches its cap.
-
-        The work is metered, since one step with several parameters can take minutes with longer orders.
-        """
-        if not graphs:
-            return None
-        system, meter = graphs[0].system, Meter(sys.maxsize)
-        follower = Follower(self.bounds, tuple(2 * size for size in system.sizes), self.budget, meter)
-        with meter.at_most(PER_SECOND):
-            for graph in graphs:
-                if follower.work < _FOR_LEADS and (cut := graph.deepest_cut()):
-                    lead = Run.from_states(system.interpreter, [node.state for node in cut.path])
-                    with suppress(SpecError, EvaluationError):
-                        if found := follower.follow(graph.view.target, lead):
-                            return found
-        return None
+        return self.follow(property_, leads, self.bounds.instance, states) or with_longer_orders(near, self.budget)
 
     def follow(
         self,
@@ -91,12 +71,12 @@ class EndlessRuns:
             return None
         given = source.instance.worlds[0].domains.sizes
         sizes = tuple(max(given[name] + 1, _LEAST) + 2 * SPARE for name in self.bounds.orders)
-        follower = Follower(self.bounds, sizes, self.budget)
+        follower = Follower(self.bounds, sizes, self.budget, on_loop)
         for lead in sorted(leads, key=lambda each: -each.passes):
             run = Run.from_states(source, [*lead.states])
             target = ClauseChoice(property_, lead.clause, source.world(run.start), lead.names)
             with suppress(SpecError, EvaluationError):
-                if found := follower.follow(target, run, on_loop):
+                if found := follower.follow(target, run):
                     return found
             if follower.work >= min(_FOR_LEADS + states // _STATES_PER_WORK, MOST_WORK):
                 break

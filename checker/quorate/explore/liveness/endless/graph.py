@@ -48,14 +48,6 @@ class Node:
     edges: list[ShiftEdge] | None = field(default=None, repr=False)
     failed: bool = False
 
-    @property
-    def path(self) -> list[Node]:
-        """The nodes by which it was first reached, ending with itself."""
-        found = [self]
-        while (parent := found[-1].parent) is not None:
-            found.append(parent)
-        return found[::-1]
-
 
 class OutlineGraph:
     """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits.
@@ -85,14 +77,11 @@ class OutlineGraph:
     def ended(self) -> bool:
         return self.has_left_bounds and all(node.edges is not None for node in self._outside)
 
-    def deepest_cut(self) -> Node | None:
-        """The deepest node in which the goal is pending, and an order has only spare elements left."""
-
-        def is_cut(node: Node) -> bool:
-            tops = zip(self.view.outline(node.state).tops, self.system.sizes, strict=True)
-            return node.key.assumed and any(top + 1 + SPARE >= size for top, size in tops)
-
-        return max(filter(is_cut, self.nodes), key=lambda node: len(node.path), default=None)
+    @property
+    def lacks_room(self) -> bool:
+        """Whether the goal is pending in a state in which an order has only spare elements left."""
+        tops = (self.view.outline(node.state).tops for node in self.nodes if node.key.assumed)
+        return any(top + 1 + SPARE >= size for each in tops for top, size in zip(each, self.system.sizes, strict=True))
 
     def forgets(self, node: Node, edge: ShiftEdge) -> bool:
         """Whether a fair step stays enabled, but falls below all marks. The target of the edge need not show it."""
@@ -147,16 +136,9 @@ class OutlineGraph:
         if label not in self._is_spare:
             chosen = self.system.facts.of_choices(step).elements
             self._is_spare[label] = any(at >= self.system.sizes[order] - SPARE for order, at in chosen)
-        if self._is_spare[label]:
+        if self._is_spare[label] or self.bounds.excludes(step.action):
             return None
-        if not limits:
-            return node.used
-        counts = zip(self.bounds.limits, node.used, strict=True)
-        return (
-            tuple(used + (name in limits) for name, used in counts)
-            if all(map(self.bounds.limits.get, limits))
-            else None
-        )
+        return tuple(used + (name in limits) for name, used in zip(self.bounds.limits, node.used, strict=True))
 
     def _add(self, state: State, parent: Node | None, used: tuple[int, ...]) -> tuple[Node, bool] | None:
         """The node for a state, and whether the state has used up more. None if the search does not go there."""

@@ -16,7 +16,6 @@ from quorate.explore.liveness.longer.bounds import Bounds
 from quorate.explore.liveness.longer.resizing import retaken
 from quorate.interpret.runs import Run
 from quorate.support.budget import Budget
-from quorate.support.work import Meter
 
 _REFUTED = 100  # work that a loop counts as if no real run follows it
 _PARTS = 5  # of a lead; the run that is shown has as few of them as possible
@@ -24,10 +23,10 @@ _LONGER = 2  # times that the orders are doubled for a lead
 
 
 class Follower:
-    """Continues leads with orders of at least these `sizes`. With a `meter`, it can raise TooCostly."""
+    """Continues leads with orders of at least these `sizes`. `on_loop` is called before a loop is confirmed."""
 
-    def __init__(self, bounds: Bounds, sizes: tuple[int, ...], budget: Budget, meter: Meter | None = None) -> None:
-        self._bounds, self._sizes, self._budget, self._meter = bounds, sizes, budget, meter
+    def __init__(self, bounds: Bounds, sizes: tuple[int, ...], budget: Budget, on_loop: Callable[[], None]) -> None:
+        self._bounds, self._sizes, self._budget, self._on_loop = bounds, sizes, budget, on_loop
         self._systems: dict[tuple[int, ...], System] = {}
         self._spent = 0
 
@@ -35,11 +34,11 @@ class Follower:
     def work(self) -> int:
         return self._spent + sum(system.work for system in self._systems.values())
 
-    def follow(self, target: ClauseChoice, lead: Run, on_loop: Callable[[], None] = lambda: None) -> EndlessRun | None:
-        """Calls `on_loop` before it confirms a loop. Raises SpecError, EvaluationError and Stopped."""
+    def follow(self, target: ClauseChoice, lead: Run) -> EndlessRun | None:
+        """Raises SpecError, EvaluationError and Stopped."""
         self._spent += len(lead.states)
         if whole := self._continued(target, lead):
-            on_loop()
+            self._on_loop()
             stems = (Run(lead.start, lead.steps[: len(lead.steps) * n // _PARTS]) for n in range(_PARTS))
             for graph in filter(None, chain((self._continued(target, stem) for stem in stems), [whole])):
                 if found := Trials(graph, self._budget).run(last=True):
@@ -51,7 +50,7 @@ class Follower:
         """The graph after a run, if it has a fair loop. An order grows if the walk uses it up."""
         sizes = self._sizes
         for _ in range(1 + _LONGER):
-            system = self._systems[sizes] = self._systems.get(sizes) or System(self._bounds, sizes, meter=self._meter)
+            system = self._systems[sizes] = self._systems.get(sizes) or System(self._bounds, sizes)
             if (stem := retaken(run, system.interpreter)) is None:
                 return None
             graph = OutlineGraph(ClauseView(system, target), inf)

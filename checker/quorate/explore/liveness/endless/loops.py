@@ -27,7 +27,7 @@ def candidates(graph: OutlineGraph, usable: Callable[[Node, ShiftEdge], bool]) -
     waiting = [node for node in graph.nodes if node.key.assumed and node.edges is not None]
     for node in waiting:
         if node.inside and node.key.again and not node.failed and not graph.system.enabled(node.state).groups:
-            yield LoopCandidate([node.path], ())
+            yield LoopCandidate([_ancestors(node)], ())
     for growing in (False, True):
         nodes = [node for node in waiting if growing or node.inside]
         for component in _components(nodes, usable, growing):
@@ -90,7 +90,7 @@ def _loops(graph: OutlineGraph, component: dict[Node, list[ShiftEdge]], growing:
             continue
         stem = _shortest(graph, starts)
         loop = fair_loop(numbered, place[stem[-1]], fair)
-        yield LoopCandidate([stem, stem[-1].path], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
+        yield LoopCandidate([stem, _ancestors(stem[-1])], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
 
 
 def _strong_groups(graph: OutlineGraph, nodes: Sequence[Node]) -> dict[Hashable, list[tuple[int, int]]]:
@@ -108,9 +108,16 @@ def _strong_groups(graph: OutlineGraph, nodes: Sequence[Node]) -> dict[Hashable,
     return found
 
 
+def _ancestors(node: Node) -> list[Node]:
+    found = [node]
+    while (parent := found[-1].parent) is not None:
+        found.append(parent)
+    return found[::-1]
+
+
 def _shortest(graph: OutlineGraph, goals: set[Node]) -> list[Node]:
     """A shortest path to one of the goals, on which no step grows."""
-    paths = {node: node.path for node in graph.initial}
+    paths = {node: _ancestors(node) for node in graph.initial}
     todo = deque(paths)
     while (node := todo.popleft()) not in goals:
         for edge in node.edges or ():

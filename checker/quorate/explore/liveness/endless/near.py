@@ -6,7 +6,9 @@ so a change must keep the order of this search.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from itertools import chain, islice
 
 from quorate.explore.liveness.endless.confirm import EndlessRun, Trials
@@ -14,14 +16,18 @@ from quorate.explore.liveness.endless.graph import OutlineGraph
 from quorate.explore.liveness.endless.system import System
 from quorate.explore.liveness.endless.view import ClauseView, clause_choices
 from quorate.explore.liveness.endless.walks import random_walks
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import ir
+from quorate.source import SpecError
 from quorate.support.budget import Budget
+from quorate.support.work import PER_SECOND, Meter
 
 MOST_WORK = 8_000
 """The number of states and steps that the search for one property may look at."""
 
 _BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
 _AGAIN = 500  # work for each further search, which has more detail
+_DOUBLINGS, _METERED = 3, PER_SECOND  # the searches that only have longer orders, and their work together
 _FINEST = 2  # the most detail
 _MORE = 2  # timeouts and messages beyond the limit, for each level of detail
 _FIRST = 128  # states in the first turn
@@ -46,6 +52,24 @@ def near_start(system: System, property_: ir.Liveness, budget: Budget) -> Endles
         if not is_coarse or spent + _AGAIN > _BEYOND or system.detail == _FINEST:
             return found
         system, far, end = system.finer(), _AGAIN, _AGAIN
+
+
+def with_longer_orders(graphs: Sequence[OutlineGraph], budget: Budget) -> EndlessRun | None:
+    """A run that repeats only after more rounds than these graphs have room for, as when a backoff reaches its cap.
+
+    The work is metered, since one step can have millions of choices with longer orders.
+    """
+    meter = Meter(sys.maxsize)  # the interpreter of the run must have no limit afterwards
+    with meter.at_most(_METERED), suppress(SpecError, EvaluationError):
+        for _ in range(_DOUBLINGS):
+            if not (short := [graph.view for graph in graphs if graph.ended and graph.lacks_room]):
+                break
+            system = short[0].system.longer(meter)
+            new = (_Search(ClauseView(system, view.target), budget) for view in short)
+            if isinstance(found := _in_turns(system, new, _BEYOND, _BEYOND), EndlessRun):
+                return found
+            graphs = found
+    return None
 
 
 def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> EndlessRun | list[OutlineGraph]:

@@ -18,6 +18,7 @@ from quorate.language.analyses.endless import stepped_orders
 from quorate.support.work import Meter
 
 _CACHED = 4096  # values of variables
+_PER_STEP = 30  # metered work for the facts, the outline and the group of a step
 
 
 class System:
@@ -49,6 +50,10 @@ class System:
         """The system with longer orders and more detail."""
         return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, self._meter)
 
+    def longer(self, meter: Meter) -> System:
+        """The system with longer orders and the same detail."""
+        return System(self.bounds, [2 * size for size in self.sizes], self.detail, meter)
+
     @cached_property
     def _stepped(self) -> list[bool]:
         stepped = stepped_orders(self.bounds.spec)
@@ -59,6 +64,8 @@ class System:
         if state not in self._enabled:
             self._enabled[state] = self.steps.enabled(state)
             self.work += 1
+            if self._meter is not None:
+                self._meter.spend(_PER_STEP * len(self._enabled[state].steps))
         return self._enabled[state]
 
     def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
