@@ -326,6 +326,7 @@ LATE_FORMS = {
     "a pick": LATE,
     "a parameter": replaced(LATE, ("action up", "action up(b in B)"), ("pick b in B where", "require")),
     "a premise": replaced(LATE, ("eventually done", "n == 1 leads to done")),
+    "a timeout": replaced(LATE, ("action up", "timeout up")) + "    timeouts <= 2\n",
     "many rounds": replaced(LATE, ("pick b in B where b > x", "let b = x.next")).replace("9", "30"),
 }
 
@@ -376,3 +377,42 @@ def test_a_step_beyond_its_limit_does_not_stand_in_for_one_with_the_same_effect(
     found = result(verdict_of(TWINS.format(crashes=crashes)), "L")
     kinds = [step.kind for step in found.trace.steps]
     assert found.status is Status.VIOLATED and "timeout" not in kinds and kinds.count("crash") <= crashes
+
+
+LATER_CRASH = """
+order B from zero
+single role R
+    fault crash
+    durable x: B = zero
+    durable n: 0..2 = 0
+    volatile busy: Bool = false
+    action begin
+        fair
+        require not busy and n < 2
+        busy := true
+        n := n + 1
+    action spin
+        fair
+        require not busy and n == 2
+        x := x.next
+state done: Bool = false
+action release
+    fair
+    require R.n == 1
+    R.busy := false
+action finish
+    fair
+    require R.n == 2 and R.busy
+    done := true
+liveness Done
+    eventually done
+instance i
+    B = 3
+    crashes <= 1
+    allow deadlock
+"""
+
+
+def test_a_run_saves_its_only_crash_for_the_step_that_needs_it() -> None:
+    (found,) = verdict_of(LATER_CRASH).violations
+    assert [step.kind for step in found.trace.steps].count("crash") == 1

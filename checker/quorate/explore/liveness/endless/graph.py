@@ -58,7 +58,7 @@ class OutlineGraph:
     def __init__(self, view: ClauseView, extra: float) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
-        self.has_lost_states = False
+        self.has_lost_states = self._has_cut_pending = False
         self._alike: dict[Key, list[Node]] = {}
         self._inside: deque[Node] = deque()
         self._outside: deque[Node] = deque()
@@ -79,7 +79,9 @@ class OutlineGraph:
 
     @property
     def lacks_room(self) -> bool:
-        """Whether the goal is pending in a state in which an order has only spare elements left."""
+        """Whether the goal is pending in a state that was left out, or has only spare elements left."""
+        if self._has_cut_pending:
+            return True
         tops = (self.view.outline(node.state).tops for node in self.nodes if node.key.assumed)
         return any(top + 1 + SPARE >= size for each in tops for top, size in zip(each, self.system.sizes, strict=True))
 
@@ -160,6 +162,7 @@ class OutlineGraph:
             or (messages > self._extra and self.bounds.spec.has_transit)
         ):
             self.has_lost_states = True
+            self._has_cut_pending |= key.assumed
             return None
         inside = all(more <= 0 for more in (messages, *over.values()))
         inside &= all(top < size for top, size in zip(outline.tops, self.bounds.orders.values(), strict=True))

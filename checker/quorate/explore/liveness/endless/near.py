@@ -10,6 +10,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import chain, islice
+from math import inf
 
 from quorate.explore.liveness.endless.confirm import EndlessRun, Trials
 from quorate.explore.liveness.endless.graph import OutlineGraph
@@ -43,7 +44,7 @@ def near_start(system: System, property_: ir.Liveness, budget: Budget) -> Endles
     spent, far, end = 0, _BEYOND, MOST_WORK
     while True:
         start, targets = system.work, clause_choices(system.bounds.instance, property_)
-        new = (_Search(ClauseView(system, target), budget) for target in targets)
+        new = (_Search(ClauseView(system, target), _MORE * (1 + system.detail), budget) for target in targets)
         found = _in_turns(system, new, start + far, start + end)
         if isinstance(found, EndlessRun):
             return found
@@ -62,10 +63,11 @@ def with_longer_orders(graphs: Sequence[OutlineGraph], budget: Budget) -> Endles
     meter = Meter(sys.maxsize)  # the interpreter of the run must have no limit afterwards
     with meter.at_most(_METERED), suppress(SpecError, EvaluationError):
         for _ in range(_DOUBLINGS):
-            if not (short := [graph.view for graph in graphs if graph.ended and graph.lacks_room]):
+            short = [graph.view for graph in graphs if graph.ended and graph.lacks_room]
+            if not short or short[0].system.tables:  # no run can be shown to repeat with tables, and they grow fast
                 break
             system = short[0].system.longer(meter)
-            new = (_Search(ClauseView(system, view.target), budget) for view in short)
+            new = (_Search(ClauseView(system, view.target), inf, budget) for view in short)
             if isinstance(found := _in_turns(system, new, _BEYOND, _BEYOND), EndlessRun):
                 return found
             graphs = found
@@ -97,8 +99,8 @@ def _in_turns(system: System, new: Iterator[_Search], far: int, end: int) -> End
 class _Search:
     """The work on one target."""
 
-    def __init__(self, view: ClauseView, budget: Budget) -> None:
-        self.graph, self._budget = OutlineGraph(view, _MORE * (1 + view.system.detail)), budget
+    def __init__(self, view: ClauseView, extra: float, budget: Budget) -> None:
+        self.graph, self._budget = OutlineGraph(view, extra), budget
         self.trials = Trials(self.graph, budget)
         self._in_order, self._by_walks = self.graph.in_order(), random_walks(self.graph)
 

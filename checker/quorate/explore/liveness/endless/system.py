@@ -54,6 +54,11 @@ class System:
         """The system with longer orders and the same detail."""
         return System(self.bounds, [2 * size for size in self.sizes], self.detail, meter)
 
+    @property
+    def tables(self) -> tuple[str, ...]:
+        """The constants with an entry for each element of an order."""
+        return tuple(c.name for c in self.bounds.spec.constants if self.start.is_table(c.type))
+
     @cached_property
     def _stepped(self) -> list[bool]:
         stepped = stepped_orders(self.bounds.spec)

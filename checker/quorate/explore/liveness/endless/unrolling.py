@@ -40,7 +40,7 @@ class RepeatedRun:
         self.states: list[State] = [first]
         self._node = stem[0]
         for node in stem[1:]:
-            self._go(node, self._without_extra_faults())
+            self._go(node, self._for_stem())
         self.rounds = [len(self.steps)]
 
     def repeat(self, loop: Sequence[ShiftEdge]) -> None:
@@ -58,12 +58,16 @@ class RepeatedRun:
         excludes = self.system.bounds.excludes
         return [step for step in self.system.enabled(self.states[-1]).steps if not excludes(step.taken.action)]
 
-    def _without_extra_faults(self) -> Sequence[FairStep]:
-        """The steps that a stem can take. As in the graph, only timeouts may exceed their limit."""
+    def _for_stem(self) -> Sequence[FairStep]:
+        """The steps within the limits on faults. Faults come last, since the rest of the stem may need them."""
         bounds = self.system.bounds
-        used = Counter(name for step in self.steps for name in bounds.limits_of(step.action))
-        spent = {name for name, most in bounds.limits.items() if used[name] >= most} - {"timeouts"}
-        return [step for step in self._enabled() if spent.isdisjoint(bounds.limits_of(step.taken.action))]
+
+        def faults(step: Taken) -> set[str]:
+            return set(bounds.limits_of(step.action)) - {"timeouts"}
+
+        used = Counter(name for step in self.steps for name in faults(step))
+        allowed = (s for s in self._enabled() if all(used[name] < bounds.limits[name] for name in faults(s.taken)))
+        return sorted(allowed, key=lambda step: len(faults(step.taken)))
 
     def _is_like(self, state: State, before: Key | None, node: Node) -> bool:
         return self.view.key(state, before) == node.key and all(map(ge, self.view.outline(state).extent, node.extent))
