@@ -14,6 +14,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import State
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.language.analyses.endless import stepped_orders
 from quorate.support.work import Meter
 
@@ -60,6 +61,15 @@ class System:
         return tuple(c.name for c in self.bounds.spec.constants if self.start.is_table(c.type))
 
     @cached_property
+    def _per_step(self) -> int:
+        """The metered work for a step. Its state is hashed several times, with all entries of its maps."""
+
+        def entries(type_: ty.Type) -> int:
+            return self.facts.domains.size(type_.key) * entries(type_.value) if isinstance(type_, ty.Map) else 1
+
+        return _PER_STEP + sum(entries(variable.type) for variable in self.bounds.spec.variables)
+
+    @cached_property
     def _stepped(self) -> list[bool]:
         stepped = stepped_orders(self.bounds.spec)
         return [name in stepped for name in self.facts.orders]
@@ -70,7 +80,7 @@ class System:
             self._enabled[state] = self.steps.enabled(state)
             self.work += 1
             if self._meter is not None:
-                self._meter.spend(_PER_STEP * len(self._enabled[state].steps))
+                self._meter.spend(self._per_step * len(self._enabled[state].steps))
         return self._enabled[state]
 
     def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
