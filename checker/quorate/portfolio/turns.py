@@ -50,7 +50,7 @@ class _Turns:
     of_plain: dict[str, Decision] = field(default_factory=dict)
     """The results of the plain search that are known before its verdict."""
     work: int = 0
-    """That of the plain search, which is also its position in the race."""
+    """The work of the plain search, which is also its position in the race."""
     extra: Budget | None = None
     """The time for the race. It runs since the check is known to fail."""
 
