@@ -2,11 +2,12 @@
 
 from dataclasses import replace
 from textwrap import dedent
+from types import SimpleNamespace
 
 import pytest
 from quorate.prove import kernel
 from quorate.prove import prove as prover
-from quorate.prove.kernel import Accepted, InvalidProof, accept
+from quorate.prove.kernel import Accepted, InvalidProof, Lack, accept
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable
 from quorate.prove.planning.assumptions import Assumption, Basis
@@ -170,8 +171,27 @@ FAULTS = {
 }
 
 
+def witnesses(start=True, run=None):
+    return SimpleNamespace(has_start=lambda: start, lack_of_run=lambda _: run)
+
+
+WITNESSED = witnesses()
+
+
+def test_nothing_is_proved_or_inherited_without_an_initial_state(plan):
+    accepted = accept(plan, answers(plan), ABSTRACT, witnesses(start=False))
+    assert (accepted.proved, accepted.safe, accepted.complete) == (frozenset(), False, False)
+
+
+@pytest.mark.parametrize("lack", [Lack.RUN, Lack.FAIR_RUN])
+def test_liveness_is_not_proved_without_a_run(lack):
+    whole = planned(loaded(WAITING).spec)
+    accepted = accept(whole, answers(whole), {}, witnesses(run=lack))
+    assert not accepted.proved and not accepted.complete and accepted.safe and set(accepted.lacks.values()) == {lack}
+
+
 def test_a_plan_without_a_fault_is_accepted(plan):
-    accepted = accept(plan, answers(plan), ABSTRACT, set())
+    accepted = accept(plan, answers(plan), ABSTRACT, WITNESSED)
     assert accepted == Accepted(frozenset(p.name for p in plan.spec.properties), safe=True, complete=True)
 
 
@@ -180,29 +200,29 @@ def test_a_planted_fault_of_the_plan_is_rejected(plan, name):
     fault, message = FAULTS[name]
     faulty = fault(plan)
     with pytest.raises(InvalidProof, match=message):
-        accept(faulty, answers(faulty), ABSTRACT, set())
+        accept(faulty, answers(faulty), ABSTRACT, WITNESSED)
 
 
 @pytest.mark.parametrize("abstract", [Accepted(), Accepted(frozenset({"EachHasOne"}), safe=False)])
 def test_an_incomplete_abstract_proof_is_not_inherited(plan, abstract):
     with pytest.raises(InvalidProof, match="EachHasOne"):
-        accept(plan, answers(plan), {"R": abstract}, set())
+        accept(plan, answers(plan), {"R": abstract}, WITNESSED)
 
 
 def test_each_obligation_of_a_liveness_proof_is_needed():
     whole = planned(loaded(WAITING).spec)
-    assert accept(whole, answers(whole), {}, set()).complete and len(whole.obligations) > 2
+    assert accept(whole, answers(whole), {}, WITNESSED).complete and len(whole.obligations) > 2
     for o in whole.obligations:
         with pytest.raises(InvalidProof, match="a goal is missing"):
-            accept(without(o.name)(whole), answers(whole), {}, set())
-    assert accept(replace(whole, obligations=()), [], {}, set()) == Accepted(safe=True)
+            accept(without(o.name)(whole), answers(whole), {}, WITNESSED)
+    assert accept(replace(whole, obligations=()), [], {}, WITNESSED) == Accepted(safe=True)
 
 
 def test_each_obligation_needs_an_answer_of_its_own(plan):
     results = answers(plan)
     for i, o in enumerate(plan.obligations):
         other = replace(results[i], obligation=replace(o))
-        accepted = accept(plan, [*results[:i], other, *results[i + 1 :]], ABSTRACT, set())
+        accepted = accept(plan, [*results[:i], other, *results[i + 1 :]], ABSTRACT, WITNESSED)
         assert not accepted.complete and o.about not in accepted.proved
 
 
@@ -210,7 +230,7 @@ def test_each_obligation_needs_an_answer_of_its_own(plan):
 def test_an_answer_must_fit_its_obligation(plan, change):
     results = [replace(r, **change) if r.obligation.name == "Small by tick" else r for r in answers(plan)]
     with pytest.raises(InvalidProof, match="Small by tick"):
-        accept(plan, results, ABSTRACT, set())
+        accept(plan, results, ABSTRACT, WITNESSED)
 
 
 @pytest.mark.parametrize(
@@ -222,7 +242,7 @@ def test_an_answer_must_fit_its_obligation(plan, change):
     ],
 )
 def test_a_failure_costs_exactly_what_rests_on_it(plan, failing, lost):
-    accepted = accept(plan, answers(plan, [failing], {"Smaller from Small": ("Small",)}), ABSTRACT, set())
+    accepted = accept(plan, answers(plan, [failing], {"Smaller from Small": ("Small",)}), ABSTRACT, WITNESSED)
     assert {p.name for p in plan.spec.properties} - accepted.proved == lost and not accepted.complete
 
 

@@ -10,7 +10,7 @@ import pytest
 from quorate.cli import run
 from quorate.language.load import load
 from quorate.prove.prove import prove
-from quorate.prove.reporting import vacuity
+from quorate.prove.reporting import size_limits
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
 from quorate.verdict import Assurance
@@ -66,6 +66,9 @@ def headline(lines: str, cache: bool = False) -> str:
     [
         (SLIP, "one element of Guest"),
         ("initially forall g, h in Guest: g == h or g in seated", "one element of Guest"),
+        ("assume forall a, b in Set[Guest] where a != {} and b != {}: a intersect b != {}", "one element of Guest"),
+        ("constant seat: size(Table)..2", "two elements of Table"),
+        ("state free: size(Table)..1 = any", "one element of Table"),
         ("assume size(Table) <= spare", "one element of Table"),
         ("assume forall r in Rank: r <= zero", "one element of Rank"),
         ("assume exists s, t in Table: forall u in Table: u == s or u == t", "two elements of Table"),
@@ -80,7 +83,9 @@ def test_the_answer_names_a_sort_that_must_be_tiny(lines: str, limit: str) -> No
     "lines",
     [
         "assume forall g, h in Guest: g != h => rank[g] != rank[h]",
+        "constant host: Map[Rank, Guest]\nassume forall r, s in Rank: host[r] == host[s] => r == s",
         "assume size(Guest) > 3",
+        "assume size(Guest) > 50000",
         "assume size(Guest) == 3 * spare + 1",
         "assume size(Guest) != 3",
     ],
@@ -90,8 +95,8 @@ def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
 
 
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(vacuity, "size_limits", lambda *_: ())
-    assert headline(SLIP).endswith("allow only those with a single element of some sort")
+    monkeypatch.setattr(size_limits, "follows", lambda *_: False)
+    assert headline(SLIP) == "holds: proved, but no initial state was found with more than one element of Guest"
 
 
 @pytest.mark.parametrize("image", ["{}", "served minus seated"])

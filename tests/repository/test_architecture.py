@@ -122,8 +122,7 @@ def test_imports_have_one_direction() -> None:
 
 SINGLE_PASSES = {
     "with_limits": {"explore/liveness/check.py", "explore/liveness/confirmation.py", "export/tla.py"},
-    "with_fair_copies": {"export/temporal.py", "prove/liveness/vacuity.py"},
-    "without_outcomes": {"prove/liveness/vacuity.py"},
+    "with_fair_copies": {"export/temporal.py"},
     "with_any_bounds": {"prove/planning/constraints.py", "prove/validation/cross_check.py", "hunt/impossible_step.py"},
     "with_only_cut_steps": {"interpret/interpreter.py"},
     "with_sent_for_flying": {"conform/match/successors.py"},

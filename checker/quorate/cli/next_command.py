@@ -208,7 +208,10 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         return None  # no lemma or ranking helps the second solver
     has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
-    if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:
+    unproved = [p for p in verdict.properties if p.status is not Status.HOLDS]
+    if unproved and all(p.vacuous for p in unproved):
+        return Next("find out why a proof may be vacuous", ["explain", "trust"])
+    if {p.kind for p in unproved} == {"liveness"}:
         return for_ranking(infer, has_looked=bool(has_searched or context.params.get("suggest")))
     if not has_searched and any(o.failure or o.diagnosis for o in verdict.obligations):
         return Next("find the missing lemmas", infer)

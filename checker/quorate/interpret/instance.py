@@ -113,21 +113,27 @@ Computed: TypeAlias = Callable[[Domains], Value]
 Given: TypeAlias = ir.Expr | ir.Entries | ir.OfSize | Computed
 """How the value of a constant is given."""
 
+_EvaluatorFactory: TypeAlias = Callable[[Domains, Mapping[str, Eval]], Evaluator]
+
 
 def instantiate(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     overrides: Mapping[str, str] | None = None,
     computed: Mapping[str, Computed] | None = None,
+    *,
+    most: int | None = None,
+    evaluator: _EvaluatorFactory = Evaluator,
 ) -> Instance:
     """Make the spec finite. Raises SpecError with all problems found in the instance.
 
     `overrides` are values as text, by name, as given with `--set`; `computed` are constants given by a function.
+    With `most`, the instance has only so many of its worlds. The `evaluator` tests the assumptions.
     """
     decl = with_overrides(spec, decl, overrides or {})
     sizes = _sizes(spec, decl)
     given: dict[str, Given] = {**(computed or {}), **dict(decl.constants)}
-    worlds = _Worlds(spec, decl, sizes, given).all()
+    worlds = _Worlds(spec, decl, sizes, given, evaluator).first(most)
     known = {name for name, value in given.items() if not isinstance(value, ir.OfSize)}
     return Instance(spec, decl, worlds, frozenset(c.name for c in spec.constants if c.name not in known))
 
@@ -254,9 +260,14 @@ class _Worlds:
     """Backtracking search for the interpretations of the constants that satisfy the assumptions."""
 
     def __init__(
-        self, spec: ir.Spec, decl: ir.InstanceDecl, sizes: Mapping[str, int], given: Mapping[str, Given]
+        self,
+        spec: ir.Spec,
+        decl: ir.InstanceDecl,
+        sizes: Mapping[str, int],
+        given: Mapping[str, Given],
+        new_evaluator: _EvaluatorFactory,
     ) -> None:
-        self.spec, self.decl, self.sizes, self.given = spec, decl, sizes, given
+        self.spec, self.decl, self.sizes, self.given, self.new_evaluator = spec, decl, sizes, given, new_evaluator
         self.names = frozenset(c.name for c in spec.constants)
         # The partial interpretation that the search is extending.
         self.values: dict[str, Value] = {}
@@ -272,8 +283,8 @@ class _Worlds:
         self.tried = 0
         self.first_failure: Diagnostic | None = None
 
-    def all(self) -> tuple[World, ...]:
-        """Every world, in order. Raises SpecError if there is none."""
+    def first(self, most: int | None) -> tuple[World, ...]:
+        """The first worlds in order, or all. Raises SpecError if there is none."""
         for constant in self.order:
             value = self.given.get(constant.name)
             if value is not None and not isinstance(value, ir.OfSize) and self._is_known([constant.type]):
@@ -285,7 +296,7 @@ class _Worlds:
             )
         self.families = self._families()
         self.shared = None if self.deciding else self._build(self.values)
-        found = list(self._extend(0, self._due()))
+        found = list(itertools.islice(self._extend(0, self._due()), most))
         if not found:
             raise SpecError([self.first_failure or self._no_world()])
         return self._with_domains(found)
@@ -445,7 +456,7 @@ class _Worlds:
         evaluator = self._evaluator()
         given = self.given.get(constant.name)
         if not isinstance(given, ir.OfSize):
-            return evaluator.domains.values(constant.type, constant.span)
+            return evaluator.choices(ir.Binder(constant.name, constant.type, None, constant.span))((), {})
         assert isinstance(constant.type, ty.Set)
         item, span = constant.type.item, given.size.span
         size = evaluator.domains.size(item)
@@ -488,7 +499,7 @@ class _Worlds:
         def read(name: str) -> Eval:
             return lambda s, e: values[name]
 
-        evaluator = Evaluator(
+        evaluator = self.new_evaluator(
             Domains(self.spec, self.sizes, self.families, bounds), {name: read(name) for name in self.names}
         )
         return evaluator

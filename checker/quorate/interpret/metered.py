@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -11,6 +11,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.execute import Executor
 from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import Computed, Instance, instantiate
 from quorate.interpret.interpreter import Interpreter, Machine, State, reads
 from quorate.language import ir
 from quorate.language import types as ty
@@ -42,6 +43,13 @@ class MeteredInterpreter(Interpreter):
     def expand_action(self, action: int, state: State) -> Expansion:
         """The steps of one action, without the bounds that disable others."""
         return self.machine(state).expand_action(action, state)
+
+
+def first_worlds(
+    spec: ir.Spec, decl: ir.InstanceDecl, computed: Mapping[str, Computed], meter: Meter, most: int
+) -> Instance:
+    """An instance with at `most` so many of its worlds. Raises SpecError and TooCostly."""
+    return instantiate(spec, decl, computed=computed, most=most, evaluator=partial(_MeteredEvaluator, meter=meter))
 
 
 class _MeteredEvaluator(Evaluator):

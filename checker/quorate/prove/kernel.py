@@ -7,6 +7,9 @@ it assumes about the state of its own goal must not rest on that goal.
 The kernel trusts the solver's answers, and that each formula means what its labels say, which `validation` tests. It
 trusts nothing else about the plan. The checks cover all facts that an obligation offers, so a complete proof does not
 depend on unsat cores, except to show that liveness rests on no proof that is only about finite orders.
+
+A true proof can be vacuous. So it has *side conditions*, which only a `witness` meets: the spec has an initial state,
+and each liveness property applies to some run.
 """
 
 from __future__ import annotations
@@ -18,7 +21,7 @@ from dataclasses import field, replace
 from enum import Enum, auto
 from graphlib import CycleError, TopologicalSorter
 from itertools import product
-from typing import TypeAlias, assert_never
+from typing import Protocol, TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -41,18 +44,38 @@ class InvalidProof(Exception):
     """The obligations do not add up to a proof. This is a bug in Quorate, so there is no verdict."""
 
 
+class Lack(Enum):
+    """The part of a witness that was not found."""
+
+    START = auto()
+    RUN = auto()
+    FAIR_RUN = auto()
+
+
+class Witnesses(Protocol):
+    """The evidence for the side conditions."""
+
+    def has_start(self) -> bool:
+        """Whether some constants and an initial state satisfy the assumptions of the spec."""
+
+    def lack_of_run(self, property_: ir.Liveness) -> Lack | None:
+        """None if the premise and the assumptions of the property become true in some run."""
+
+
 @frozen
 class Accepted:
     """The properties that are `proved`. `complete`: these are all, and each obligation is proved.
 
     `safe`: each step is defined and stays within the ranges. A refinement inherits nothing without that.
     `finite_only`: the liveness properties that rest on a property whose proof needs an order to end, with its name.
+    `lacks`: the subjects whose side conditions are open.
     """
 
     proved: frozenset[str] = frozenset()
     safe: bool = False
     complete: bool = False
     finite_only: Mapping[str, str] = field(default_factory=dict)
+    lacks: Mapping[str, Lack] = field(default_factory=dict)
 
     @property
     def inheritable(self) -> frozenset[str]:
@@ -60,9 +83,9 @@ class Accepted:
 
 
 def accept(
-    plan: ProofPlan, results: Sequence[Discharged], abstract: Mapping[str, Accepted], doubted: AbstractSet[str]
+    plan: ProofPlan, results: Sequence[Discharged], abstract: Mapping[str, Accepted], witnesses: Witnesses
 ) -> Accepted:
-    """The properties that the results prove, except for the `doubted` ones. Raises InvalidProof.
+    """The properties that the results prove. Raises InvalidProof.
 
     `abstract` has the proof of the abstract spec for each refinement.
     """
@@ -77,8 +100,11 @@ def accept(
     for o, premises in needs.items():
         premises |= liveness.get(o.about, set())  # a helpful step must be enabled in the spec, not only as a formula
     ending = {p: root for root in needing_an_end(plan.spec) for p in _failed([], needs, {root}) if p in liveness}
-    failed = _failed([o for o in plan.obligations if o not in needs], needs, {*unattempted, *doubted, *ending})
-    return Accepted(frozenset(properties - failed), failed.isdisjoint(conditions), not failed, ending)
+    lacks = {} if witnesses.has_start() else dict.fromkeys((*properties, DEFINEDNESS), Lack.START)
+    failed = _failed([o for o in plan.obligations if o not in needs], needs, {*unattempted, *lacks, *ending})
+    lacks |= {p.name: lack for p in plan.spec.liveness if p.name not in failed and (lack := witnesses.lack_of_run(p))}
+    failed |= lacks.keys()  # a vacuous property is true, so others may rest on it
+    return Accepted(frozenset(properties - failed), failed.isdisjoint(conditions), not failed, ending, lacks)
 
 
 def _premises(o: Obligation, answer: Discharged) -> set[str]:

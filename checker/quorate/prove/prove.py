@@ -22,27 +22,26 @@ from quorate.language.private_proofs import check_private_proofs
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.failures.from_lists import reconsidered
 from quorate.prove.inherited import Inherited, inherited
-from quorate.prove.kernel import Accepted, accept
+from quorate.prove.kernel import Accepted, Lack, accept
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
-from quorate.prove.logic import terms as t
 from quorate.prove.planning.constraints import Constraints, constraints_of
 from quorate.prove.planning.known_start import needs_transit
 from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, plan
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import as_part, may_select, selected
-from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable
+from quorate.prove.planning.transitions import Untranslatable
+from quorate.prove.reporting.remarks import Remarks, remarks_on
 from quorate.prove.reporting.scope import scope_of
-from quorate.prove.reporting.vacuity import Vacuity, image_changes, vacuity
 from quorate.prove.reporting.verdicts import verdict
-from quorate.prove.solver.cache import Hint, HintCache, seal
+from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.results import Discharged, result
 from quorate.prove.solver.second_solver import files, rechecked
-from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.validation.cross_check import cross_check
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate
+from quorate.prove.witness.start import Starts
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget, Stopwatch, stop_for
 from quorate.support.cache_directory import directory
@@ -103,18 +102,21 @@ def _proof(
     if options.only:
         return _part(obligations, options, cache, progress, clock), Accepted()
     discharger = Discharger(obligations, options, cache)
+    starts = Starts(as_written(spec), obligations, cache)
     try:
-        premises = _premises(obligations, discharger, cache)
+        with options.profile.phase("witness"):
+            has_start = starts.exist({})
+            remarks = remarks_on(obligations, tuple(discharger.checks.values()), starts) if has_start else Remarks()
         results = _run(discharger, obligations, progress, partial(_explore, spec, options))
     except _False as false:
         return _violated(spec, false.properties, options, clock.seconds), Accepted()
     finally:
         discharger.close()
         cache.save()
-    results, remarks = _for_other_solvers(results, discharger)
+    results, rechecks = _for_other_solvers(results, discharger)
     with options.profile.phase("kernel"):
-        accepted = accept(obligations, results, known.proofs, _vacuous(spec, premises))
-    found = verdict(obligations, premises, results, accepted)
+        accepted = accept(obligations, results, known.proofs, _Witnesses(starts, has_start))
+    found = verdict(obligations, remarks, results, accepted)
     found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), discharger.cut)
     if not options.portfolio and not accepted.complete:
         return found, accepted
@@ -122,22 +124,32 @@ def _proof(
         found = _validated(obligations, found, spec, options.seed)
     with options.profile.phase("cross-check"):
         found = _cross_checked(spec, found, obligations.constraints)
-        if spec.rankings:
-            from quorate.prove.liveness.vacuity import with_vacuity  # most proofs do not need the search
-
-            found = with_vacuity(spec, found)
     advice = () if obligations.constraints.assumed else _ranking_notes(spec, found, options, obligations.refused.keys())
     return replace(
         found,
-        notes=(*found.notes, *remarks, *known.notes, *_network_notes(obligations.spec), *delivery_notes(spec), *advice),
+        notes=(
+            *found.notes,
+            *rechecks,
+            *known.notes,
+            *_network_notes(obligations.spec),
+            *delivery_notes(spec),
+            *advice,
+        ),
     ), accepted
 
 
-def _vacuous(spec: ir.Spec, premises: Vacuity) -> set[str]:
-    """The properties whose proofs would be vacuous."""
-    if premises.reason and not spec.provable:  # it has only assertions
-        return {DEFINEDNESS}
-    return {p.name for p in spec.provable if premises.reason or (p.kind == "liveness" and p.name in premises.idle)}
+@frozen
+class _Witnesses:
+    starts: Starts
+    is_found: bool
+
+    def has_start(self) -> bool:
+        return self.is_found
+
+    def lack_of_run(self, property_: ir.Liveness) -> Lack | None:
+        from quorate.prove.witness.runs import lack_of_run  # most proofs do not need the search
+
+        return lack_of_run(self.starts.plan, property_, self.starts.found)
 
 
 def _part(
@@ -155,7 +167,7 @@ def _part(
     finally:
         cache.save()
     results, remarks = _for_other_solvers(results, discharger)
-    found = as_part(verdict(plan, Vacuity(), results, Accepted()), options.only)
+    found = as_part(verdict(plan, Remarks(), results, Accepted()), options.only)
     notes = (*found.notes, *counting_notes(plan, results), *remarks)
     return _cut_short(replace(found, seconds=clock.seconds, seed=options.seed, notes=notes), discharger.cut)
 
@@ -257,7 +269,7 @@ def _cross_checked(spec: ir.Spec, found: Verdict, constraints: Constraints) -> V
 
 def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions, refused: AbstractSet[str]) -> Iterable[str]:
     """Advice for the liveness properties that are not proved, but can be."""
-    unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN} - refused
+    unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN and not p.vacuous} - refused
     for p in spec.liveness:
         if p.name in unproved and not spec.has_transit and not found.cut:
             from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
@@ -309,29 +321,6 @@ def _run(
 
     results = discharger.run(stated, report, report, doubtful)
     return reconsidered(plan, results, again) if discharger.options.portfolio and not discharger.cut else results
-
-
-def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) -> Vacuity:
-    """The vacuity check of the axioms, properties and guards.
-
-    Only a success is cached, by the text of these: a search that found nothing may have been cut short. A
-    derived property is left out, because it follows from the others or its own obligation fails.
-    """
-    derived = {proof.name for proof in obligations.spec.proofs}
-    obligations = replace(obligations, invariants=tuple(f for f in obligations.invariants if f.source not in derived))
-    groups = [("axiom", obligations.axioms), ("initial", obligations.initial), ("range", obligations.ranges)]
-    groups += [("property", obligations.invariants)]
-    groups += [(f"{i} {step.path.action}", step.guards) for i, step in enumerate(obligations.transitions)]
-    groups += [(f"assumptions of {name}", facts) for name, facts in obligations.assumed]
-    groups += [(f"change of {name}", facts) for name, ways in image_changes(obligations) for facts in ways]
-    facts = [replace(fact, name=f"{group}: {fact.name}") for group, among in groups for fact in among]
-    key = seal("premises", Writer(obligations.vocabulary, Style()).script(facts, t.FALSE).text)
-    if cache.get(key) is not None:
-        return Vacuity()
-    found = vacuity(obligations, tuple(discharger.checks.values()))
-    if found == Vacuity():
-        cache.put(key, Hint())
-    return found
 
 
 def _write(target: Path, results: tuple[Discharged, ...]) -> None:

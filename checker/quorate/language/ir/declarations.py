@@ -311,7 +311,7 @@ class DefinitionDecl(Declared):
 
 
 @frozen
-class Property(Declared):
+class Property(Declared, HasOrigin):
     """A property. `clauses` are its conjuncts, one for each line.
 
     invariant, lemma: true in every reachable state. step: true for every step, may use `Old`. reachable: true in some

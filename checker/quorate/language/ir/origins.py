@@ -54,7 +54,7 @@ class Origin(enum.Enum):
     TOGGLE = enum.auto()  # negated by the steps of a goal
 
     # constants
-    BOUND = enum.auto()  # where an unbounded type ends in an instance; also each read of it
+    BOUND = enum.auto()  # where an unbounded type ends in an instance; also each read of it, and its assumptions
 
     # formulas
     TAKEN = enum.auto()

@@ -98,7 +98,7 @@ def with_room(spec: ir.Spec) -> ir.Spec:
 
 
 def _assuming(spec: ir.Spec, name: str, clauses: Iterable[ir.Expr]) -> ir.Spec:
-    added = ir.Property(name, spec.span, "assume", tuple(dict.fromkeys(clauses)))
+    added = ir.Property(name, spec.span, "assume", tuple(dict.fromkeys(clauses)), origin=ir.Origin.BOUND)
     others = (each for each in spec.properties if each.name != name)
     return replace(spec, properties=(*others, added)) if added.clauses else spec
 

@@ -79,7 +79,7 @@ def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, reach: Reach
     """Closed formulas that are true if the `unknown_size` of each sum is its value."""
     by_sorts: dict[tuple[Sort, ...], list[Term]] = {}
     for x in totals([goal, *facts]):
-        if vocabulary.laws_of_sums and is_finite(x, vocabulary):
+        if is_finite(x, vocabulary):
             by_sorts.setdefault(tuple(v.sort for v in x.bound), []).append(x)
     products = [x for f in (goal, *facts) for x in t.subterms(f) if x.op == "mul" and not x.free]
     for sorts, alike in by_sorts.items():

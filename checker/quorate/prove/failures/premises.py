@@ -45,10 +45,16 @@ def with_all_sets(plan: ProofPlan, scope: FiniteScope) -> FiniteScope:
     return replace(scope, sizes={**scope.sizes, **{sort: 2 ** scope.sizes[item] for sort, item in _sets(plan, scope)}})
 
 
+def all_subsets(plan: ProofPlan, scope: FiniteScope) -> Iterator[Assumption]:
+    """Facts that give a scope `with_all_sets` each subset once."""
+    for sort, item in _sets(plan, scope):
+        yield Assumption("all subsets", t.and_(*_subsets(plan, sort, item, scope.sizes[item])))
+
+
 def exact_premises(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> tuple[Assumption, ...]:
     """Facts that make the premises exact in a scope `with_all_sets`. They are not for proofs."""
     here = Environment({}, plan.state.__getitem__)
-    formulas = [t.and_(*_subsets(plan, sort, item, scope.sizes[item])) for sort, item in _sets(plan, scope)]
+    formulas = [fact.formula for fact in all_subsets(plan, scope)]
     for clause in _clauses(plan, o):
         with suppress(NotInLogic):
             formulas.append(has_value(clause, here, plan.evaluator))

@@ -10,8 +10,7 @@ from quorate.language.analyses.liveness import watched_steps
 from quorate.language.analyses.unbounded import unbounded_types
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
-from quorate.prove.liveness.models import unknown_counts
-from quorate.prove.liveness.orders import missing_maxima, missing_sizes
+from quorate.prove.liveness.orders import missing_maxima, missing_sizes, unknown_counts
 from quorate.prove.planning.obligations import ProofPlan
 
 
@@ -48,9 +47,6 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
     yield from missing_maxima(finiteness, property_, claim.ranking)
     yield from missing_sizes(finiteness, property_, claim.ranking)
     yield from unknown_counts(plan, finiteness.endless)
-    if plan.ends.get(property_.name) == "certainly":
-        orders = " or ".join(sorted(finiteness.endless))
-        yield f"it assumes that {orders} has an end, so a proof would be vacuous; bound only the elements that runs use"
     if claim.ranking.strong is not None:
         yield from _source(claim, claim.ranking.strong, known)
 

@@ -17,10 +17,10 @@ from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Stat
 from quorate.interpret.replay import place, text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import paths
 from quorate.prove.liveness.claim import Claim
+from quorate.prove.liveness.ends import ending_orders
 from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import Obligation
 from quorate.source import Span
@@ -129,11 +129,11 @@ class RankingInState:
         """The fair steps that are enabled, and that make progress with every outcome.
 
         As in the obligations, a step that writes what the ranking reads must make the ranking smaller. Others may also
-        reach the goal. An outcome past the end of an order counts as progress, but the last node acts like a guard.
+        reach the goal. An outcome past the end of an order counts as progress, but a real end acts like a guard.
         """
         helps: dict[_Group, bool] = {}
         for taken in self.fair_steps.steps(state):
-            if isinstance(taken, FailedStep) or (isinstance(taken, CutStep) and taken.bound in self.last_nodes):
+            if isinstance(taken, FailedStep) or (isinstance(taken, CutStep) and taken.bound in self.real_ends):
                 continue
             action = self.fair_steps.spec.actions[taken.action]
             if len(taken.choices) < len(action.parameters):
@@ -151,9 +151,8 @@ class RankingInState:
         )
 
     @cached_property
-    def last_nodes(self) -> frozenset[EndOf]:
-        """The ends of the orders of nodes."""
-        return frozenset(map(EndOf, node_orders(self.interpreter.spec)))
+    def real_ends(self) -> frozenset[EndOf]:
+        return frozenset(map(EndOf, ending_orders(self.interpreter.spec)))
 
     @cached_property
     def ranked(self) -> frozenset[str]:

@@ -69,6 +69,11 @@ class Finiteness:
         """Whether the elements have finitely many keys. Integer keys always do: variables and maps hold only ranges."""
         return not self.endless_in(extreme.key.type) or not self.unbounded((extreme.binder,), extreme.where)
 
+    def has_finite_parts(self, expr: ir.Expr) -> bool:
+        """Whether all sets and maps in the value of an expression without calls are finite."""
+        keys = (part.key for part in ty.types_in(expr.type, self.spec) if isinstance(part, ty.Map))
+        return not any(map(self.endless_in, keys)) and self._finite(expr, frozenset(), frozenset())
+
     def unbounded(self, binders: Sequence[ir.Binder], where: ir.Expr | None) -> list[ir.Binder]:
         """The names that may have infinitely many values for which `where` is true."""
         binders = [b if b.domain is None else replace(b, domain=self.analysis.inlined(b.domain)) for b in binders]

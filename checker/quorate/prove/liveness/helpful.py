@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.language import ir
-from quorate.language.analyses.endless import node_types
+from quorate.language import types as ty
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.liveness.ranking import FiniteSets
@@ -44,11 +44,12 @@ class HelpfulSteps:
     """Conditions for steps to be helpful.
 
     A step that ends at the bound of an order counts as enabled, and never as taken. In an instance, such a run is not
-    checked either, since it does not end there with more elements. An order of nodes is different: it really ends.
+    checked either, since it does not end there with more elements. The `ending` orders really end.
     """
 
     e: SymbolicEvaluator
     progress: ProgressFormula
+    ending: frozenset[ty.Order]
 
     def reads(self, step: FairAction) -> frozenset[str]:
         """The variables on which it depends whether the step is enabled, and what it does."""
@@ -67,22 +68,22 @@ class HelpfulSteps:
         """The formula stating that the step is enabled for the parameters in `env`, and makes progress."""
         allowed = [FiniteSets(self.e).member(binder, env) for binder in step.action.parameters]
         domains = (binder.domain for binder in step.action.parameters if binder.domain is not None)
-        allowed += (inside(domain, env, self.e) for domain in domains if _passes_nodes(self.e, domain))
+        allowed += (inside(domain, env, self.e) for domain in domains if self.passes_an_end(domain))
         if step.fairness.where is not None:
             allowed += [has_value(step.fairness.where, env, self.e), self.e.truth(step.fairness.where, env)]
         if not step.chooses:  # the step follows exactly one path
-            ways = [_Outcomes(self.e, every=False).of(path, env, self.progress) for path in step.paths]
+            ways = [_Outcomes(self, every=False).of(path, env, self.progress) for path in step.paths]
             return simplified(t.and_(*allowed, t.or_(*ways)))
-        possible = t.or_(*(_Outcomes(self.e, every=False).of(path, env, _always) for path in step.paths))
+        possible = t.or_(*(_Outcomes(self, every=False).of(path, env, _always) for path in step.paths))
         return simplified(t.and_(*allowed, possible, self.all_help(step.paths, env)))
 
     def enabled(self, step: FairAction, env: Environment) -> Term:
         """The formula stating that the step is enabled for the parameters in `env`."""
-        return HelpfulSteps(self.e, _always).condition(step, env)
+        return replace(self, progress=_always).condition(step, env)
 
     def all_help(self, ways: Sequence[Path], env: Environment) -> Term:
         """The formula stating that every outcome makes progress."""
-        outcomes = [_Outcomes(self.e, every=True) for _ in ways]
+        outcomes = [_Outcomes(self, every=True) for _ in ways]
         formula = t.and_(*(each.of(path, env, self.progress) for each, path in zip(outcomes, ways, strict=True)))
         if len(ways) > 1 or outcomes[0].bounded:
             return formula
@@ -90,10 +91,9 @@ class HelpfulSteps:
         independent = all(result.free.isdisjoint(outcomes[0].chosen) for result in results)
         return t.and_(*results) if independent else formula  # the path can be taken, so its conditions can be left out
 
-
-def _passes_nodes(e: SymbolicEvaluator, expr: ir.Expr) -> bool:
-    """Whether the expression can need a node after the last one."""
-    return not node_types(e.analysis.spec).isdisjoint(passed_orders(e.analysis.spec, expr))
+    def passes_an_end(self, expr: ir.Expr) -> bool:
+        """Whether the expression can need an element after the last one of an order that ends."""
+        return not self.ending.isdisjoint(passed_orders(self.e.analysis.spec, expr))
 
 
 def _always(path: Path, before: Environment, after: Environment) -> Term:
@@ -108,11 +108,15 @@ class _Outcomes:
     whether the path can end at the bound of an order.
     """
 
-    e: SymbolicEvaluator
+    steps: HelpfulSteps
     every: bool
     chosen: set[t.Name] = field(default_factory=set)
     results: list[Term] = field(default_factory=list)
     bounded: bool = False
+
+    @property
+    def e(self) -> SymbolicEvaluator:
+        return self.steps.e
 
     def of(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
         return self.after(path.items, env, lambda inner: self.end(path, inner, progress))
@@ -158,12 +162,12 @@ class _Outcomes:
         return t.implies(condition, rest) if self.every else t.and_(condition, rest)
 
     def within(self, expr: ir.Expr, env: Environment, rest: Callable[[], Term]) -> Term:
-        """The formula for the rest. It is true past the end of an order, but the last node acts like a guard."""
+        """The formula for the rest. It is true past the end of an order, but a real end acts like a guard."""
         exists = inside(expr, env, self.e)
         if exists.op == "true":
             return rest()
         self.bounded = True
-        return self.under(exists, rest()) if _passes_nodes(self.e, expr) else t.implies(exists, rest())
+        return self.under(exists, rest()) if self.steps.passes_an_end(expr) else t.implies(exists, rest())
 
     def end(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
         """The formula for the updates, which take place in parallel."""

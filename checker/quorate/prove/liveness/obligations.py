@@ -16,6 +16,7 @@ from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
 from quorate.language.ir import build
 from quorate.prove.liveness.claim import Claim
+from quorate.prove.liveness.ends import ending_orders
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps
 from quorate.prove.liveness.ranking import FiniteSets, unrestricted
 from quorate.prove.liveness.simplify import simplified
@@ -43,7 +44,7 @@ class RankingObligations:
         symbol = self.e.signature.symbol
         names = {b.uid: symbol(b.type, Quantified(claim.liveness.name, b.name)) for b in claim.clause.binders}
         self.here = Environment(names, plan.state.__getitem__)
-        self.helpful = HelpfulSteps(self.e, self.progress)
+        self.helpful = HelpfulSteps(self.e, self.progress, frozenset(map(ty.Order, ending_orders(plan.spec))))
         self.found: list[Obligation] = []
 
     def all(self) -> tuple[Obligation, ...]:

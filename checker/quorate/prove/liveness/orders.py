@@ -24,7 +24,10 @@ from quorate.language.analyses.expressions import conjuncts
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
 from quorate.language.traverse import everything, reached, subterms
+from quorate.prove.counting.first_order import SizeRemover
 from quorate.prove.liveness.finiteness import Finiteness
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.evaluate import counted_type
 from quorate.prove.planning.obligations import ProofPlan
 
@@ -56,6 +59,18 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
                 f"`size` in line {part.span.line} needs an end of {orders[0]}, but proofs of liveness take it as "
                 "endless; use a range of integers if it has an end, or assume only a lower bound of its size"
             )
+
+
+def unknown_counts(plan: ProofPlan, endless: AbstractSet[str]) -> Iterator[str]:
+    """The reasons why an assumption or a range has no meaning without an end: it counts elements of these orders."""
+    for fact in (*plan.axioms, *plan.initial, *plan.ranges) if endless else ():
+        whole = with_axioms(fact.formula)
+        sorts = {v.sort for x in t.subterms(whole) if x.op in t.TOTALS for v in x.bound}
+        if orders := [name for name in endless if ty.Order(name) in sorts]:
+            sizes = SizeRemover(without_ends(plan, endless).vocabulary, generous=False)
+            sizes.without_sizes(whole)
+            if sizes.obstacle:
+                yield f"a `size` or `sum` in `{fact.name}` may give {min(orders)} an end; proofs {sizes.obstacle}"
 
 
 def _without_lower_bound(assumed: ir.Expr) -> ir.Expr:

@@ -10,32 +10,42 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.traverse import everything
-from quorate.prove.kernel import Accepted
+from quorate.prove.kernel import Accepted, Lack
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
+from quorate.prove.liveness.ends import Ends
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.results import Discharged
 from quorate.verdict import PropertyResult, Status
 
+_ENABLING = ("helpful", "stays", "strong")
 
-def liveness_results(
-    plan: ProofPlan, results: Sequence[Discharged], accepted: Accepted, idle: Sequence[str]
-) -> Iterator[PropertyResult]:
-    """The result of each liveness property. `idle` has those whose assumptions are not true in any small state."""
+
+def liveness_results(plan: ProofPlan, results: Sequence[Discharged], accepted: Accepted) -> Iterator[PropertyResult]:
+    """The result of each liveness property."""
     known, proved = claims(plan.spec), accepted.proved
     for p in plan.spec.liveness:
         status = Status.HOLDS if p.name in proved else Status.UNKNOWN
         message = "" if p.name in proved else _why(plan, p, known, results)
         if root := accepted.finite_only.get(p.name):
             message = f"it depends on {root}, {needing_an_end(plan.spec)[root]}"
-        if p.name in idle:
-            message = "no small state satisfies its assumptions and the invariants, so a proof would be vacuous"
-        if is_vacuous := p.name in proved and p.name in plan.never_start:
-            orders = " or ".join(sorted(endless_orders(plan.spec)))
-            message = f"vacuous: its premise is never true unless {orders} has an end"
+        if is_vacuous := accepted.lacks.get(p.name) in (Lack.RUN, Lack.FAIR_RUN):
+            message = _vacuous(plan.spec, p, accepted.lacks[p.name])
         yield PropertyResult(p.name, p.kind, status, place_of(p.span), message=message, vacuous=is_vacuous)
+
+
+def _vacuous(spec: ir.Spec, p: ir.Liveness, lack: Lack) -> str:
+    if lack is Lack.FAIR_RUN:
+        return "it may be vacuous: no fair run satisfies its assumptions in the instances tried"
+    clause = p.clauses[0]
+    has_premise = clause.binders or clause.initially or not isinstance(clause.premise, ir.Const | None)
+    parts = ["its premise"] * bool(has_premise) + ["`assuming`"] * bool(p.assumed) or ["the assumptions"]
+    missing = f"it may be vacuous: no run was found that satisfies {' and '.join(parts)}"
+    if orders := " or ".join(sorted(Ends(spec).spared)):
+        return f"{missing}, unless {orders} has an end; bound only the elements that runs use"
+    return f"{missing}; declare a small instance that has such a run"
 
 
 def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: Sequence[Discharged]) -> str:
@@ -48,6 +58,8 @@ def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: S
     what = "was not decided" if failed.status == "unknown" else "has a counterexample"
     if failed.obligation.kind == "helpful" and not all(a.is_fair_alone for a in fair_actions(plan.spec, p)):
         what += ", but proofs do not use `fair any`"
+    for order, span in Ends(plan.spec).observed.items() if failed.obligation.kind in _ENABLING else ():
+        what += f"; the proof must hold if {order} has an end, since line {span.line} can observe that"
     return f"{failed.obligation.name.removeprefix(f'{p.name}: ')}: this {what}"
 
 
@@ -56,10 +68,11 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
     known = claims(plan.spec)
     proved = [known[p.name] for p in found if p.status is Status.HOLDS]
     yield from assumptions(plan.spec, [(claim.liveness, _used(plan, claim)) for claim in proved])
-    if proved and (orders := " and ".join(sorted(endless_orders(plan.spec)))):
-        is_open = any(claim.liveness.name in plan.ends for claim in proved)
-        doubt = "; it is not known whether the assumptions allow this" if is_open else ""
-        yield f"liveness is proved for {orders} without an end{doubt}"
+    ends = Ends(plan.spec)
+    if proved and (orders := " and ".join(sorted(ends.endless - ends.observed.keys()))):
+        yield f"liveness is proved for {orders} without an end"
+    for order, span in ends.observed.items() if proved else ():
+        yield f"liveness is proved for any finite number of elements of {order}: line {span.line} can observe its end"
     sorts = {name: None for claim in proved for name in _counted(plan, claim)}
     if sorts:
         yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"

@@ -47,7 +47,7 @@ class Vocabulary:
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
     orders for which the spec uses `next` or `previous`. `constants`: the names of the constants. `endless`: the orders
-    of which a solver must not assume that they have a last element. `laws_of_sums`: a solver may get these.
+    of which a solver must not assume that they have a last element.
     """
 
     orders: Mapping[Sort, bool]
@@ -55,7 +55,6 @@ class Vocabulary:
     stepped: frozenset[Sort]
     constants: frozenset[str] = frozenset()
     endless: frozenset[Sort] = frozenset()
-    laws_of_sums: bool = True
 
 
 # --- owners: the values that unknown symbols are parts of ---------------------------------------------

@@ -100,18 +100,12 @@ class Obligation:
         return self.path.action if self.path else ""
 
 
-AssumedEnd = Literal["certainly", "possibly"]
-
-
 @frozen
 class ProofPlan:
     """All obligations of a spec, with the formulas and symbols that they are made of.
 
-    `assumed` has the formulas that liveness properties assume, by the name of the property. `refused` has the
-    reason for all that cannot be proved because of an unsupported construct. `offered` has the `invariants` that a
-    proof can use without naming them. The paths that are `left_out` have no transition.
-    `ends` has the liveness properties whose assumptions may need an order to end, and `never_start` those whose
-    premise does.
+    `refused` has the reason for all that cannot be proved because of an unsupported construct. `offered` has the
+    `invariants` that a proof can use without naming them. The paths that are `left_out` have no transition.
     The facts about sizes are about the `thresholds`, and the sizes of the `constant_sets`.
     The steps of the `spec` require the `constraints` that the proof assumes.
     """
@@ -128,11 +122,8 @@ class ProofPlan:
     evaluator: SymbolicEvaluator = field(repr=False)
     state: Mapping[str, SymbolicValue] = field(repr=False)
     start: Mapping[str, SymbolicValue] = field(repr=False)
-    assumed: tuple[tuple[str, tuple[Assumption, ...]], ...] = ()
     refused: Mapping[str, str] = field(default_factory=dict)
     left_out: tuple[Path, ...] = ()
-    ends: Mapping[str, AssumedEnd] = field(default_factory=dict)
-    never_start: frozenset[str] = frozenset()
     thresholds: tuple[Threshold, ...] = ()
     constant_sets: tuple[Term, ...] = ()
     constraints: Constraints = field(default_factory=Constraints)

@@ -56,7 +56,8 @@ def _faults(spec: ir.Spec) -> Iterator[str]:
 def _assumptions(spec: ir.Spec) -> Iterator[str]:
     for a, b in dict.fromkeys((min(q.name, other), max(q.name, other)) for q in spec.quorums for other in q.meets):
         yield f"each {a} intersects each {'other one' if a == b else b}"
-    yield from (text(clause.span) for p in spec.properties if p.kind == "assume" for clause in p.clauses)
+    written = (p for p in spec.properties if p.kind == "assume" and p.origin is None)
+    yield from (text(clause.span) for p in written for clause in p.clauses)
     conditions = {where for role in spec.roles for _, where in role.faults}  # only evaluated at the start
     yield from dict.fromkeys(f"initially {text(x.span)}" for x in spec.initially if x.span not in conditions)
     for action in spec.actions:

@@ -1,6 +1,6 @@
 """Upper limits that the assumptions of a spec put on the size of a sort or an order.
 
-A finite scope cannot show such a limit, because a larger one may satisfy the assumptions again. So each is proved.
+A witness shows that a size is possible. Its absence shows nothing, so a limit is stated only if it is proved.
 """
 
 from __future__ import annotations
@@ -13,43 +13,64 @@ from quorate.language import types as ty
 from quorate.prove.counting.first_order import unknown_totals
 from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import LogicVariable
+from quorate.prove.logic.symbols import LogicVariable, instance_sorts
 from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import SetV
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.witness.start import Starts
 
 _SECONDS = 0.2  # of work for each limit
+_ELEMENTS = {1: "one element", 2: "two elements"}
+_SEVERAL = 3
 
 
-def size_limits(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[tuple[str, int]]:
-    """The sorts and orders of which the facts allow at most one or two elements, each with that number."""
-    sorts: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in plan.spec.sorts if not s.single]
-    sorts += [ty.Order(o.name) for o in plan.spec.orders]
+def size_limit(plan: ProofPlan, starts: Starts) -> str:
+    """How the sizes are limited, in words. Empty if each sort and order has a witness with several elements."""
+    sorts = [sort for sort in instance_sorts(plan.spec) if sort.name not in plan.spec.fixed_sizes]
+    if starts.exist({sort.name: _SEVERAL for sort in sorts}, briefly=True):
+        return ""
+    facts = (*starts.facts, *_singletons(plan))
+    proved, confirmed = [], []
+    for sort in (sort for sort in sorts if not starts.exist({sort.name: _SEVERAL}, briefly=True)):
+        if follows(plan, facts, _at_most(sort, 2)):
+            proved.append(f"at most {_ELEMENTS[1 if follows(plan, facts, _at_most(sort, 1)) else 2]} of {sort.name}")
+        elif not starts.exist({sort.name: _SEVERAL}):
+            confirmed.append(f"{_ELEMENTS[2 if starts.exist({sort.name: 2}) else 1]} of {sort.name}")
+    parts = [f"the assumptions allow {' and '.join(proved)}"] * bool(proved)
+    parts += [f"no initial state was found with more than {' or '.join(confirmed)}"] * bool(confirmed)
+    return ", and ".join(parts)
+
+
+def follows(plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
+    """Whether the solver shows with little work that the facts imply the goal."""
+    encoding = ENCODINGS["pairs of sums" if any(has_sum(plan, fact) for fact in facts) else "plain"]
+    script, limit = Writer(plan.vocabulary, encoding.style).script(facts, goal), steps(_SECONDS)
     with closing(SolverProcess()) as child:
-        for sort in sorts:
-            if _follows(child, plan, facts, _at_most(sort, 2)):
-                yield sort.name, 1 if _follows(child, plan, facts, _at_most(sort, 1)) else 2
-
-
-def are_refuted(plan: ProofPlan, facts: Sequence[Assumption]) -> bool:
-    """Whether the solver shows that the facts allow no size at all."""
-    with closing(SolverProcess()) as child:
-        return _follows(child, plan, facts, t.FALSE)
+        return child.ask(encoding.request(script, limit), patience(limit))["answer"] == "unsat"
 
 
 def has_sum(plan: ProofPlan, fact: Assumption) -> bool:
-    """Whether the fact has a sum, or counts integers like one. In a finite scope, it can have very many results."""
-    return any(x.op == "sum" for x in totals([fact.formula])) or exceeds_scopes(plan, fact)
+    """Whether the fact has a sum, or counts integers like one. A finite scope may lack some of its terms."""
+    found = totals([fact.formula])
+    over_integers = any(v.sort == t.INT for x in found for v in x.bound)
+    return any(x.op == "sum" for x in found) or (over_integers and bool(unknown_totals(fact.formula, plan.vocabulary)))
 
 
-def exceeds_scopes(plan: ProofPlan, fact: Assumption) -> bool:
-    """Whether the fact needs a total over integers, of which a finite scope may lack some terms."""
-    over_integers = any(v.sort == t.INT for x in totals([fact.formula]) for v in x.bound)
-    return over_integers and bool(unknown_totals(fact.formula, plan.vocabulary))
+def _singletons(plan: ProofPlan) -> Iterator[Assumption]:
+    """The facts that each element has a set of its own, for an assumption about all sets."""
+    signature = plan.evaluator.signature
+    for sort in signature.reified:
+        if isinstance(sort.type, ty.Set) and isinstance(item := sort.type.item, ty.Sort | ty.Order):
+            own, a, b = signature.fresh(sort), signature.fresh(item), signature.fresh(item)
+            members = signature.symbol_of(sort.type, own)
+            assert isinstance(members, SetV)
+            only = t.and_(members.contains(a), t.forall((b,), t.implies(members.contains(b), t.eq(a, b))))
+            yield Assumption(f"singletons of {item.name}", t.forall((a,), t.exists((own,), only)))
 
 
 def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
@@ -57,10 +78,3 @@ def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
     elements = [t.var(LogicVariable("a", i), sort) for i in range(most + 1)]
     two_are_equal = t.forall(elements, t.or_(*(t.eq(a, b) for a, b in combinations(elements, 2))))
     return t.or_(two_are_equal, t.le(t.built_in("size", sort), t.integer(most)))
-
-
-def _follows(child: SolverProcess, plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
-    encoding = ENCODINGS["pairs of sums" if any(has_sum(plan, fact) for fact in facts) else "plain"]
-    script = Writer(plan.vocabulary, encoding.style).script(facts, goal)
-    limit = steps(_SECONDS)
-    return child.ask(encoding.request(script, limit), patience(limit))["answer"] == "unsat"

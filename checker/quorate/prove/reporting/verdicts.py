@@ -8,16 +8,22 @@ from dataclasses import replace
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.prove.counting.plan import counting_notes
-from quorate.prove.kernel import Accepted
+from quorate.prove.kernel import Accepted, Lack
 from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.planning.obligations import ProofPlan, stated
 from quorate.prove.reporting.proof_graph import proof_graph
-from quorate.prove.reporting.vacuity import Vacuity
+from quorate.prove.reporting.remarks import Remarks
 from quorate.prove.solver.results import Discharged, result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 
+_NO_START = (
+    "no initial state was found that satisfies the assumptions, so a proof may be vacuous; "
+    "declare an instance that has one, and try it with `quorate check`"
+)
+_CONTRADICTORY = "no state with a few elements of each sort satisfies all properties: they are contradictory"
 
-def verdict(plan: ProofPlan, premises: Vacuity, results: Sequence[Discharged], accepted: Accepted) -> Verdict:
+
+def verdict(plan: ProofPlan, remarks: Remarks, results: Sequence[Discharged], accepted: Accepted) -> Verdict:
     """The verdict about a plan. A planned obligation without a result of its own is undecided."""
     known = {r.obligation: r for r in results}
     results = tuple(
@@ -26,27 +32,33 @@ def verdict(plan: ProofPlan, premises: Vacuity, results: Sequence[Discharged], a
     )
     safety = (p for p in plan.spec.provable if isinstance(p, ir.Property))
     properties = tuple(_property(p, results, p.name in accepted.proved) for p in safety)
-    liveness = tuple(liveness_results(plan, results, accepted, premises.idle))
+    liveness = tuple(liveness_results(plan, results, accepted))
     unproved = [p.name for p in (*properties, *liveness) if p.name not in accepted.proved]
-    reason = premises.reason or _reason([r for r in results if r.status != "proved"])
+    reasons = [_reason([r for r in results if r.status != "proved"]), _CONTRADICTORY * remarks.is_contradictory]
+    if Lack.START in accepted.lacks.values():
+        reasons[1] = _NO_START
+    reason = "; ".join(filter(None, reasons))
     violated = any(p.status is Status.VIOLATED for p in properties)
-    rows = (replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness))
+    attempted = {r.obligation.about for r in results} - {r.obligation.about for r in results if r.status != "proved"}
+    vacuous = {name for name in attempted if accepted.lacks.get(name) is Lack.START}
+    rows = [replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness)]
+    rows = [replace(p, message="its proof may be vacuous", vacuous=True) if p.name in vacuous else p for p in rows]
     return Verdict(
         plan.spec.name,
         "every size",
         "prover",
         Assurance.PROVED if accepted.complete else Assurance.VIOLATED if violated else Assurance.INCONCLUSIVE,
-        tuple(_within_constraints(plan, premises.qualified(row)) for row in rows),
+        tuple(_within_constraints(plan, remarks.qualified(row)) for row in rows),
         reason="" if accepted.complete else reason or f"no proof of {', '.join(unproved)}",
         obligations=tuple(map(result, results)),
         graph=proof_graph(plan.spec, results),
         notes=(
-            *_notes(plan, premises),
+            *_notes(plan, remarks),
             *_constraint_notes(plan, results),
             *liveness_notes(plan, liveness),
             *counting_notes(plan, results),
         ),
-        size_limit=premises.size_limit,
+        size_limit=remarks.size_limit,
     )
 
 
@@ -116,13 +128,12 @@ def _reason(failed: list[Discharged]) -> str:
     return " and ".join(parts)
 
 
-def _notes(plan: ProofPlan, premises: Vacuity) -> Iterable[str]:
+def _notes(plan: ProofPlan, remarks: Remarks) -> Iterable[str]:
     if not any(p.kind == "reachable" for p in plan.spec.properties):
         yield "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
     if any(p.kind == "terminal" for p in plan.spec.properties):
         yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
-    actions = {action.qualified for action in plan.spec.actions}
-    for name in (name for name in premises.idle if name in actions):
+    for name in remarks.idle:
         yield f"{name} is not enabled in any small state that satisfies the properties"
     if plan.spec.provable and not stated(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"

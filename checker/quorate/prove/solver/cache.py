@@ -19,14 +19,17 @@ from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
 from quorate.support.store import Store
 
-_ENTRY = "proofs-3"  # change the number with the fields of `Hint`
+_ENTRY = "proofs-4"  # change the number with the fields of `Hint`
 _MOST = 20_000  # hints kept; the oldest are removed first
 _SECONDS = 1.0  # of work for the query of a hint
 
 
 @frozen
 class Hint:
-    """A query. `facts`: those that it had. `used`: those in its unsat core. `proved`: the seal of its text."""
+    """A query. `facts`: those that it had. `used`: those in its unsat core. `proved`: the seal of its text.
+
+    An entry that is not for an obligation has a `witness` instead, which the interpreter confirms before each use.
+    """
 
     encoding: str = ""
     premises: Premises = "all"
@@ -36,6 +39,7 @@ class Hint:
     proved: str = ""
     unlikely: tuple[str, ...] = ()
     incremental: bool = False
+    witness: str = ""
 
 
 def seal(*texts: str) -> str:
@@ -69,7 +73,8 @@ class HintCache:
         """The hints in the store, the oldest first."""
         stored = json.loads(self.store.get(_ENTRY) or "{}")
         return {
-            key: Hint(e, p, n, tuple(f), tuple(u), s, tuple(x), i) for key, (e, p, n, f, u, s, x, i) in stored.items()
+            key: Hint(e, p, n, tuple(f), tuple(u), s, tuple(x), *rest)
+            for key, (e, p, n, f, u, s, x, *rest) in stored.items()
         }
 
 

@@ -224,6 +224,21 @@ def without_slots(checks: Iterable[FiniteCheck]) -> Iterator[FiniteScope]:
                 yield replace(check.scope, slots={}, rows=0)
 
 
+def other_scopes(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[FiniteScope]:
+    """The scopes that may satisfy facts which the usual ones do not."""
+    formulas = tuple({fact.formula: None for fact in facts})
+    yield from further_scopes(plan, formulas)
+    yield from counted_scopes(plan, facts)
+    two = scope(plan, 2)
+    orders = [ty.Order(order.name) for order in plan.spec.orders]
+    yield from (replace(two, sizes={**two.sizes, order: 1}) for order in orders)
+    if orders:  # an assumption can give each element of an order its own node
+        yield replace(two, sizes={**two.sizes, **dict.fromkeys(orders, 2)})
+    if objects := plan.evaluator.signature.reified:  # a formula can name more sets than there are elements
+        yield from (replace(two, sizes={**two.sizes, **dict.fromkeys(objects, size)}) for size in (3, 4))
+    yield from _named_scopes(plan, formulas)
+
+
 def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
     """Scopes with one element and with four, except those in which the formulas become too large."""
     two = scope(plan, 2)
@@ -251,7 +266,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
         yield larger
 
 
-def named_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
+def _named_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
     """Scopes with sizes that the spec names: in its instances, or by literals that it compares sizes with.
 
     Sorts whose size the formulas do not use stay small. Scopes in which the formulas become too large are left out.

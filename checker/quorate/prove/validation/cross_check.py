@@ -56,18 +56,9 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     return checked
 
 
-def starts_somewhere(spec: ir.Spec, seconds: float) -> bool:
-    """Whether the interpreter finds an initial state of one of the same instances, with this CPU time for each."""
-    for instance in _instances(spec):
-        with suppress(_OutOfTime, SpecError, RecursionError), _time_limit(seconds):
-            if any(Interpreter(instance()).initial()):
-                return True
-    return False
-
-
 def _instances(spec: ir.Spec) -> list[Callable[[], Instance]]:
     declared = sorted(spec.instances, key=lambda decl: sum(size for _, size in decl.sizes))
-    return [*(partial(instantiate, spec, decl) for decl in declared), partial(small_instance, spec)]
+    return [*(partial(instantiate, spec, decl) for decl in declared), partial(_small_instance, spec)]
 
 
 class _Comparison:
@@ -117,12 +108,12 @@ class _Comparison:
 # --- an instance for any spec -----------------------------------------------------------------------
 
 
-def small_instance(spec: ir.Spec) -> Instance:
+def _small_instance(spec: ir.Spec) -> Instance:
     """The first of some small instances that satisfies the assumptions. Raises SpecError if none does."""
     assumed = tuple(p for p in spec.properties if p.kind == "assume")
     named = (int(e.value) for e in everything(assumed) if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))
     lows = dict.fromkeys((2, 0, *(near for number in named for near in (number, number - 1, -number - 1))))
-    choices = [dict.fromkeys(replace(c, type=_bounded(c.type, low, c)) for low in lows) for c in spec.constants]
+    choices = [dict.fromkeys(with_integers(c, low, low + 1) for low in lows) for c in spec.constants]
     for constants, size in product(islice(product(*choices), 100), (2, 3, 1, 4)):
         sizes = {s.name: size for s in spec.sorts} | {o.name: size + 1 for o in spec.orders} | spec.fixed_sizes
         with suppress(SpecError):
@@ -131,15 +122,20 @@ def small_instance(spec: ir.Spec) -> Instance:
     return instantiate(spec, default_instance(spec))
 
 
-def _bounded(type_: ty.Type, low: int, constant: ir.ConstantDecl) -> ty.Type:
-    """The type with `low` and `low + 1` as its only integers, so that its values can be listed."""
+def with_integers(constant: ir.ConstantDecl, low: int, high: int) -> ir.ConstantDecl:
+    """The constant with a range in place of the type Int, so that its values can be listed."""
+    ends = (ir.Const(n, type=ty.Int(), span=constant.span) for n in (low, high))
+    return replace(constant, type=_bounded(constant.type, ty.Range(*ends)))
+
+
+def _bounded(type_: ty.Type, integers: ty.Range) -> ty.Type:
     match type_:
         case ty.Int():
-            return ty.Range(*(ir.Const(n, type=type_, span=constant.span) for n in (low, low + 1)))
+            return integers
         case ty.Option(item) | ty.Set(item) | ty.Seq(_, item):
-            return replace(type_, item=_bounded(item, low, constant))
+            return replace(type_, item=_bounded(item, integers))
         case ty.Map(key, value):
-            return ty.Map(key, _bounded(value, low, constant))
+            return ty.Map(key, _bounded(value, integers))
         case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
             return type_
         case ty.Record() | ty.Message() | ty.Bag() | ty.Queue():

@@ -20,7 +20,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, State, Taken, defined, reads
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_orders
+from quorate.prove.liveness.ends import ending_orders
 from quorate.prove.planning.known_start import is_step_known, with_known_start
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
@@ -128,21 +128,22 @@ class Reference:
                 raise end
             if isinstance(end, tuple):
                 found.append(tuple(end[0]))
-            elif not self._is_last_node(end):
+            elif end.bound not in self._real_ends:
                 found.append(None)
         return found
 
     def arguments(self, parameter: ir.Binder, state: State, names: Env) -> Sequence[Value]:
-        """Like `choices`, for a parameter of a step. It has none if its domain passes the last node."""
+        """Like `choices`, for a parameter of a step. It has none if its domain passes a real end."""
         try:
             return self.choices(parameter, state, names)
         except CutOff as end:
-            if self._is_last_node(end):
+            if end.bound in self._real_ends:
                 return ()
             raise
 
-    def _is_last_node(self, end: CutOff) -> bool:
-        return end.bound in {*map(EndOf, node_orders(self.spec))}
+    @cached_property
+    def _real_ends(self) -> set[EndOf]:
+        return {*map(EndOf, ending_orders(self.spec))}
 
     def _action(self, action: int) -> tuple[Sequence[Eval], CompiledBody]:
         if action not in self._actions:

@@ -1,0 +1,90 @@
+"""A proof that a witness exists, for one that is too large for the interpreter: the solver finds a model.
+
+A query may weaken its premises, which is safe for a proof of a goal, but not for a model. So only the formulas on a
+list are allowed: their models are finite instances.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import closing
+from dataclasses import replace
+from itertools import combinations
+
+from quorate.language import types as ty
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import (
+    BuiltIn,
+    Element,
+    LogicVariable,
+    Membership,
+    Sort,
+    Uninterpreted,
+    instance_sorts,
+)
+from quorate.prove.logic.terms import Term
+from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.known_start import is_start_known
+from quorate.prove.planning.obligations import ProofPlan
+from quorate.prove.planning.quorums import intersections
+from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.process.worker_pool import SolverProcess
+from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.solver.strategies import ENCODINGS
+
+_SECONDS = 2.0
+_OPERATIONS = ("var", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "forall", "exists")
+_ARITHMETIC = ("add", "sub", "mul", "div", "mod")
+_SORTS = (ty.Bool, ty.Int, ty.Sort, ty.Order, ty.Quorum, ty.Enum)
+
+
+def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int]) -> bool:
+    """Whether the solver shows that an instance with at `least` so many elements of some sorts satisfies the facts."""
+    facts = _needed(plan, facts)
+    parts = {x for fact in facts for x in t.subterms(fact.formula)}
+    counted = {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
+    used = {each.sort for x in parts for each in (x, *x.bound)} - plan.vocabulary.enums.keys()
+    is_whole = is_start_known(plan.spec) and not plan.refused
+    if not (is_whole and all(map(_is_exact, parts)) and counted.isdisjoint(used) and _has_finite_values(plan, parts)):
+        return False
+    large = (_at_least(s, least[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in least)
+    writer = Writer(replace(plan.vocabulary, endless=frozenset()), Style("int", marks=False, witnesses=False))
+    script, limit = writer.script((*facts, Assumption("sizes", t.and_(*large))), t.FALSE), steps(_SECONDS)
+    with closing(SolverProcess()) as child:
+        request = ENCODINGS["default solver"].request(script, limit, fresh=True)
+        return child.ask(request, patience(limit))["answer"] == "sat"
+
+
+def _needed(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
+    """The facts without consequences of others. Unless the spec restricts them, quorums can be all nodes."""
+    own = [fact for fact in facts if fact.basis is not Basis.COUNTING]
+    axioms = {t.renamed(fact.formula) for fact in intersections(plan.spec, plan.evaluator.signature)}
+    rest = [fact for fact in own if t.renamed(fact.formula) not in axioms]
+    return own if any(isinstance(x.sort, ty.Quorum) for fact in rest for x in t.subterms(fact.formula)) else rest
+
+
+def _is_exact(x: Term) -> bool:
+    """Whether the solver gives the root of a term its full meaning. `size` is an integer without a link to elements."""
+    if x.op == "app":
+        is_known = isinstance(x.name, Uninterpreted | Element | Membership | BuiltIn)
+    else:
+        is_known = x.op in (*_OPERATIONS, *_ARITHMETIC)
+    return is_known and all(isinstance(each.sort, _SORTS) for each in (x, *x.bound))
+
+
+def _has_finite_values(plan: ProofPlan, parts: set[Term]) -> bool:
+    """Whether the solver cannot give a set of the facts infinitely many integers, or a network impossible contents."""
+    owners = {getattr(x.name.owner, "name", None) for x in parts if isinstance(x.name, Uninterpreted)}
+    types = (each.type for each in (*plan.spec.constants, *plan.spec.variables) if each.name in owners)
+    for part in (part for type_ in types for part in ty.types_in(type_, plan.spec)):
+        keys = ty.component_types(part, plan.spec)[0] if isinstance(part, ty.Set | ty.Map | ty.Seq) else ty.Bool()
+        if isinstance(part, ty.Bag | ty.Queue) or ty.Int() in ty.types_in(keys, plan.spec):
+            return False
+    return True
+
+
+def _at_least(sort: Sort, size: int, is_counted: bool) -> Term:
+    if is_counted:
+        return t.le(t.integer(size), t.built_in("size", sort))
+    elements = [t.var(LogicVariable("a", i), sort) for i in range(size)]
+    return t.exists(elements, t.and_(*(t.not_(t.eq(a, b)) for a, b in combinations(elements, 2))))

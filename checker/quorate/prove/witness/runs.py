@@ -1,0 +1,220 @@
+"""The witness of a proof of liveness: a run in which the premise is true, and then or later all of `assuming`.
+
+The interpreter searches some instances breadth first. If their states are too many, it is enough to have a state in
+which the premise, `assuming` and all invariants are true. For endless orders, see `liveness.ends`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from enum import Enum, auto
+from functools import cached_property
+from itertools import chain, islice
+
+from quorate.explore.answer import TooManyStates
+from quorate.explore.liveness.check import vacuity
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.questions import Undefined
+from quorate.explore.liveness.reference import ReferenceRuns
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.ranges import inhabited
+from quorate.language.ir import build
+from quorate.language.passes.pipelines import for_fair_graphs
+from quorate.prove.kernel import Lack
+from quorate.prove.liveness.ends import Ends, premise_of
+from quorate.prove.logic.evaluate import Environment
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import ProofPlan, stated
+from quorate.prove.witness.existence import exists
+from quorate.prove.witness.proposals import UNCONFIRMED, Proposal, declared, from_scopes, small
+from quorate.support.budget import UNLIMITED
+from quorate.support.work import PER_SECOND, Meter
+
+_WORK = PER_SECOND // 2  # for each instance
+_PER_STATE = 20
+_WORLDS = 64
+_FAIR_STATES = 300  # the most in which fair runs are looked for
+_DECLARED = 3
+
+
+class _Found(Enum):
+    """The result of the search in one instance."""
+
+    FAIR_RUN = auto()
+    RUN = auto()  # there are too many states to say whether a fair run continues it
+    NO_FAIR_RUN = auto()
+    NO_RUN = auto()
+    BEGUN = auto()  # the work was used up in a run from a possible first state
+    UNDECIDED = auto()
+
+
+def lack_of_run(plan: ProofPlan, property_: ir.Liveness, starts: list[Proposal]) -> Lack | None:
+    """What is missing from a witness for the property; None if there is one. `starts` have initial states."""
+    search = _RunSearch(plan, property_)
+    guessed = small(plan.spec, {})
+    first = declared(plan.spec)[:_DECLARED] or guessed[:1]
+    results: list[_Found] = []
+    for each in first:
+        results.append(search.result(each))
+        if results[-1] in (_Found.FAIR_RUN, _Found.RUN):
+            return None
+    is_unfair = _Found.NO_FAIR_RUN in results  # then only a fair run is better evidence
+    enough = {_Found.FAIR_RUN} if is_unfair else {_Found.FAIR_RUN, _Found.RUN}
+    others = chain((each for each in (*guessed, *starts) if each not in first), search.states)
+    if any(search.result(each) in enough for each in others):
+        return None
+    if is_unfair:
+        return Lack.FAIR_RUN
+    return None if _Found.NO_RUN not in results and search.has_state() else Lack.RUN
+
+
+class _RunSearch:
+    def __init__(self, plan: ProofPlan, property_: ir.Liveness) -> None:
+        self.plan, self.property_, self.ends = plan, property_, Ends(plan.spec)
+        self.clause = property_.clauses[0]
+        self.results: dict[int, tuple[Proposal, _Found]] = {}
+
+    def result(self, proposal: Proposal) -> _Found:
+        if id(proposal) not in self.results:
+            self.results[id(proposal)] = proposal, self._searched(proposal)
+        return self.results[id(proposal)][1]
+
+    def _searched(self, proposal: Proposal) -> _Found:
+        meter, found = Meter(_WORK), _Found.UNDECIDED
+        with suppress(*UNCONFIRMED):
+            spec = for_fair_graphs(self.plan.spec, proposal.decl)
+            interpreter = proposal.interpreter(spec, meter, _WORLDS)
+            is_assumed = interpreter.predicate(self.property_.assumed)
+            for state, has_begun in self._states(interpreter, meter):
+                if has_begun and is_assumed(state):
+                    return self._fairness(Interpreter(interpreter.instance))
+                if has_begun or self.clause.initially is None:
+                    found = _Found.BEGUN
+            return _Found.NO_RUN if len(interpreter.instance.worlds) < _WORLDS else _Found.UNDECIDED
+        return found
+
+    def _states(self, interpreter: Interpreter, meter: Meter) -> Iterator[tuple[State, bool]]:
+        """The states of the runs that are also runs without an end, each with whether the premise has been true."""
+        spec, is_spare = interpreter.spec, self._spare(interpreter)
+        begins = interpreter.predicate((premise_of(self.clause),))
+        blind = {n for n, action in enumerate(spec.actions) if not self.ends.is_observed_in(action, spec)}
+        found: list[tuple[State, bool]] = []
+        seen: set[tuple[State, bool]] = set()
+
+        def entered(state: State, has_begun: bool) -> Iterator[tuple[State, bool]]:
+            meter.spend(_PER_STATE)
+            if (state, has_begun) not in seen and is_spare(state):
+                seen.add((state, has_begun))
+                found.append((state, has_begun))
+                yield state, has_begun
+
+        for state in interpreter.initial():
+            yield from entered(state, begins(state))
+        for state, has_begun in found:  # grows
+            for step in interpreter.taken(state):
+                if step.action in blind:
+                    is_begun = has_begun or (self.clause.premise is not None and begins(step.state))
+                    yield from entered(step.state, is_begun)
+
+    def _spare(self, interpreter: Interpreter) -> Callable[[State], bool]:
+        """The test that a state and its world leave the last elements of some orders unused."""
+        spec, orders = interpreter.spec, self.ends.spared
+
+        def is_spare(state: State) -> bool:
+            world = interpreter.instance.worlds[state[-1]]
+            values = [(c.type, world.constants[c.name]) for c in spec.constants]
+            values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False)]
+            return all(
+                world.domains.sizes[name] > 1 and not any(_has_last(world.domains, name, *each) for each in values)
+                for name in orders
+            )
+
+        return is_spare if orders else lambda _: True
+
+    def _fairness(self, interpreter: Interpreter) -> _Found:
+        if not self.property_.assumed and not self.property_.excluded:
+            return _Found.FAIR_RUN
+        with suppress(TooManyStates, Undefined, *UNCONFIRMED):
+            runs = ReferenceRuns(FairSteps(interpreter), UNLIMITED, most=_FAIR_STATES)
+            return _Found.NO_FAIR_RUN if vacuity(runs, self.property_) else _Found.FAIR_RUN
+        return _Found.RUN
+
+    # --- single states
+
+    @cached_property
+    def wanted(self) -> tuple[ir.Expr, ...]:
+        """The formulas about a single state, besides the invariants."""
+        return (premise_of(replace(self.clause, initially=None)), *self.property_.assumed)
+
+    @cached_property
+    def facts(self) -> tuple[Assumption, ...]:
+        plan, here = self.plan, Environment({}, self.plan.state.__getitem__)
+        wanted = Assumption("wanted", plan.evaluator.truth(build.all_of(self.wanted), here))
+        return (*plan.axioms, *plan.ranges, *plan.invariants, wanted)
+
+    @property
+    def states(self) -> Iterator[Proposal]:
+        """A confirmed state from a finite scope, if there is one. Its instance has the sizes that the formulas need."""
+        yield from self._state
+
+    @cached_property
+    def _state(self) -> list[Proposal]:
+        return [*islice(filter(self._is_state, from_scopes(self.plan, self.facts, self.plan.state, {})), 1)]
+
+    def _is_state(self, proposal: Proposal) -> bool:
+        spec = self.plan.spec
+        invariants = (clause for p in stated(spec) if p.name not in self.plan.refused for clause in p.clauses)
+        with suppress(*UNCONFIRMED):
+            interpreter = proposal.interpreter(replace(spec, actions=()), Meter(4 * _WORK))
+            state = proposal.state(interpreter, initial=False)
+            return state is not None and interpreter.holds((*invariants, *self.wanted), state)
+        return False
+
+    def has_state(self) -> bool:
+        """Whether a single state can take the place of a run that is too long, or whose states are too large."""
+        spec, binders = self.plan.spec, self.clause.binders
+        if self.ends.spared:
+            return False  # the state may need an end
+        if self.clause.premise is self.clause.initially is None or _is_true(self.clause.premise):
+            has_names = not any(b.domain is not None or inhabited(b.type, spec, b.span) for b in binders)
+            if has_names and not self.property_.assumed:
+                return True  # each initial state is one
+        if self._state:
+            return self.result(self._state[0]) is _Found.BEGUN
+        return self.clause.initially is None and exists(self.plan, (*self.facts, *self.plan.initial), {})
+
+
+def _is_true(formula: ir.Expr | None) -> bool:
+    return isinstance(formula, ir.Const) and formula.value is True
+
+
+def _has_last(domains: Domains, order: str, type_: ty.Type, value: Value) -> bool:
+    """Whether the last element of the order is a part of the value, other than as a key or in the entry at that key.
+
+    The members of a set of elements count as keys.
+    """
+    own = ty.Order(order)
+    if value is None or own not in ty.types_in(type_, domains.spec):
+        return False
+    parts: Iterator[tuple[ty.Type, Value]]
+    match type_:
+        case ty.Order():
+            return bool(value == domains.sizes[order] - 1)
+        case ty.Option(item):
+            parts = iter([(item, value)])
+        case ty.Record() | ty.Message():
+            parts = zip((field for _, field in domains.fields(type_)), value, strict=True)
+        case ty.Set(item):
+            parts = ((item, each) for each in value if item != own)
+        case ty.Map(key, item):
+            parts = ((item, each) for each in (value[:-1] if key == own else value))
+        case ty.Seq(index, item):
+            parts = chain([(index, len(value))], ((item, each) for each in value))
+        case _:
+            return True
+    return any(_has_last(domains, order, *each) for each in parts)
