@@ -67,9 +67,8 @@ proof Finishes
 def test_a_premise_that_needs_a_last_element_is_called_vacuous(clause: str, is_vacuous: bool) -> None:
     text = replaced(CLOCK, ("eventually done", clause), ("{t in T | x < t <= last}", "{b in Bool | not done}"))
     found = verdict(text + "    while true\naction finish\n    fair\n    done := true\n")
-    assert found.assurance is Assurance.PROVED
-    expected = [("vacuous: its premise is never true unless T has an end", True)] * is_vacuous
-    assert [(p.message, p.vacuous) for p in found.qualified] == expected
+    assert found.assurance is (Assurance.INCONCLUSIVE if is_vacuous else Assurance.PROVED)
+    assert [(p.vacuous, "unless T has an end" in p.message) for p in found.properties] == [(is_vacuous, is_vacuous)]
 
 
 STATE = """
@@ -192,17 +191,17 @@ def test_the_encoding_as_integers_has_an_end_only_without_liveness() -> None:
 
 
 @pytest.mark.parametrize(
-    ("assumed", "is_known"),
+    ("assumed", "is_endless"),
     [
         ("forall t in T: f[t] <= t", True),
         pytest.param("forall s, t in T: f[s] == f[t] => s == t", False, marks=pytest.mark.slow),
     ],
 )
-def test_assumptions_about_all_elements_are_allowed(assumed: str, is_known: bool) -> None:
+def test_assumptions_about_all_elements_are_allowed(assumed: str, is_endless: bool) -> None:
     text = replaced(CLOCK, ("eventually done", "eventually x >= last"), ("x < t <=", "x <= t <="))
     found = verdict(f"{text}constant last: T\nconstant f: Map[T, T]\nassume A\n    {assumed}\n")
     assert found.assurance is Assurance.PROVED
-    assert any("not known whether the assumptions allow" in note for note in found.notes) is not is_known
+    assert ("liveness is proved for T without an end" in found.notes) is is_endless
 
 
 def rows(found: Verdict) -> dict[str, str]:

@@ -13,7 +13,9 @@ PARTS = {
     "language/elaborate/**/*.py language/ir/*.py",
     "refinement": "language/refinement/*.py",
     "the interpreter": "interpret/**/*.py",
-    "finiteness": "prove/liveness/finiteness.py prove/liveness/orders.py prove/liveness/conditions.py",
+    "finiteness": "prove/liveness/finiteness.py prove/liveness/orders.py prove/liveness/conditions.py "
+    "prove/liveness/ends.py",
+    "witnesses": "prove/witness/*.py",
     "constraints": "prove/planning/constraints.py",
     "unbounded types": "language/*/unbounded.py",
     "the solver's text": "prove/solver/smtlib*.py prove/solver/queries.py prove/solver/cache.py "

@@ -149,7 +149,7 @@ class _Witnesses:
     def lack_of_run(self, property_: ir.Liveness) -> Lack | None:
         from quorate.prove.witness.runs import lack_of_run  # most proofs do not need the search
 
-        return lack_of_run(self.starts.plan, property_, self.starts.found)
+        return lack_of_run(self.starts, property_)
 
 
 def _part(

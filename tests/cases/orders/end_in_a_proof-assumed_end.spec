@@ -3,7 +3,7 @@
 # command: prove
 # assurance: inconclusive
 # status Finishes: unknown
-# says Finishes: assumes that T has an end
+# says Finishes: unless T has an end
 
 spec Clock
 order T from zero

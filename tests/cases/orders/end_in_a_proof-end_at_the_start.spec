@@ -3,7 +3,6 @@
 # command: prove
 # assurance: inconclusive
 # status Finishes: unknown
-# says Finishes: T has an end
 
 spec Clock
 order T from zero

@@ -1,7 +1,7 @@
 # The assumption ends the order, so the ranking would prove a false property.
 #
 # command: prove
-# error: Q0902
+# status L: unknown
 
 spec Totals
 sort Node

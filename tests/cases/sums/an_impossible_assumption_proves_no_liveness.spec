@@ -1,7 +1,8 @@
 # The sum is even, which no law of sums shows.
 #
 # command: prove
-# error: Q0902
+# status L: unknown
+# vacuous L: yes
 
 spec Totals
 sort Node

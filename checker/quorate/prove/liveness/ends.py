@@ -40,10 +40,16 @@ _PRESERVED = {"<": True, ">": True, "!=": True, "<=": False, ">=": False, "==": 
 """For each comparison, the truth value that stays if later elements take the place of the last one."""
 
 
-def premise_of(clause: ir.LeadsTo) -> ir.Expr:
-    """The formula that is true in a state from which the clause demands its goal for some of its names."""
-    formula = build.all_of([each for each in (clause.initially, clause.premise) if each is not None] or
-                           [build.truth(True, clause.span)])  # fmt: skip
+def premise_of(clause: ir.LeadsTo, spared: AbstractSet[str] = frozenset()) -> ir.Expr:
+    """The formula that is true in a state from which the clause demands its goal for some of its names.
+
+    No name is the last element of a `spared` order.
+    """
+    parts = [each for each in (clause.initially, clause.premise) if each is not None]
+    for name in (b for b in clause.binders if isinstance(b.type, ty.Order) and b.type.name in spared):
+        later = ir.Binder("later", name.type, None, name.span)
+        parts.append(build.quantified("exists", (later,), build.compare(build.use(name), "<", build.use(later))))
+    formula = build.all_of(parts) if parts else build.truth(True, clause.span)
     return build.quantified("exists", clause.binders, formula) if clause.binders else formula
 
 
@@ -85,7 +91,7 @@ class Ends:
         if not self.endless:
             return
         formulas: list[tuple[ir.Expr | None, _Wanted]] = [(each.domain, None) for each in action.parameters]
-        formulas.append((action.fairness and action.fairness.where, None))
+        formulas.append((action.fairness.where if action.fairness else None, None))
         for part in reached(spec, action.body):
             if isinstance(part, ir.Statement):
                 formulas += ((x, _wanted_in(part, x)) for x in expressions(part))

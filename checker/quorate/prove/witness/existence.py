@@ -19,6 +19,7 @@ from quorate.prove.logic.symbols import (
     LogicVariable,
     Membership,
     Sort,
+    Stored,
     Uninterpreted,
     instance_sorts,
 )
@@ -45,7 +46,7 @@ def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int
     counted = {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
     used = {each.sort for x in parts for each in (x, *x.bound)} - plan.vocabulary.enums.keys()
     is_whole = is_start_known(plan.spec) and not plan.refused
-    if not (is_whole and all(map(_is_exact, parts)) and counted.isdisjoint(used) and _has_finite_values(plan, parts)):
+    if not (is_whole and all(map(_is_exact, parts)) and counted.isdisjoint(used) and not _reads_transit(plan, parts)):
         return False
     large = (_at_least(s, least[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in least)
     writer = Writer(replace(plan.vocabulary, endless=frozenset()), Style("int", marks=False, witnesses=False))
@@ -72,15 +73,11 @@ def _is_exact(x: Term) -> bool:
     return is_known and all(isinstance(each.sort, _SORTS) for each in (x, *x.bound))
 
 
-def _has_finite_values(plan: ProofPlan, parts: set[Term]) -> bool:
-    """Whether the solver cannot give a set of the facts infinitely many integers, or a network impossible contents."""
-    owners = {getattr(x.name.owner, "name", None) for x in parts if isinstance(x.name, Uninterpreted)}
-    types = (each.type for each in (*plan.spec.constants, *plan.spec.variables) if each.name in owners)
-    for part in (part for type_ in types for part in ty.types_in(type_, plan.spec)):
-        keys = ty.component_types(part, plan.spec)[0] if isinstance(part, ty.Set | ty.Map | ty.Seq) else ty.Bool()
-        if isinstance(part, ty.Bag | ty.Queue) or ty.Int() in ty.types_in(keys, plan.spec):
-            return False
-    return True
+def _reads_transit(plan: ProofPlan, parts: set[Term]) -> bool:
+    """Whether the terms read a bag or a queue, of which the facts have only some laws."""
+    owners = {x.name.owner for x in parts if isinstance(x.name, Uninterpreted)}
+    types = (v.type for v in plan.spec.variables if Stored(v.name) in owners)
+    return any(isinstance(part, ty.Bag | ty.Queue) for type_ in types for part in ty.types_in(type_, plan.spec))
 
 
 def _at_least(sort: Sort, size: int, is_counted: bool) -> Term:

@@ -141,8 +141,9 @@ def from_scopes(
     usual = [with_slots(scope(plan, each), plan.spec) for each in (2, 3)]
     checks: list[FiniteCheck] = []
     for each in chain(usual, without_slots(checks), _with_all_integers(plan, facts), other_scopes(plan, facts)):
-        sizes = {sort: max(each.sizes[sort], least.get(sort.name, 1)) for sort in instance_sorts(plan.spec)}
-        larger = with_all_sets(plan, replace(each, sizes={**each.sizes, **sizes}))
+        sizes = {**each.sizes}
+        sizes.update((s, max(sizes[s], least.get(s.name, 1))) for s in instance_sorts(plan.spec))
+        larger = with_all_sets(plan, replace(each, sizes=sizes))
         if any(check.scope == larger for check in checks):
             continue
         with closing(FiniteCheck(larger, _SECONDS, grounding=_SECONDS)) as check:
@@ -168,7 +169,8 @@ def _decoded(decoder: Decoder, state: Mapping[str, SymbolicValue]) -> Proposal:
     sizes = {sort.name: scope.sizes[sort] for sort in instance_sorts(spec)}
     domains, values = Domains(spec, sizes, decoder.families(), decoder.bounds), {}
     symbolic = {**decoder.evaluator.constants, **state}
-    for each in (each for each in (*spec.constants, *spec.variables) if each.name in symbolic):
+    types = {c.name: c.type for c in spec.constants} | {v.name: v.type for v in spec.variables}
+    for name, value in symbolic.items():
         with suppress(SpecError, NotInLogic, IndexError, KeyError, ValueError):
-            values[each.name] = to_value(domains, each.type, decoder.decode(domains, each.type, symbolic[each.name]))
+            values[name] = to_value(domains, types[name], decoder.decode(domains, types[name], value))
     return Proposal(_decl(spec, sizes, _families(domains)), values)

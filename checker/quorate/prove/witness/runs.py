@@ -6,12 +6,12 @@ which the premise, `assuming` and all invariants are true. For endless orders, s
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from enum import Enum, auto
 from functools import cached_property
-from itertools import chain, islice
+from itertools import chain
 
 from quorate.explore.answer import TooManyStates
 from quorate.explore.liveness.check import vacuity
@@ -28,10 +28,12 @@ from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.prove.kernel import Lack
 from quorate.prove.liveness.ends import Ends, premise_of
 from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.planning.obligations import ProofPlan, stated
+from quorate.prove.planning.obligations import stated
 from quorate.prove.witness.existence import exists
 from quorate.prove.witness.proposals import UNCONFIRMED, Proposal, declared, from_scopes, small
+from quorate.prove.witness.start import Starts
 from quorate.support.budget import UNLIMITED
 from quorate.support.work import PER_SECOND, Meter
 
@@ -39,7 +41,6 @@ _WORK = PER_SECOND // 2  # for each instance
 _PER_STATE = 20
 _WORLDS = 64
 _FAIR_STATES = 300  # the most in which fair runs are looked for
-_DECLARED = 3
 
 
 class _Found(Enum):
@@ -49,15 +50,14 @@ class _Found(Enum):
     RUN = auto()  # there are too many states to say whether a fair run continues it
     NO_FAIR_RUN = auto()
     NO_RUN = auto()
-    BEGUN = auto()  # the work was used up in a run from a possible first state
     UNDECIDED = auto()
 
 
-def lack_of_run(plan: ProofPlan, property_: ir.Liveness, starts: list[Proposal]) -> Lack | None:
-    """What is missing from a witness for the property; None if there is one. `starts` have initial states."""
-    search = _RunSearch(plan, property_)
-    guessed = small(plan.spec, {})
-    first = declared(plan.spec)[:_DECLARED] or guessed[:1]
+def lack_of_run(starts: Starts, property_: ir.Liveness) -> Lack | None:
+    """What is missing from a witness for the property, in a spec that has an initial state; None if there is one."""
+    search, spec = _RunSearch(starts, property_), starts.plan.spec
+    instances, guessed = declared(spec), small(spec, {})
+    first = instances or guessed[:1]
     results: list[_Found] = []
     for each in first:
         results.append(search.result(each))
@@ -65,17 +65,17 @@ def lack_of_run(plan: ProofPlan, property_: ir.Liveness, starts: list[Proposal])
             return None
     is_unfair = _Found.NO_FAIR_RUN in results  # then only a fair run is better evidence
     enough = {_Found.FAIR_RUN} if is_unfair else {_Found.FAIR_RUN, _Found.RUN}
-    others = chain((each for each in (*guessed, *starts) if each not in first), search.states)
+    others = chain((each for each in (*guessed, *starts.found) if each not in first), search.states())
     if any(search.result(each) in enough for each in others):
         return None
     if is_unfair:
         return Lack.FAIR_RUN
-    return None if _Found.NO_RUN not in results and search.has_state() else Lack.RUN
+    return None if _Found.UNDECIDED in results and search.has_state() else Lack.RUN
 
 
 class _RunSearch:
-    def __init__(self, plan: ProofPlan, property_: ir.Liveness) -> None:
-        self.plan, self.property_, self.ends = plan, property_, Ends(plan.spec)
+    def __init__(self, starts: Starts, property_: ir.Liveness) -> None:
+        self.starts, self.plan, self.property_, self.ends = starts, starts.plan, property_, Ends(starts.plan.spec)
         self.clause = property_.clauses[0]
         self.results: dict[int, tuple[Proposal, _Found]] = {}
 
@@ -85,7 +85,7 @@ class _RunSearch:
         return self.results[id(proposal)][1]
 
     def _searched(self, proposal: Proposal) -> _Found:
-        meter, found = Meter(_WORK), _Found.UNDECIDED
+        meter = Meter(_WORK)
         with suppress(*UNCONFIRMED):
             spec = for_fair_graphs(self.plan.spec, proposal.decl)
             interpreter = proposal.interpreter(spec, meter, _WORLDS)
@@ -93,15 +93,13 @@ class _RunSearch:
             for state, has_begun in self._states(interpreter, meter):
                 if has_begun and is_assumed(state):
                     return self._fairness(Interpreter(interpreter.instance))
-                if has_begun or self.clause.initially is None:
-                    found = _Found.BEGUN
             return _Found.NO_RUN if len(interpreter.instance.worlds) < _WORLDS else _Found.UNDECIDED
-        return found
+        return _Found.UNDECIDED
 
     def _states(self, interpreter: Interpreter, meter: Meter) -> Iterator[tuple[State, bool]]:
         """The states of the runs that are also runs without an end, each with whether the premise has been true."""
         spec, is_spare = interpreter.spec, self._spare(interpreter)
-        begins = interpreter.predicate((premise_of(self.clause),))
+        begins = interpreter.predicate((premise_of(self.clause, self.ends.spared),))
         blind = {n for n, action in enumerate(spec.actions) if not self.ends.is_observed_in(action, spec)}
         found: list[tuple[State, bool]] = []
         seen: set[tuple[State, bool]] = set()
@@ -146,51 +144,52 @@ class _RunSearch:
 
     # --- single states
 
-    @cached_property
-    def wanted(self) -> tuple[ir.Expr, ...]:
-        """The formulas about a single state, besides the invariants."""
-        return (premise_of(replace(self.clause, initially=None)), *self.property_.assumed)
-
-    @cached_property
-    def facts(self) -> tuple[Assumption, ...]:
-        plan, here = self.plan, Environment({}, self.plan.state.__getitem__)
-        wanted = Assumption("wanted", plan.evaluator.truth(build.all_of(self.wanted), here))
-        return (*plan.axioms, *plan.ranges, *plan.invariants, wanted)
-
-    @property
-    def states(self) -> Iterator[Proposal]:
-        """A confirmed state from a finite scope, if there is one. Its instance has the sizes that the formulas need."""
-        yield from self._state
-
-    @cached_property
-    def _state(self) -> list[Proposal]:
-        return [*islice(filter(self._is_state, from_scopes(self.plan, self.facts, self.plan.state, {})), 1)]
-
-    def _is_state(self, proposal: Proposal) -> bool:
-        spec = self.plan.spec
-        invariants = (clause for p in stated(spec) if p.name not in self.plan.refused for clause in p.clauses)
-        with suppress(*UNCONFIRMED):
-            interpreter = proposal.interpreter(replace(spec, actions=()), Meter(4 * _WORK))
-            state = proposal.state(interpreter, initial=False)
-            return state is not None and interpreter.holds((*invariants, *self.wanted), state)
-        return False
-
     def has_state(self) -> bool:
         """Whether a single state can take the place of a run that is too long, or whose states are too large."""
-        spec, binders = self.plan.spec, self.clause.binders
+        spec, clause = self.plan.spec, self.clause
         if self.ends.spared:
             return False  # the state may need an end
-        if self.clause.premise is self.clause.initially is None or _is_true(self.clause.premise):
-            has_names = not any(b.domain is not None or inhabited(b.type, spec, b.span) for b in binders)
-            if has_names and not self.property_.assumed:
-                return True  # each initial state is one
-        if self._state:
-            return self.result(self._state[0]) is _Found.BEGUN
-        return self.clause.initially is None and exists(self.plan, (*self.facts, *self.plan.initial), {})
+        has_names = not any(b.domain is not None or inhabited(b.type, spec, b.span) for b in clause.binders)
+        if has_names and all(map(_is_true, (clause.initially, clause.premise, *self.property_.assumed))):
+            return True  # each initial state is one
+        if self._state is None:
+            return exists(self.plan, (*self._facts, *self.plan.initial), {})
+        return self.result(self._state) is _Found.UNDECIDED and self.starts.confirm(self._state)
+
+    def states(self) -> Iterator[Proposal]:
+        """A confirmed state from a finite scope, if there is one. Its instance has the sizes that the formulas need."""
+        if self._state is not None:
+            yield self._state
+
+    @cached_property
+    def _state(self) -> Proposal | None:
+        return next(filter(self._is_state, from_scopes(self.plan, self._facts, self._symbolic, {})), None)
+
+    @property
+    def _symbolic(self) -> Mapping[str, SymbolicValue]:
+        """The state of the formulas. For a clause with `initially`, it is an initial state."""
+        return self.plan.state if self.clause.initially is None else self.plan.start
+
+    @cached_property
+    def _facts(self) -> tuple[Assumption, ...]:
+        plan, formula = self.plan, build.all_of((premise_of(self.clause), *self.property_.assumed))
+        wanted = Assumption("wanted", plan.evaluator.truth(formula, Environment({}, self._symbolic.__getitem__)))
+        state = (*plan.ranges, *plan.invariants) if self.clause.initially is None else plan.initial
+        return (*plan.axioms, *state, wanted)
+
+    def _is_state(self, proposal: Proposal) -> bool:
+        spec, is_first = self.plan.spec, self.clause.initially is not None
+        invariants = (clause for p in stated(spec) if p.name not in self.plan.refused for clause in p.clauses)
+        formulas = (*(spec.initially if is_first else invariants), premise_of(self.clause), *self.property_.assumed)
+        with suppress(*UNCONFIRMED):
+            interpreter = proposal.interpreter(replace(spec, actions=()), Meter(4 * _WORK))
+            state = proposal.state(interpreter, initial=is_first)
+            return state is not None and interpreter.holds(formulas, state)
+        return False
 
 
 def _is_true(formula: ir.Expr | None) -> bool:
-    return isinstance(formula, ir.Const) and formula.value is True
+    return formula is None or (isinstance(formula, ir.Const) and formula.value is True)
 
 
 def _has_last(domains: Domains, order: str, type_: ty.Type, value: Value) -> bool:

@@ -42,7 +42,7 @@ class Starts:
         """Whether there is a witness with at `least` so many elements of some sorts. `briefly`: without a solver."""
         if any(each.has_at_least(least) for each in self.found):
             return True
-        if any(self._confirm(each, work) for each, work in self._guesses(least) if each.has_at_least(least)):
+        if any(self.confirm(each, work) for each, work in self._guesses(least) if each.has_at_least(least)):
             return True
         return not briefly and (self._solved(least) or exists(self.plan, self.facts, least))
 
@@ -53,16 +53,17 @@ class Starts:
     def _solved(self, least: Mapping[str, int]) -> bool:
         """Whether a finite scope has a witness. The cache has the last one, which is confirmed like any other."""
         key = seal("witness", repr(canonical_form(self.spec)), repr(sorted(least.items())))
-        if (hint := self.cache.get(key)) and self._confirm(from_text(self.spec, hint.witness), _LIKELY):
+        if (text := (self.cache.get(key) or Hint()).witness) and self.confirm(from_text(self.spec, text)):
             return self.found[-1].has_at_least(least)
         chosen = {v.name: self.plan.start[v.name] for v in self.plan.spec.variables if v.initial is None}
         for each in from_scopes(self.plan, self.facts, chosen, least):
-            if self._confirm(each, _LIKELY):
+            if self.confirm(each):
                 self.cache.put(key, Hint(witness=to_text(self.found[-1])))
                 return True
         return False
 
-    def _confirm(self, proposal: Proposal, work: int) -> bool:
+    def confirm(self, proposal: Proposal, work: int = _LIKELY) -> bool:
+        """Whether the interpreter finds an initial state in the proposed instance. Its own state is tried first."""
         with suppress(*UNCONFIRMED):
             interpreter, state = proposal.interpreter(self.spec, Meter(work), 1 if proposal.values else _WORLDS), None
             with suppress(ValueError):
@@ -80,7 +81,8 @@ def _start_of(spec: ir.Spec) -> ir.Spec:
 
     It is enough that their types have a value, which is one more assumption. Obligations cover their initial values.
     """
-    chosen = (*spec.constants, *(v for v in spec.variables if v.initial is None))
+    chosen: list[ir.ConstantDecl | ir.VariableDecl] = [v for v in spec.variables if v.initial is None]
+    chosen += spec.constants
     assumed = [p for p in spec.properties if p.kind == "assume"]
     if possible := tuple(formula for each in chosen for formula in inhabited(each.type, spec, each.span)):
         assumed.append(ir.Property("assume", spec.span, "assume", possible))

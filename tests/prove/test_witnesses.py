@@ -1,0 +1,145 @@
+"""A proof needs a witness: an initial state, and for liveness a run. Correct proofs find theirs."""
+
+import pytest
+from quorate.prove.liveness.ends import Ends
+from quorate.prove.prove import prove
+from quorate.prove.solver.cache import Hint, HintCache
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.witness import start
+from quorate.verdict import Assurance
+
+from tests.edits import replaced
+from tests.fuzz.solvers import solving_here
+from tests.prove.proving import spec, verdict
+
+OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
+FLAG = "spec Flag\nstate done: Bool = false\naction finish\n    fair\n    done := true\n"
+SAFE = FLAG + "step Stays\n    old(done) => done\n"
+RANKING = "proof Done\n    decreases {b in Bool | not done}\n"
+
+
+@pytest.fixture(autouse=True)
+def _here():
+    with solving_here():
+        yield
+
+
+def is_proved(text):
+    found = verdict(text)
+    assert found.assurance is Assurance.PROVED or any(p.vacuous for p in found.properties)
+    return found.assurance is Assurance.PROVED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("lines", "possible"),
+    [
+        ("constant w: Map[0..2000000, 0..3]\nassume forall i in 0..2000000: w[i] > 2", True),
+        ("constant w: Map[0..2000000, 0..3]\nassume forall i in 0..2000000: i == 77777 => w[i] > 3", False),
+        ("constant N: Int\nassume N > 5000000\nstate m: Map[1..N, Bool] = any\ninitially m[N]", True),
+        ("sort Node\nquorum Quorum of Node\nassume size(Node) > 50000", True),
+        ("sort Node\nassume size(Node) > 50000 and (forall a, b in Node: a == b)", False),
+        ("sort Node\nconstant k: size(Node)..0", False),
+    ],
+)
+def test_a_large_witness_needs_a_proof_that_it_exists(lines, possible):
+    assert is_proved(f"{SAFE}{lines}\n") is possible
+
+
+ZONES = f"{SAFE}enum Zone = east, west, north\nconstant each: 1..20\nassume (sum z in Zone: each) >= 50\n"
+
+
+def test_the_cache_has_a_witness_that_is_confirmed_again(monkeypatch):
+    monkeypatch.setattr(start, "small", lambda *_: [])
+    cache = HintCache(None)
+    assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.PROVED
+    (key,) = (key for key, hint in cache.hints.items() if hint.witness)
+    monkeypatch.setattr(start, "from_scopes", lambda *_: [])
+    assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.PROVED
+    monkeypatch.setattr(start, "seal", lambda *_: key)
+    assert prove(spec(replaced(ZONES, (", north", ""))), OPTIONS, hints=cache).assurance is Assurance.INCONCLUSIVE
+    cache.put(key, Hint())
+    assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.INCONCLUSIVE
+
+
+def test_the_scope_has_only_the_assumptions_of_the_user():
+    text = f"{SAFE}type Count = 0..\nconstant first: Count\nstate c: Count = first + 1\n"
+    assert verdict(f"{text}state log: Seq[Count, Count] = [first]\n").scope.assumptions == ()
+    assert verdict(f"{text}assume first > 0\n").scope.assumptions == ("first > 0",)
+
+
+COUNTER = "state n: 0..{0} = 0\naction count\n    require n < {0}\n    n := n + 1\n"
+
+
+@pytest.mark.parametrize(
+    ("lines", "clause", "possible"),
+    [
+        ("state ok: Bool = false\n", "assuming ok\n    eventually done", False),
+        ("state ok: Bool = false\n", "ok leads to done", False),
+        ("constant c: Bool\n", "assuming c\n    not c leads to done", False),
+        ("", "assuming not done\n    eventually done", False),
+        ("", "forall i in 1..0: eventually done", False),
+        ("", "initially done: eventually done", False),
+        ("state w: Map[1..30, 0..3] = any\n", "initially w[7] == 2: eventually done", True),
+        (COUNTER.format(3), "assuming n > 0\n    n == 0 leads to done", True),
+        ("constant N: Int\nassume N > 0\n" + COUNTER.format("N"), "n == 9 leads to done", True),
+        ("sort Node\ninstance one\n    Node = 1\n", "forall m, n in Node: m != n leads to done", True),
+        pytest.param(COUNTER.format(10**6), "n == 999999 leads to done", True, marks=pytest.mark.slow),
+    ],
+)
+def test_liveness_needs_a_run_with_its_premise_and_assumptions(lines, clause, possible):
+    assert is_proved(f"{FLAG}{lines}liveness Done\n    {clause}\n{RANKING}    while true\n") is possible
+
+
+CLOCK = f"""spec Clock
+order T from zero
+constant last: T
+constant wait: Map[T, 0..3]
+constant f: Map[T, T]
+state x: T = zero
+state seen: Set[T] = {{}}
+state marked: Map[T, Bool] = [t in T -> false]
+state done: Bool = false
+action finish
+    fair
+    x := x.next
+    seen := seen union {{x}}
+    marked[x] := true
+    done := true
+liveness Done
+    eventually done
+{RANKING}"""
+
+BOUNDED = [
+    *("forall t in T: t <= x => marked[t]", "forall t in T where t > x: not marked[t]", "exists t in T: t > x"),
+    *("seen != {}", "size({t in T | t < x}) > 1", "forall t in T where zero < t and t <= x: marked[t.prev]"),
+]
+OBSERVING = [
+    *("forall t in T: t <= x", "not exists t in T: t > x", "{t in T | t > x} == {}", "forall t in T: marked[t]"),
+    *("forall t in T: t in seen", "seen == {t in T | true}", "marked == [t in T -> true]"),
+    *("forall t in T where t != zero: t.prev != x", "(exists t in T: t > x) == done"),
+]
+
+
+@pytest.mark.parametrize("guard", BOUNDED + OBSERVING)
+def test_the_form_of_a_guard_shows_whether_it_observes_the_end(guard):
+    ends = Ends(spec(f"{CLOCK}action look\n    require {guard}\n    done := true\n"))
+    assert set(ends.observed) == ({"T"} if guard in OBSERVING else set())
+
+
+@pytest.mark.parametrize(
+    ("assumed", "is_endless"),
+    [
+        ("forall t in T: wait[t] > 0", True),
+        ("forall t in T where t > last: wait[t] == 3", True),
+        ("forall t in T: f[t] <= t", True),
+        ("forall s, t in T: s <= t => wait[s] <= wait[t]", True),
+        ("forall s, t in T: s < t => wait[s] < wait[t]", False),
+        ("forall t in T: t <= last", False),
+        ("exists s in T: forall t in T: t <= s", False),
+    ],
+)
+def test_a_step_that_needs_ever_more_elements_helps_only_in_an_endless_order(assumed, is_endless):
+    found = verdict(f"{CLOCK}assume {assumed}\n")
+    assert (found.assurance is Assurance.PROVED) is is_endless
+    assert ("liveness is proved for T without an end" in found.notes) is is_endless
