@@ -114,3 +114,47 @@ def test_a_run_beyond_an_assumed_constraint_is_not_blamed_on_the_network():
     )
     verdict = quorate.loads(text).prove(jobs=1)
     assert verdict.outcome is Outcome.UNKNOWN and not verdict.needs_declared_network
+
+
+PAYMENTS = """\
+spec BlamesNetwork
+message Pay(id: 1..2) from Client to Bank
+network reordering
+single role Client
+    durable paid: Bool = false
+    action pay
+        require not paid
+        paid := true
+        send Pay(1) to Bank
+        send Pay(2) to Bank
+single role Bank
+    durable charged: 0..2 = 0
+    on Pay
+        charged := min(charged + 1, 2)
+invariant Once
+    Bank.charged <= 1
+reachable Start
+    Bank.charged == 0
+instance small
+    messages <= 1
+    allow deadlock
+"""
+LIMITS = ["messages <= 1", "constraint size(flying Pay) <= 1"]
+
+
+@pytest.mark.parametrize(("limit", "said"), list(zip(LIMITS, ["--set=messages=8", "ignores the"], strict=True)))
+def test_a_run_with_more_messages_than_the_instance_allows_is_a_violation(limit, said):
+    verdict = quorate.loads(replaced(PAYMENTS, (LIMITS[0], limit))).prove(jobs=1)
+    assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Once", 3)]
+    assert said in " ".join(verdict.notes) and not verdict.needs_declared_network
+
+
+def test_an_error_with_more_messages_than_the_instance_allows_is_not_blamed_on_the_network():
+    edits = ("min(charged + 1, 2)", "charged + 1"), ("charged: 0..2", "charged: 0..1")
+    verdict = quorate.loads(replaced(PAYMENTS, *edits)).prove(jobs=1)
+    assert verdict.outcome is Outcome.UNKNOWN and not verdict.needs_declared_network
+
+
+def test_the_search_for_lemmas_finds_a_run_with_more_messages(command):  # noqa: F811
+    code, out = command(PAYMENTS, "infer", "safe.spec", "--jobs=1")
+    assert code == 1 and "a run violates Once" in out

@@ -91,8 +91,43 @@ ONE_TICKET = "lemma OneTicket\n    forall c in Client, k in Counter: held[c] == 
 
 def test_a_false_lemma_does_not_hide_the_violation_of_a_property():
     verdict = quorate.loads(TICKETS + ONE_TICKET).prove(jobs=1)
-    assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Different", 2)]
-    assert verdict.properties[1].message == "a run violates it too"
+    false = [(p.name, p.trace and len(p.trace.steps)) for p in verdict.violations]
+    assert false == [("Different", 2), ("OneTicket", None)]
+    assert "OneTicket is violated\n" in report(verdict, PLAIN)  # not with the sizes of the other run
+
+
+SERVED = """\
+spec ExpectedLiveness
+sort Node
+state free: Bool = true
+state inside: Set[Node] = {}
+action enter(n in Node)
+    fair
+    require free
+    free := false
+    inside := inside union {n}
+action leave(n in inside)
+    fair
+    free := true
+    inside := inside minus {n}
+invariant Alone
+    forall m, n in inside: m == n
+liveness Served
+    forall n in Node: always eventually n in inside
+reachable In
+    inside != {}
+instance two
+    Node = 2
+    expect violated Served
+"""
+
+
+@pytest.mark.parametrize(("expects", "outcome"), [(True, Outcome.UNKNOWN), (False, Outcome.VIOLATED)])
+def test_a_violation_of_liveness_does_not_end_the_proof_of_safety(expects, outcome):
+    spec = quorate.loads(SERVED if expects else replaced(SERVED, ("    expect violated Served\n", ""))).typed
+    proof = prove(spec, ProofOptions(explore=600.0, budget=ProofBudget(0.0, 0.0), jobs=1, cache=False))
+    assert proof.outcome is Outcome.UNKNOWN and [o.name for o in proof.obligations if o.failure] == ["Alone by enter"]
+    assert suspects.with_hunt(spec, proof, UNLIMITED, threads=1).outcome is outcome
 
 
 def test_a_false_lemma_is_shown_if_the_properties_survive():

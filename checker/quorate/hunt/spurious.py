@@ -1,6 +1,7 @@
 """The search for spurious runs, which violate a property on the set of all sent messages but not on the declared one.
 
-After such a run, only a lemma about the messages in transit can complete the proof.
+After such a run, only a lemma about the messages in transit can complete the proof, unless the declared network also
+has a violation, with more messages in transit than the instance allows.
 """
 
 from __future__ import annotations
@@ -9,14 +10,27 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property
 
-from quorate.hunt.growing import ROUNDS, ShortSearches
+from quorate.hunt.growing import ShortSearches
 from quorate.hunt.impossible_step import impossible_step
 from quorate.language import ir
 from quorate.prove.planning.known_start import counts_copies, is_start_known
 from quorate.prove.prove import for_every_size
 from quorate.support.budget import Budget
+from quorate.support.frozen import frozen
 from quorate.verdict import Clause, ObligationResult, PropertyResult, Verdict
 from quorate.verdict.proof import SpuriousRun
+
+
+@frozen
+class AbstractViolation:
+    """A violation on the set of all sent messages, with its `spurious` runs by the names of obligations.
+
+    `larger` is the instance `declared` with the sizes of that violation, and with room for its messages in transit.
+    """
+
+    spurious: Mapping[str, SpuriousRun]
+    declared: ir.InstanceDecl
+    larger: ir.InstanceDecl
 
 
 class SpuriousSearch:
@@ -25,26 +39,29 @@ class SpuriousSearch:
     def __init__(self, declared: ShortSearches) -> None:
         self.declared = declared
 
-    def runs(self, among: Iterable[ObligationResult], budget: Budget, rounds: int = ROUNDS) -> dict[str, SpuriousRun]:
-        """The runs that are found for obligations with a counterexample, by name. Raises KeyboardInterrupt."""
+    def violation(self, among: Iterable[ObligationResult], budget: Budget, rounds: int) -> AbstractViolation | None:
+        """What is found for the obligations with a counterexample. Raises KeyboardInterrupt."""
         liveness = {p.name for p in self.declared.spec.liveness}
         broken = [o for o in among if o.failure is not None and o.property not in liveness]
         if not broken or (searches := self._searches) is None:
-            return {}
+            return None
         names = [p.name for p in searches.spec.provable if any(o.property == p.name for o in broken)]
         if not (usable := searches.declared(names)):
-            return {}
-        found = searches.violations(usable[0], budget, 0)
+            return None
+        found = searches.violations(decl := usable[0], budget, 0)
         if found is None and rounds:
-            found = searches.violations(searches.grown(usable[0]), budget, rounds)
+            found = searches.violations(decl := searches.grown(decl), budget, rounds)
         if found is None:
-            return {}
+            return None
         runs: dict[str, SpuriousRun] = {}
         for p in found.violations:
             own = [o for o in broken if _is_about(o, p)]
             if own and (run := self._spurious(p, found, fails=p.is_error and own[0].property not in names)):
                 runs |= {o.name: run for o in own}
-        return runs
+        declared = next((each for each in self.declared.spec.instances if each.name == decl.name), decl)
+        sent = max(sum(len(step.sent) for step in p.trace.steps) if p.trace else 0 for p in found.violations)
+        room = tuple((name, max(sent, 4 * (most + 1))) for name, most in declared.limits if name == "messages")
+        return AbstractViolation(runs, declared, replace(decl, limits=(*decl.limits, *room)))
 
     def _spurious(self, result: PropertyResult, found: Verdict, *, fails: bool) -> SpuriousRun | None:
         if result.trace is None or (step := impossible_step(self.declared.spec, result.trace, fails=fails)) is None:

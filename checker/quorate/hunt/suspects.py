@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from quorate.explore.engine import Engine
@@ -12,11 +12,12 @@ from quorate.explore.reporting.forecast import command_line
 from quorate.hunt.growing import ROUNDS, ShortSearches
 from quorate.hunt.spurious import SpuriousSearch, with_spurious_runs
 from quorate.hunt.unproved_liveness import liveness_refutation
-from quorate.interpret.replay import place
+from quorate.interpret.replay import place, text
 from quorate.language import ir
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
+from quorate.verdict.proof import SpuriousRun
 
 PATIENCE = 60.0
 """The seconds after which the hunt is given up, for a spec whose single steps are very slow."""
@@ -46,14 +47,30 @@ def with_hunt(
         if {p.kind for p in proof.violations} == {"lemma"}:
             proof = _refuted(proof, refutation(searches, lost(proof), turn, has_false_lemma=True))
         if not proof.violations:
-            runs = SpuriousSearch(searches).runs(proof.obligations, budget.turn(PATIENCE / 4))
-            proof = with_spurious_runs(proof, runs)
+            real, runs = on_both_networks(SpuriousSearch(searches), proof.obligations, budget.turn(PATIENCE / 4))
+            proof = _refuted(with_spurious_runs(proof, runs), real)
+        if not proof.violations:
             budget.check_time()
             if found := liveness_refutation(spec, proof, engine, budget, progress):
                 return replace(found, seconds=proof.seconds + found.seconds)
     except STOPS as stop:
         return replace(proof, cut=cause_of(stop))
     return proof
+
+
+def on_both_networks(
+    abstract: SpuriousSearch, among: Iterable[ObligationResult], budget: Budget, rounds: int = ROUNDS
+) -> tuple[Verdict | None, Mapping[str, SpuriousRun]]:
+    """A refutation with more messages in transit than an instance allows, or else the spurious runs.
+
+    The network is not blamed if the declared one also leads to an error. Raises KeyboardInterrupt.
+    """
+    if (found := abstract.violation(among, budget, rounds)) is None:
+        return None, {}
+    searches, decl = abstract.declared, found.larger
+    if (real := searches.violations(decl, budget, rounds)) is None:
+        return None, found.spurious
+    return _as_proof(searches, real, decl.only or (), tuple(_notes(searches.spec, found.declared, decl))), {}
 
 
 def suspects(spec: ir.Spec, obligations: Iterable[ObligationResult]) -> tuple[str, ...]:
@@ -73,7 +90,8 @@ def _refuted(proof: Verdict, found: Verdict | None) -> Verdict:
         return proof
     earlier = {p.name: p for p in proof.properties}
     for p in proof.violations:
-        earlier[p.name] = PropertyResult(p.name, p.kind, Status.UNKNOWN, p.place, message="a run violates it too")
+        message = "an earlier search found its run, which is not shown"
+        earlier[p.name] = PropertyResult(p.name, p.kind, Status.VIOLATED, p.place, message=message)
     properties = tuple(p if p.trace else earlier.get(p.name, p) for p in found.properties)
     return replace(
         found,
@@ -138,6 +156,8 @@ def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> I
     settings += [f"--set={each.name}={each.most}" for each in given_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)
     yield f"a proof failed, and a short hunt found this run; to hunt in the same instance: {command}"
+    for constraint in (each for each in declared.constraints if each not in decl.constraints):
+        yield f"this run ignores the instance's constraint `{text(constraint.span)}`; delete it before you hunt"
     for name in (sort.name for sort in spec.sorts if grown == [(sort.name, 2)]):
         assumption = f"assume forall a in {name}, b in {name}: a == b"
         if any(role.name == name for role in spec.roles):

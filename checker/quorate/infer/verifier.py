@@ -9,7 +9,7 @@ from typing import cast
 
 from quorate.hunt.growing import ShortSearches
 from quorate.hunt.spurious import SpuriousSearch
-from quorate.hunt.suspects import lost, suspects
+from quorate.hunt.suspects import lost, on_both_networks, suspects
 from quorate.hunt.unproved_liveness import liveness_refutation
 from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
 from quorate.infer.results import RepairOptions
@@ -76,6 +76,8 @@ class Verifier:
         self.verdict = Verdict(spec.name, "every size", "prover", Assurance.INCONCLUSIVE, ())
         """The best verdict so far. It is about the spec with the `patch`, whose lemmas are all proved."""
         self.patch: Patch | None = None
+        self.proved_as_it_is: tuple[PropertyResult, ...] = ()
+        """The properties that a tested proof has shown without any patch."""
         self.is_safe = False
         """Whether only liveness is left to prove, or nothing."""
 
@@ -106,6 +108,8 @@ class Verifier:
         if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
             return self.failing(patch, ProofEffort.BRIEF)  # its properties are not tested yet
         holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
+        if patch is None and effort is not ProofEffort.QUICK:
+            self.proved_as_it_is = tuple(p for p in verdict.properties if p.name in holding)
         is_better = not failing or not (safety or self.is_safe)
         if patch is None or (is_better and holding.issuperset(patch.names)):
             self.verdict, self.patch, self.is_safe = verdict, patch, not safety
@@ -160,11 +164,15 @@ class Verifier:
             self._note_violations(found)
 
     def change_network(self, failing: Sequence[ObligationResult], rounds: int) -> bool:
-        """Go on with the declared network if a property is false on the abstract one. True if it does."""
-        if not self.options.in_transit and self.abstract.runs(failing, self.options.total.turn(_SPURIOUS), rounds):
+        """Go on with the declared network if a property is false only on the abstract one. True if it does."""
+        if self.options.in_transit:
+            return False
+        real, spurious = on_both_networks(self.abstract, failing, self.options.total.turn(_SPURIOUS), rounds)
+        if real is not None:
+            self._note_violations(real)
+        if spurious:
             self.options, self._plain = (replace(each, in_transit=True) for each in (self.options, self._plain))
-            return True
-        return False
+        return bool(spurious)
 
     def check_liveness(self) -> None:
         """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""

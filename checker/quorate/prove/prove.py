@@ -377,16 +377,20 @@ def for_every_size(spec: ir.Spec, *, in_transit: bool = False) -> tuple[ir.Spec,
 
 
 def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, PropertyResult], ...]:
-    """The properties that are false on some instance, with the name of that instance. Stops after some `seconds`."""
+    """The safety properties that are false on some instance, with the name of that one. Stops after some `seconds`.
+
+    Liveness is left to the hunt after the proof, since its violation says nothing about the other obligations.
+    """
     from quorate.explore.check import check  # most proofs do not need it
     from quorate.explore.problem import Options
+    from quorate.language.passes.claims import without_liveness
 
     options, provable = Options(budget=Budget(seconds), deadlock=False, threads=1), {p.name for p in spec.provable}
     for decl in spec.instances:
         if options.budget.is_late:
             break
         try:
-            answer = check(spec, replace(decl, engine=None, view=None), options, engine=engine)
+            answer = check(without_liveness(spec), replace(decl, engine=None, view=None), options, engine=engine)
         except SpecError:
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":
