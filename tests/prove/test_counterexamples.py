@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+from quorate.prove.solver.grounding import Grounder
 from quorate.verdict import InductionFailure, show
 
 from tests.edits import replaced
@@ -109,3 +111,23 @@ def test_no_premise_is_undefined_in_a_counterexample():
 
     assert counterexample("owner == none") is None
     assert first_state(counterexample("true"))["owner"] == "n0"
+
+
+NESTED_SUMS = """\
+spec SlowShrinking
+sort Node
+message Pay(amount: 0..3, fee: 0..3, id: 0..3) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    action pay(p in Node, k in 0..3, f in 0..3, i in 0..3)
+        send Pay(k, f, i) to p
+invariant Small
+    (sum m in sent Pay: sum o in sent Pay where o.id == m.id: o.amount + m.fee) <= 3
+"""
+
+
+@pytest.mark.slow
+def test_shrinking_keeps_to_the_limit_of_the_solver(monkeypatch):
+    limits, limited = set(), Grounder.limited
+    monkeypatch.setattr(Grounder, "limited", lambda self, seconds: limits.add(seconds) or limited(self, seconds))
+    assert [p.name for p in verdict(NESTED_SUMS, timeout=1.0).violations] == ["Small"] and max(limits) == 1.0

@@ -195,7 +195,7 @@ def failure(
 ) -> InductionFailure | None:
     """A small counterexample, derived from a structure; None if the interpreter confirms none in its scope."""
     scope = with_all_sets(plan, replace(model.scope, slots={}))
-    found = confirmed(plan, o, model, check) or _another(plan, o, scope)
+    found = confirmed(plan, o, model, check) or _another(plan, o, scope, check.grounding)
     if found is None:
         return None
     spent = 0.0
@@ -203,7 +203,9 @@ def failure(
     first, names = scope, list(scope.sizes)
     while names and spent < budget.shrink:
         smaller = with_all_sets(plan, _reduced(scope, names[0]))
-        reduced, seconds = (None, 0.0) if smaller == scope else _fewest(plan, o, smaller, budget.shrink)
+        reduced, seconds = (
+            (None, 0.0) if smaller == scope else _fewest(plan, o, smaller, budget.shrink, check.grounding)
+        )
         spent += seconds
         if reduced is None:
             names.pop(0)
@@ -211,7 +213,7 @@ def failure(
             found, scope = reduced[0], smaller
             relevant = reduced[1]
     if scope == first and budget.shrink > 0:
-        again, _ = _fewest(plan, o, scope, budget.shrink)
+        again, _ = _fewest(plan, o, scope, budget.shrink, check.grounding)
         if again is not None:
             found, relevant = again
     states = [found.before] if found.after is None else [found.before, found.after]
@@ -237,11 +239,11 @@ def failure(
     )
 
 
-def _another(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> Counterexample | None:
+def _another(plan: ProofPlan, o: Obligation, scope: FiniteScope, grounding: float) -> Counterexample | None:
     """A confirmed counterexample from a structure with exact premises; None if there is none, or nothing to add."""
     if not (exact := exact_premises(plan, o, scope)):
         return None
-    with closing(FiniteCheck(scope, _SECOND_TRY)) as check:
+    with closing(FiniteCheck(scope, _SECOND_TRY, grounding=grounding)) as check:
         model = check.decide((*o.facts, *exact), o.goal, smallest=False)
         return confirmed(plan, o, model, check) if isinstance(model, FiniteModel) else None
 
@@ -262,7 +264,7 @@ def _reduced(scope: FiniteScope, sort: Sort) -> FiniteScope:
 
 
 def _fewest(
-    plan: ProofPlan, o: Obligation, scope: FiniteScope, seconds: float
+    plan: ProofPlan, o: Obligation, scope: FiniteScope, seconds: float, grounding: float
 ) -> tuple[tuple[Counterexample, tuple[str, ...]] | None, float]:
     """A confirmed counterexample in the scope with few true facts, and its relevant facts; None if none was found.
 
@@ -270,7 +272,7 @@ def _fewest(
     """
     if any(size < 1 for size in scope.sizes.values()):
         return None, 0.0
-    with closing(FiniteCheck(scope, seconds)) as check:
+    with closing(FiniteCheck(scope, seconds, grounding=grounding)) as check:
         model = check.smallest((*o.facts, *exact_premises(plan, o, scope)), o.goal)
         found = None if model is None else confirmed(plan, o, model, check)
         smallest = None if model is None or found is None else (found, _relevant(plan, o, model, check))

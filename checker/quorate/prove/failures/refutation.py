@@ -40,7 +40,10 @@ class Refuter:
         self.grounding = max(_LEAST_GROUNDING, timeout)
         scopes = {n: with_slots(scope(plan, n), plan.spec) for n in (2, 3)}
         self.checks = {n: FiniteCheck(each, self.seconds, profile, self.grounding) for n, each in scopes.items()}
-        self.budget, self.least_explore = budget, budget.explore / 10
+        self.budget, self.least_explore = (
+            replace(budget, shrink=min(budget.shrink, self.grounding)),
+            budget.explore / 10,
+        )
 
     def structure(self, work: ObligationWork, size: int) -> FiniteModel | None:
         """A structure in which the obligation is false without its hints. If it holds, record the facts that it needs.
