@@ -36,11 +36,18 @@ lemma Calm
     [
         (["Clean"], ["Clean initially", "Clean by poke", "Clean by fail"]),
         (["Calm.2 by f*", "Clean initially"], ["Clean initially", "Calm.2 by fail"]),
+        (["C* initially"], ["Clean initially", "Calm.1 initially", "Calm.2 initially"]),
         (["*  by poke"], ["Clean by poke", "Calm.1 by poke", "Calm.2 by poke"]),
     ],
 )
 def test_patterns_select_properties_clauses_and_steps(patterns, labels):
     assert [o.name for o in planned(spec(POKED), only=patterns).obligations] == labels
+
+
+@pytest.mark.parametrize("pattern", ["up [x < 9]: *", "up*is in range", "range of x by up"])
+def test_a_pattern_selects_an_obligation_about_a_range(pattern):
+    text = "spec Up\nstate x: 0..3 = 0\naction up\n    if x < 9\n        x := x + 1\ninvariant Low\n    x >= 0\n"
+    assert [o.name for o in planned(spec(text), only=[pattern]).obligations] == ["up [x < 9]: line 5 is in range"]
 
 
 @pytest.mark.parametrize(("pattern", "meant"), [("Claen", "`Clean`"), ("Clean by pokes", "`poke`")])

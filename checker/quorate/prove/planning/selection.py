@@ -19,7 +19,9 @@ def may_select(patterns: Sequence[str], p: ir.Property) -> bool:
     """Whether the obligations of the property must be planned. Without patterns, all are."""
     names = (p.name, *(f"{p.name}.{i + 1}" for i in range(len(p.clauses))))
     return not patterns or any(
-        pattern.startswith(p.name) or any(fnmatchcase(name, pattern.partition(" by ")[0]) for name in names)
+        "*" in pattern
+        or pattern.startswith(p.name)
+        or any(fnmatchcase(name, pattern.partition(" by ")[0]) for name in names)
         for pattern in map(_tidy, patterns)
     )
 
@@ -29,10 +31,15 @@ def _tidy(pattern: str) -> str:
 
 
 def selected(plan: ProofPlan, patterns: Sequence[str]) -> ProofPlan:
-    """The plan with the obligations that match a pattern. Raises SpecError (Q0904) for a pattern that selects none."""
+    """The plan with the obligations that match a pattern. Raises SpecError (Q0904) for a pattern that selects none.
+
+    A pattern with `*` that matches no property is compared with the labels.
+    """
     chosen: set[Obligation] = set()
     for pattern in patterns:
         found = [o for o in plan.obligations if _matches(_tidy(pattern), o)]
+        label = _tidy(pattern).replace("[", "[[]")  # the brackets of a label enclose its branch
+        found = found or [o for o in plan.obligations if fnmatchcase(o.name, label)]
         if not found:
             raise SpecError([_no_match(plan, pattern)])
         chosen.update(found)
