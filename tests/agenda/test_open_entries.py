@@ -19,7 +19,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.report.findings import remarks
 from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.report.results import of_verdict
-from quorate.support.budget import Stopped
+from quorate.support.budget import Budget, Stopped
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import checklist, unchecked
 
@@ -129,7 +129,12 @@ def test_an_error_that_is_found_is_never_allowed():
 
 
 @pytest.mark.parametrize(
-    ("stop", "outcome"), [(Stopped("time"), Outcome.PASSED), (KeyboardInterrupt(), Outcome.INTERRUPTED)]
+    ("stop", "outcome"),
+    [
+        (Stopped("time"), Outcome.BUDGET),
+        (Stopped("memory"), Outcome.PASSED),
+        (KeyboardInterrupt(), Outcome.INTERRUPTED),
+    ],
 )
 def test_a_follow_up_that_is_stopped_settles_nothing(stop, outcome, monkeypatch):
     def search(*_):
@@ -138,6 +143,16 @@ def test_a_follow_up_that_is_stopped_settles_nothing(stop, outcome, monkeypatch)
     monkeypatch.setattr(follow_up, "_search", search)
     verdict = quorate.loads(CORRECT).check()
     assert (verdict.outcome, verdict.error_free) == (outcome, None) and verdict.cut in quorate.as_text(verdict)
+
+
+def test_a_time_limit_in_the_follow_up_does_not_turn_an_error_into_a_pass(monkeypatch):
+    def late(spec, decl, options, *others, **named):
+        return check(spec, decl, replace(options, budget=Budget(0.0)), *others, **named)
+
+    spec = quorate.loads(COUNTER.format(limit=6) + "    check Known\n    expect violated Known\n")
+    assert spec.check().outcome is Outcome.VIOLATED
+    monkeypatch.setattr(follow_up, "check", late)
+    assert spec.check().outcome is Outcome.BUDGET
 
 
 def test_a_view_that_is_seen_to_hide_behaviour_does_not_pass(few_states):
@@ -345,3 +360,19 @@ def test_an_instance_that_must_be_proved_plans_the_proof(tmp_path):
     (path := tmp_path / "a.spec").write_text(COUNTER.format(limit=10))
     (tmp_path / "quorate.toml").write_text('[[override]]\nmatch = "a.spec:i"\nassurance = "proved"\n')
     assert [job.name for job in plan(find_settings(tmp_path), [str(path)], VerdictCache(None)).jobs] == ["i", "proof"]
+
+
+@pytest.mark.parametrize("call", ["fair_steps.FairSteps.enabled", "check.graphs_of"])
+def test_a_time_limit_in_the_check_of_liveness_keeps_the_results_for_safety(call, monkeypatch):
+    def stop(*_):
+        raise Stopped("time")
+
+    monkeypatch.setattr(f"quorate.explore.liveness.{call}", stop)
+    edits = (
+        ("x != 1", "x < 10"),
+        ("action up", "action up\n    fair"),
+        ("instance", "liveness L\n    eventually x == 9\ninstance"),
+    )
+    verdict = quorate.loads(replaced(COUNTER.format(limit=10), *edits)).check(engine="interpreter")
+    text = " ".join(quorate.as_text(verdict).split())
+    assert verdict.outcome is Outcome.BUDGET and "Known invariant holds in all 10 states" in text

@@ -404,7 +404,7 @@ def test_an_expected_run_of_a_member_is_not_called_shortest():
 def test_an_expected_run_does_not_pass_if_the_plain_search_is_cut_short():
     found = verdict(LOW, "allow deadlock\n    check Low\n    expect violated Low")
     assert found.outcome is Outcome.BUDGET and not is_answer(found)
-    assert answer(found)[0].endswith("not decided: undefined operations")
+    assert answer(found)[0].endswith("not decided: errors")
 
 
 def test_a_known_run_leaves_the_verdict_open_if_the_plain_search_is_cut_short():

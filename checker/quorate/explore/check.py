@@ -41,8 +41,9 @@ from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.passes.branches import marked
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.views import applied_view, hidden_variables
+from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
-from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
+from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict, cut_text
 
 
 def check(
@@ -138,7 +139,11 @@ def _liveness_results(
     elif answer.view is not None and answer.view.doubt is not None:
         why = "the view may hide runs; check it in an instance without `view`"
     else:
-        return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer), options.budget)
+        try:
+            return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer), options.budget)
+        except STOPS as stop:  # outside of its searches. The results for safety remain
+            cut = cause_of(stop)
+            return LivenessResults(tuple(unknown(p, cut_text(cut)) for p in wanted), cut=cut)
     return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
 
 

@@ -56,9 +56,26 @@ def follow_up(
     verdict: Verdict,
     engine: ir.EngineChoice,
 ) -> Verdict:
-    """The verdict with what further searches settle. `engine` is the user's choice."""
-    if not _open(verdict, options.known) or not _may_help(verdict, options.known, engine):
-        return verdict
+    """The verdict with what further searches settle. `engine` is the user's choice.
+
+    It is inconclusive if the time ends while an entry is open, because a faster machine might have found a failure.
+    """
+    if _open(verdict, options.known) and _may_help(verdict, options.known, engine):
+        verdict = _searched(spec, decl, options, progress, verdict, engine)
+    is_late = verdict.cut == "time" and verdict.assurance is not Assurance.INCONCLUSIVE
+    if is_late and _open(replace(verdict, cut=""), options.known):
+        return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="out of time in the follow-up")
+    return verdict
+
+
+def _searched(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    options: Options,
+    progress: OnProgress,
+    verdict: Verdict,
+    engine: ir.EngineChoice,
+) -> Verdict:
     options = replace(options, stop_at_first=False, threads=1, keep_states=None, coverage=False)
     plain = replace(INTERPRETER, explore=_interpret)
     if engine != "interpreter":

@@ -275,7 +275,7 @@ def _of_result(verdict: Verdict, item: Item, result: PropertyResult, known: Coll
         return Entry(item, excused if result.name in known else Standing.FAILED, result=result)
     if result.status in (Status.VIOLATED, Status.REACHED):
         return Entry(item, Standing.PASSED, Assurance.EXHAUSTIVE, result)
-    return _in_all_states(verdict, Entry(item, Standing.PASSED, _scope(verdict), result))
+    return _in_all_states(verdict, Entry(item, Standing.PASSED, scope_of_holding(verdict), result))
 
 
 def _of_expectation(verdict: Verdict, item: Item, expectation: Expectation) -> Entry:
@@ -289,7 +289,7 @@ def _of_expectation(verdict: Verdict, item: Item, expectation: Expectation) -> E
     return _in_all_states(verdict, entry) if is_universal else entry
 
 
-def _scope(verdict: Verdict) -> Assurance:
+def scope_of_holding(verdict: Verdict) -> Assurance:
     """The assurance of the properties that hold, also if others do not."""
     if verdict.engine == "prover":
         return Assurance.PROVED

@@ -31,7 +31,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.agenda import NO_DEADLOCK
-from quorate.verdict.check import FAILED_ASSERTION, unchecked
+from quorate.verdict.check import FAILED_ASSERTION, checklist, scope_of_holding, unchecked
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import readable_sizes
 
@@ -149,13 +149,15 @@ def _manner(result: PropertyResult, verdict: Verdict) -> str:
 
 
 def _is_partly_decided(verdict: Verdict) -> bool:
-    """Whether engines took turns, and one of them has shown that a property holds or is violated."""
+    """Whether a search has shown that a property holds or is violated, and another one has followed or taken turns."""
     shown = any(p.status is Status.HOLDS for p in verdict.properties) or verdict.violations
-    return bool(verdict.contributions and shown)
+    is_whole = all(p.status is not Status.UNKNOWN for p in verdict.properties)
+    return bool(shown and (verdict.contributions or (verdict.cut and is_whole)))
 
 
 def _undecided(verdict: Verdict) -> str:
-    return some_names([p.name for p in verdict.properties if p.status is Status.UNKNOWN] or ["undefined operations"])
+    properties = [p.name for p in verdict.properties if p.status is Status.UNKNOWN]
+    return some_names(properties or entry_names([each for each in checklist(verdict) if each.is_open]) or ["errors"])
 
 
 def some_names(names: Sequence[str]) -> str:
@@ -288,7 +290,8 @@ def _reasons(run: SharedRun, style: Style) -> Iterator[str]:
 def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:
     for result in run.results:
         expected = result in verdict.violations and result not in verdict.failures
-        about = f" ({instance(verdict)})" if result is run.results[-1] else ""
+        is_elsewhere = result.status is Status.VIOLATED and result.trace is None and verdict.engine == "prover"
+        about = f" ({instance(verdict)})" if result is run.results[-1] and not is_elsewhere else ""
         opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
         good = expected or result.status is Status.REACHED
         yield style.paragraph(opening, "good" if good else "bad")
@@ -439,8 +442,10 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
 def _extent(result: PropertyResult, verdict: Verdict) -> str:
     """The scope in which a property holds."""
     census = verdict.source(result).census
-    is_whole = verdict.contributions and verdict.depth_bound is None
-    match Assurance.EXHAUSTIVE if is_whole else verdict.assurance:
+    scope = verdict.assurance
+    if scope is Assurance.INCONCLUSIVE or verdict.contributions:  # about the other properties
+        scope = scope_of_holding(verdict)
+    match scope:
         case Assurance.PROVED:
             return "proved for every size"
         case Assurance.INDUCTIVE:
@@ -449,10 +454,8 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
             return f"not violated to depth {verdict.depth_bound}"
         case Assurance.SAMPLED:
             return "not violated in the runs sampled"
-        case Assurance.VIOLATED | Assurance.EXHAUSTIVE | Assurance.INCONCLUSIVE if result.kind == "liveness":
+        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "liveness":
             return "holds on all fair runs"
-        case Assurance.INCONCLUSIVE:
-            return "not violated so far"
         case Assurance.VIOLATED if census.frontier:
             return "not violated so far"
         case Assurance.VIOLATED | Assurance.EXHAUSTIVE if census.reduced:
