@@ -307,6 +307,28 @@ def test_a_sample_passes_only_if_its_liveness_formulas_are_defined(goal, outcome
     assert sample(spec, first(spec), 1, Options()).outcome is outcome
 
 
+LONG = """\
+state x: 0..300 = 0
+action up
+    fair
+    x := min(x + 1, 300)
+invariant Early
+    x != 1
+invariant Late
+    x != 299
+liveness Returns
+    always eventually x == 0
+instance i
+"""
+
+
+@pytest.mark.parametrize(("checked", "expected"), [("Early", "Early"), ("Early, Returns", "Returns")])
+def test_a_sample_goes_on_after_an_expected_violation(checked, expected):
+    lines = "".join(f"    expect violated {name}\n" for name in dict.fromkeys(("Early", expected)))
+    spec = spec_of(f"{LONG}    check Late, {checked}\n{lines}")
+    assert [p.name for p in sample(spec, first(spec), 1, Options()).failures] == ["Late"]
+
+
 def test_a_sample_has_its_rounds_for_each_property():
     spec = spec_of(replaced(STAIRS.format(goal="eventually x == 1"), ("eventually x == 2", "always eventually x == 0")))
     assert violated(sample(spec, first(spec), 1, Options())) == {"Second"}

@@ -32,7 +32,8 @@ def with_liveness(
     def has_enough(*, of_safety: bool) -> bool:
         if options.stop_at_first and (fair.violated.keys() - expected or (not asked and fair.suspected - expected)):
             return True
-        return bool(asked) and asked & names <= fair.violated.keys() and (of_safety or asked <= names)
+        has_all = bool(asked) and asked & names <= fair.violated.keys() and (of_safety or asked <= names)
+        return has_all and options.ends_early
 
     def after_round(number: int) -> bool:
         if number % TURN == 1 and not fair.is_over:

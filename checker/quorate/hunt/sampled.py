@@ -16,8 +16,10 @@ from quorate.verdict import Assurance, Status, Verdict
 def sample(spec: ir.Spec, decl: ir.InstanceDecl, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
     """The verdict of a hunt with this many rounds, and always the same seed.
 
+    It goes on after the expected violations and witnesses, or the other properties would have no sample.
     It is inconclusive if it is cut short, or has a doubt about a liveness property or could not check one.
     """
+    options = replace(options, ends_early=False)
     verdict, fair_runs = hunted(spec, decl, Hunt(rounds=rounds), options, progress, (), liveness_names(spec, decl))
     if verdict.cut not in ("", "states") or any(p.name not in options.known for p in verdict.failures):
         return verdict
