@@ -661,6 +661,24 @@ def test_a_lack_of_memory_is_not_an_internal_error(
     assert code == 4 and "error[Q0722]: out of memory" in err
 
 
+INTERRUPTS_AN_IMPORT = """\
+import signal, sys
+signal.signal(signal.SIGINT, signal.default_int_handler)
+module = sys.argv.pop(1)
+sys.addaudithook(lambda event, of: event == "import" and of[0] == module and signal.raise_signal(signal.SIGINT))
+from quorate.cli import main
+main()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("module", ["quorate.verdict", "click", "lark"])
+def test_an_interrupt_during_the_start_prints_no_traceback(module: str, toggle: str) -> None:
+    command = [sys.executable, "-c", INTERRUPTS_AN_IMPORT, module, "check", toggle, "--json"]
+    ran = subprocess.run(command, capture_output=True, text=True, timeout=600)
+    assert (ran.returncode, json.loads(ran.stdout)["exit_code"]) == (130, 130) and "Traceback" not in ran.stderr
+
+
 SENDS_SIGTERM = """\
 import pkgutil, signal, sys
 from quorate.cli import main

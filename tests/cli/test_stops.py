@@ -3,6 +3,7 @@
 Nothing depends on the speed of the machine: either the work has no end, or the stop comes at a chosen call.
 """
 
+import gc
 import json
 import pkgutil
 import signal
@@ -17,6 +18,7 @@ from quorate.native.build import find_compiler
 from quorate.native.walks.walker import Shrinking
 
 from tests.edits import replaced
+from tests.infer.test_repair_commands import LIGHTS
 from tests.processes import interruptible
 
 pytestmark = pytest.mark.slow
@@ -235,3 +237,16 @@ def test_an_interrupt_of_ci_reaches_its_jobs(monkeypatch):
     monkeypatch.setattr("quorate.cli.output.ci_progress.Board.advance", advance)
     assert run(["ci", "endless", "--no-cache", "--json=result.json"]) == 130
     assert_partial("interrupted")
+
+
+def test_an_interrupt_does_not_compile_the_search_for_lemmas_again(monkeypatch):
+    def core():
+        calls.append(core)
+        raise KeyboardInterrupt
+
+    calls = []
+    monkeypatch.setattr("quorate.infer.clauses.search.core", core)
+    Path("lights.spec").write_text(LIGHTS)
+    assert run(["infer", "lights.spec", "--no-cache", "--jobs=1"]) == 130
+    gc.collect()
+    assert len(calls) == 1

@@ -4,42 +4,51 @@ from __future__ import annotations
 
 import gc
 import os
-import signal
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 
-from quorate.cli.exit_codes import Exit
-from quorate.installation import mixed_installation
-from quorate.support.budget import Stopped
-from quorate.support.processes import collect_garbage_rarely, ignore_working_directory
+from quorate.cli.interrupts import Interrupts
 
 
 def main() -> None:
-    """The entry point of the installed command."""
+    """The entry point of the installed command. All slow imports come after the start of `Interrupts`."""
+    interrupts = Interrupts()
+    from quorate.cli.exit_codes import Exit
+    from quorate.installation import mixed_installation
+    from quorate.support.processes import collect_garbage_rarely, ignore_working_directory
+
     ignore_working_directory()
     _open_missing_streams()
     collect_garbage_rarely()
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # `timeout` and CI systems send it
     if (warning := mixed_installation()) is not None:
         print(warning, file=sys.stderr)
     try:
-        code = run(sys.argv[1:])
+        code = run(sys.argv[1:], interrupts.allow)
+    except KeyboardInterrupt:  # while an error or an earlier interrupt was reported
+        code = Exit.INTERRUPTED
     except Exception:  # Python would end with 1, which means "violated"
         sys.excepthook(*sys.exc_info())
         code = Exit.INTERNAL
+    interrupts.hold()
     gc.freeze()  # or Python searches all objects for cycles before it exits
     sys.exit(code)
 
 
-def run(arguments: Sequence[str]) -> int:
-    """Runs a command line and returns its exit code. Raises only the `SystemExit` of shell completion."""
+def run(arguments: Sequence[str], ready: Callable[[], None] = lambda: None) -> int:
+    """Runs a command line and returns its exit code. Raises only the `SystemExit` of shell completion.
+
+    `ready` is called as soon as an interrupt can be reported.
+    """
     from quorate.cli import errors
     from quorate.cli.app import quorate
+    from quorate.cli.exit_codes import Exit
     from quorate.cli.output.output_files import reported
+    from quorate.support.budget import Stopped
 
     reported.clear()
     try:
+        ready()
         code = quorate.main(list(arguments), prog_name="quorate", standalone_mode=False, obj=tuple(arguments))
         return int(code or Exit.OK)
     except (Exception, Stopped, KeyboardInterrupt) as error:

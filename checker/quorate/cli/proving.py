@@ -142,7 +142,8 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
 
         if request.instance is None:
             verdict = prove(loaded.spec, options, progress)
-            if request.solver["hunt"] and not options.only and verdict.assurance is not Assurance.PROVED:
+            is_open = not verdict.cut and verdict.assurance is not Assurance.PROVED
+            if request.solver["hunt"] and not options.only and is_open:
                 from quorate.hunt.suspects import with_hunt
 
                 with options.profile.phase("exploration"):

@@ -94,7 +94,7 @@ class CubeSearch:
         self._templates = {t: CTemplate(len(t.types), tuple(domain[e] for e in t.types)) for t in vocabulary.templates}
         self._samples = CSamples(ctypes.pointer(circuit.struct), families, None, len(families))
         self.blocks: list[StateBlock] = []
-        weakref.finalize(self, _close, self._samples, list(self._templates.values()))
+        weakref.finalize(self, _close, core(), self._samples, list(self._templates.values()))
         if not core().open_samples(self._samples):
             raise MemoryError
 
@@ -178,7 +178,8 @@ class CubeSearch:
         return EmptyCube(template, tuple(facts), template.cost + result.cost, CCube.from_buffer_copy(result.cube))
 
 
-def _close(samples: CSamples, templates: Sequence[CTemplate]) -> None:
-    core().close_samples(samples)
+def _close(library: ctypes.CDLL, samples: CSamples, templates: Sequence[CTemplate]) -> None:
+    """It gets the library, or it would compile that again after an interrupt."""
+    library.close_samples(samples)
     for template in templates:
-        core().close_template(template)
+        library.close_template(template)
