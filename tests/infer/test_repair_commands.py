@@ -226,3 +226,41 @@ def test_the_api_gives_the_same_lemmas_for_the_same_seed() -> None:
     assert first.verdict.outcome is quorate.Outcome.UNKNOWN
     assert quorate.as_text(first).startswith(first.lemmas[0].text)
     assert spec.repair(jobs=1, candidates=["no such formula", "forall c in gone: c in asked"]).proved
+
+
+@pytest.mark.slow
+def test_json_names_the_properties_that_a_partial_repair_proves(shell: Shell) -> None:
+    shell.path.write_text(replaced(LIGHTS, ("reachable", "liveness Red\n    eventually red\n\nreachable")))
+    assert shell("infer", "--json", "--no-hunt") == 4
+    (repair,), (verdict,), (result,) = (shell.document[name] for name in ("repairs", "verdicts", "results"))
+    assert not repair["proved"] and "Safe" in repair["proved_properties"] and "Red" not in repair["proved_properties"]
+    assert verdict["properties"][0]["message"] == "proved with the repair"
+    assert [each["name"] for each in result["checklist"]] == ["Safe", "Red", "all obligations"]
+
+
+RANKED = """\
+spec Ranked
+state x: 0..2 = 0
+state ready: Bool = false
+action prepare
+    fair
+    require x == 0
+    x := 1
+    ready := true
+action finish
+    fair
+    require ready and x == 1
+    x := 2
+invariant Small
+    x <= 2
+liveness Done
+    eventually x == 2
+proof Done
+    decreases 2 - x
+"""
+
+
+@pytest.mark.slow
+def test_an_invariant_that_needs_no_repair_stays_proved() -> None:
+    found = quorate.loads(RANKED).repair(jobs=1)
+    assert found.proved and [p.status.value for p in found.verdict.properties] == ["holds", "unknown"]

@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from quorate.explore.agenda import proof_agenda
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
@@ -87,12 +88,19 @@ def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
     if change is None and verdict.properties:
         return verdict
     texts = () if change is None else (*(lemma.text for lemma in change.lemmas), *change.proofs)
+    messages = {p.name: "proved with the repair" for p in verdict.properties if p.status is Status.HOLDS}
+    rows = (
+        PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message=messages.get(p.name, ""))
+        for p in spec.provable
+    )
+    proved = {p.name: p for p in found.proved_as_it_is}
     return replace(
         verdict,
         assurance=Assurance.INCONCLUSIVE,
-        properties=tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in spec.provable),
+        properties=tuple(proved.get(row.name, row) for row in rows),
         reason=cut_text(found.cut or "time") if change is None else "a repair was found, but it is not in the file",
         seconds=found.seconds,
+        agenda=proof_agenda(spec),
         obligations=(),
         graph=ProofGraph(),
         notes=tuple(f"the proof needs `{' '.join(text.split())}`" for text in texts),

@@ -79,6 +79,7 @@ class _Session:
         verdict, patch = self.verifier.verdict, self.verifier.patch
         false, seconds = tuple(self.verifier.false.values()), self.clock.seconds
         found = Repair(verdict, patch, false, counterexamples=self.now.counterexamples, seconds=seconds)
+        found = replace(found, proved_as_it_is=self.verifier.proved_as_it_is)
         if found.proved or any(p.kind != "lemma" for p in verdict.violations):
             return found
         if patch is None and self.clauses is not None:

@@ -66,6 +66,8 @@ class Repair:
     seconds: float = 0.0
     last_obligation: str = ""
     """The obligation for which lemmas were sought at the `cut`."""
+    proved_as_it_is: tuple[PropertyResult, ...] = ()
+    """Properties that are known to be proved without the `patch`."""
 
     @property
     def proved(self) -> bool:

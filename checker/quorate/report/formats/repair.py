@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from quorate.report.formats.json import JsonObject, encode
+from quorate.verdict import Status
 from quorate.verdict.repair import ProofRepair
 
 _AS_THEY_ARE = ("lemmas", "proofs", "dropped", "edits", "candidates", "stuck", "counterexamples", "seconds")
@@ -10,10 +11,12 @@ _AS_THEY_ARE = ("lemmas", "proofs", "dropped", "edits", "candidates", "stuck", "
 
 def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
     """An item of `repairs`. The verdict about the file is among the verdicts of the document."""
+    properties = (found.repaired or found.verdict).properties
     return {
         "file": file,
         "written": written,
         "proved": found.proved,
+        "proved_properties": [p.name for p in properties if p.status is Status.HOLDS],
         "false_lemmas": [lemma.name for lemma in found.false_lemmas],
         **{name: encode(getattr(found, name)) for name in _AS_THEY_ARE},
     }
