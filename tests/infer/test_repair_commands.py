@@ -256,7 +256,7 @@ invariant Small
 liveness Done
     eventually x == 2
 proof Done
-    decreases 2 - x
+    decreases {k in 0..2 | x < k}
 """
 
 
