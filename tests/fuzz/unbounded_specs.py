@@ -9,11 +9,12 @@ from tests.fuzz.case import INCOMPLETE, Case, Finding, check_few
 
 NETWORKS = ("lossy, duplicating, reordering", "reordering", "fifo")
 NUMBERS = ("0", "1", "3", "n", "n + 1", "n + 1", "n + 5", "2 * n", "n - 1", "length(queue)", "size(seen) + 1")
-GUARDS = ("true", "true", "n > 0", "n < 2", "n < 4", "queue == []", "n not in seen")
+GUARDS = ("true", "true", "n > 0", "n < 2", "n < 4", "queue == []", "n not in seen", "queue + queue != [0]")
 UPDATES = (
     ("n := {0}", "n := n + 1", "if n == 1\n            n := {0}"),
     ("seen := seen union {{{0}}}", "seen := {{x + 1 for x in seen}} union {{0}}", "last := Box({0})"),
     ("queue := append(queue, {0})", "queue := [{0}] + queue", "queue := if queue == [] then [1, {0}] else tail(queue)"),
+    ("queue := tail(append(queue, {0}))", "queue := fold x in queue from a = queue: append(a, x)"),
     ("send Note({0}) to Node", "table[Key(n > 0)] := {0}"),
 )
 CHOICES = (
@@ -28,6 +29,7 @@ CHOICE_GUARDS = ("c > n", "c > n + 1", "c != n", "c <= n", "c not in seen", "n <
 CLAIMS = (
     *("Node.n <= 2", "Node.n <= 4", "Node.n >= 0", "length(Node.queue) <= 2", "length(Node.queue) <= Node.n"),
     *("forall x in Count: x in Node.seen => x <= 2", "Node.last != Box(3)", "Node.queue != append(Node.queue, 0)"),
+    *("length(Node.queue + Node.queue) <= 3", "forall x in append(Node.queue, 0) + [1, 1]: x <= 1"),
 )
 CONSTRAINT = (
     "constraint Node.n <= 2 and length(Node.queue) <= 2 and (forall x in Node.queue: x <= 2)"

@@ -39,10 +39,6 @@ def loaded(more: str = "") -> ir.Spec:
         "action a(x in Count, y in n+1..x)\n    n := y",
         "action a\n    if n > 0\n        pick x in Count\n        n := x\n    require n > 9",
         "fair add\nliveness L\n    eventually n > 9",
-        "state q: Seq[Count, Bool] = []\naction a\n    q := append(q, true)\nstep P\n    taken a => q != []",
-        "state q: Seq[Count, Bool] = []\naction a(b in append(q, true))\n    q := [b]",
-        "state q: Seq[Count, Bool] = []\ndefine twice = q + q\naction a(s in {twice})\n    q := s",
-        "state q: Seq[Count, Bool] = []\naction a(s in {q, [true, true]})\n    q := s",
         "state m: Map[Count, Bool] = []",
     ],
 )

@@ -103,6 +103,9 @@ class _Extents:
             case ir.Length(operand=ir.Node(type=ty.Seq(ty.Order(name), _))):
                 return Last(name, type=ty.Int(), span=number.span)
             case ir.Length(operand=ir.Node(type=ty.Seq(ty.Range(_, high), _))):
+                whole = number.operand
+                if ty.is_unbounded_sequence(whole.type) and not self._ranges.fits(whole, self._declared(whole)):
+                    raise _varying(self.binder)
                 return self.end(high, upper=True)
         if not isinstance(declared := self._declared(number), ty.Range) or not self._ranges.fits(number, declared):
             raise _varying(self.binder)

@@ -271,7 +271,7 @@ class Domains:
                 return type_ if isinstance(type_, ty.Range) and not self.size(type_) else None
 
     def outside(self, type_: ty.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
-        """A function that finds an integer outside its range in a value, as (integer, low, high), or returns None.
+        """A function that finds an integer or a length outside its range, as (integer, low, high), or returns None.
 
         The result is None instead of a function if the type has no ranges.
         """
@@ -287,6 +287,9 @@ class Domains:
                 return (lambda v: _least(f(v[i]) for i, f in parts)) if parts else None
             case ty.Set(ty.Entry()) if empty := self.without_default(type_):
                 return lambda _: (0, *self.bounds(empty))
+            case ty.Seq(_, item) if ty.is_unbounded_sequence(type_):
+                longest, items = self.longest(type_), _in_all(self.outside(item), lambda v: v)
+                return lambda v: (len(v), 0, longest) if len(v) > longest else None if items is None else items(v)
             case ty.Map(_, item) | ty.Set(item) | ty.Seq(_, item):
                 return _in_all(self.outside(item), lambda v: v)
             case ty.Bag(item):

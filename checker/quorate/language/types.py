@@ -36,7 +36,7 @@ from quorate.language.ir import (
 __all__ = [
     "CASE", "Bag", "Bool", "Entry", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range",
     "Record", "Seq", "Set", "Sort", "Type", "case_layouts", "component_types", "erased", "fields", "is_flat",
-    "is_ordered", "show", "types_in", "union",
+    "is_ordered", "is_unbounded_sequence", "show", "types_in", "union",
 ]  # fmt: skip
 
 CASE = "case"
@@ -106,6 +106,15 @@ def is_ordered(type_: Type) -> bool:
             return False
         case _:
             assert_never(type_)
+
+
+def is_unbounded_sequence(type_: Type | None) -> bool:
+    """Whether this is a sequence over an unbounded type. As for integers, only its stored values have a limit."""
+    match type_:
+        case Seq(Range(high=Read(origin=Origin.BOUND))):
+            return True
+        case _:
+            return False
 
 
 def erased(type_: Type) -> Type:

@@ -12,7 +12,6 @@ from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError, try_the_rest
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import unbounded_in
 from quorate.verdict.check import FAILED_ASSERTION
 
 # A function from the tuple of a map or sequence, and a key, to the position of the key in the tuple.
@@ -97,8 +96,6 @@ def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.Concat | ir.Seq
     if isinstance(index, ty.Order):
         return CutOff(EndOf(index.name), expr.span)
     message = f"`{expr.span.text}` is longer than {longest}, the greatest length that {ty.show(expr.type)} allows"
-    for name in unbounded_in(index):
-        message += f" with `{name} <= {longest}`: only a step is cut there, so compare lengths and items instead"
     return EvaluationError("Q0608", message, expr.span, "range")
 
 

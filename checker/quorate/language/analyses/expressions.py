@@ -245,4 +245,5 @@ def has_range(type_: ty.Type, spec: ir.Spec) -> bool:
     """Whether the type contains a range, so that an assigned value can be out of range."""
     parts = ty.component_types(type_, spec)
     values = parts[1:] if isinstance(type_, ty.Map | ty.Seq) else parts  # without keys and positions
-    return isinstance(type_, ty.Range) or any(has_range(part, spec) for part in values)
+    is_limited = isinstance(type_, ty.Range) or ty.is_unbounded_sequence(type_)
+    return is_limited or any(has_range(part, spec) for part in values)

@@ -106,6 +106,8 @@ class Ranges:
                 return self.fits(part, item)
             case ir.SetOf(item=part), t.Set(item):
                 return self.fits(part, item)
+            case ir.Append() | ir.SeqLiteral((_, *_)), _ if t.is_unbounded_sequence(type_):
+                return False
             case ir.SetLiteral(parts) | ir.SeqLiteral(parts), t.Set(item) | t.Seq(_, item):
                 return all(self.fits(part, item) for part in parts)
             case ir.WithAt(whole, _, part) | ir.Append(whole, part), t.Map(_, item) | t.Seq(_, item):

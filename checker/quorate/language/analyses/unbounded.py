@@ -1,7 +1,7 @@
 """Unbounded types, such as `type Count = 0..`, and the uses of them that are allowed.
 
 In the typed form, such a type is a range that ends at a hidden constant with the name of the type: its *bound*. A step
-that needs a greater bound is cut (`passes.unbounded`). Nothing else may depend on the bound. Then each run of an
+that stores a greater value is cut (`passes.unbounded`). Nothing else may depend on the bound. Then each run of an
 instance is real, and each real finite run is one of all instances whose bounds are large enough.
 """
 
@@ -90,12 +90,6 @@ class _Uses:
     def whole(self, binder: ir.Binder) -> list[str]:
         return unbounded_in(binder.type, self.spec) if binder.domain is None else []
 
-    def lengthened(self, x: ir.Expr) -> list[str]:
-        """The unbounded types that limit the length of a sequence which the expression builds."""
-        parts = (part for part in reached(self.spec, x) if isinstance(part, ir.Append | ir.Concat | ir.SeqLiteral))
-        types = (part.type for part in parts if children(part))
-        return [name for type_ in types if isinstance(type_, t.Seq) for name in unbounded_in(type_.index)]
-
     def of_keys(self) -> Iterator[Diagnostic]:
         span = self.spec.span
         for part in everything(self.spec):
@@ -124,8 +118,6 @@ class _Uses:
     def of_action(self, action: ir.ActionDecl) -> Iterator[Diagnostic]:
         for domain in filter(None, (parameter.domain for parameter in action.parameters)):
             yield from self.of_value(domain, 0)
-            what = "the values of a parameter cannot build such a sequence"
-            yield from self.refuse(self.lengthened(domain), what, domain.span, _A_PICK)
             for other in (each for each in action.parameters if each.uid in free(domain)):
                 what = f"the values of a parameter cannot depend on `{other.name}`"
                 yield from self.refuse(self.whole(other), what, domain.span, _A_PICK)
@@ -167,9 +159,6 @@ class _Uses:
             case ir.Call(name) if (name, sign) not in self.seen:
                 self.seen.add((name, sign))
                 yield from self.of_value(self.definitions[name], sign)
-            case ir.Or(origin=ir.Origin.TAKEN):
-                what = "`taken` cannot describe a step that builds such a sequence"
-                yield from self.refuse(self.lengthened(x), what, x.span, "compare the state with `old(…)` instead")
             case ir.And() | ir.Or() | ir.Old():
                 signs = [sign] * len(signs)
             case ir.Not():

@@ -1,15 +1,15 @@
-"""The bounds of unbounded types (`analyses.unbounded`), as a test before each statement that can exceed one.
+"""The bounds of unbounded types (`analyses.unbounded`), as a test before each assignment that can exceed one.
 
-A search counts the steps that these tests cut. A proof has them as guards, and covers each value of the bounds. Each
+Expressions have no bound. A search counts the steps that these tests cut. A proof has them as guards, and covers each value of the bounds. Each
 test compares a bound with finitely many values that do not depend on it, so a large enough bound passes it.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import fields, is_dataclass, replace
+from dataclasses import replace
 from functools import partial
-from typing import Any, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from quorate.bounds import Limit
 from quorate.language import ir
@@ -24,13 +24,11 @@ from quorate.language.analyses.unbounded import bounds_in, can_disable, given_bo
 from quorate.language.ir import build
 from quorate.language.traverse import (
     Body,
-    bottom_up,
     children,
     everything,
     expressions,
     free,
     freshened,
-    is_position,
     map_branches,
     reached,
     rebuild,
@@ -38,7 +36,7 @@ from quorate.language.traverse import (
     statements,
     subterms,
 )
-from quorate.source import Diagnostic, Source, Span, SpecError
+from quorate.source import Diagnostic, SpecError
 
 _Conditions: TypeAlias = tuple[ir.Expr, ...]
 
@@ -87,13 +85,9 @@ def with_any_bounds(spec: ir.Spec) -> ir.Spec:
 
 
 def with_room(spec: ir.Spec) -> ir.Spec:
-    """The spec as it is loaded. It assumes that each bound has room for the least value and for the constants.
-
-    Outside of statements, which are cut, `a == b + c` is false, and not undefined, if `b + c` is too long.
-    """
+    """The spec as it is loaded. It assumes that each bound has room for the least value and for the constants."""
     for name in unbounded_types(spec):
-        room = _Room(spec, name)
-        spec = _assuming(_with_formulas(spec, room.equation), f"bound of {name}", room.at_start(for_proof=False))
+        spec = _assuming(spec, f"bound of {name}", _Room(spec, name).at_start(for_proof=False))
     return spec
 
 
@@ -103,88 +97,52 @@ def _assuming(spec: ir.Spec, name: str, clauses: Iterable[ir.Expr]) -> ir.Spec:
     return replace(spec, properties=(*others, added)) if added.clauses else spec
 
 
-def _with_formulas(part: Any, change: Callable[[ir.Expr], ir.Expr]) -> Any:
-    """A part of a spec with a change to each expression outside of statements."""
-    if isinstance(part, ir.Node):
-        return bottom_up(part, change)
-    if isinstance(part, tuple):
-        return tuple(_with_formulas(each, change) for each in part)
-    if isinstance(part, ir.Statement | Span | Source) or not is_dataclass(type(part)):
-        return part
-    names = (each.name for each in fields(part) if not is_position(each))
-    return replace(part, **{name: _with_formulas(getattr(part, name), change) for name in names})
+class _Messages(Preconditions):
+    """The conditions of the messages that an expression adds to a bag or a queue."""
 
-
-class _Room(Preconditions):
-    """The conditions under which the bound of one type is large enough."""
-
-    def __init__(self, spec: ir.Spec, name: str) -> None:
-        super().__init__(Analysis(spec))
-        self.spec, self.name, self.ranges = spec, name, Ranges(spec)
+    def __init__(self, analysis: Analysis, to_store: Callable[[ir.Expr, t.Type], _Conditions]) -> None:
+        super().__init__(analysis)
+        self._to_store = to_store
 
     def needs(self, operation: ir.Expr) -> _Conditions:
-        number = partial(ir.Const, type=t.Int(), span=operation.span)
-        plus = partial(ir.Binary, "+", type=t.Int(), span=operation.span)
-        match operation, operation.type:
-            case ir.Append(whole), t.Seq(index):
-                return self.inside(plus(_length(whole), number(1)), index)
-            case ir.Concat(left, right), t.Seq(index):
-                return self.inside(plus(_length(left), _length(right)), index)
-            case ir.SeqLiteral(items), t.Seq(index) if items:
-                return self.inside(number(len(items)), index)
-            case ir.BagWith(_, new) | ir.BagWithAll(_, new) | ir.Enqueue(_, new), _:
-                return self.to_store(new, new.type)
+        match operation:
+            case ir.BagWith(_, new) | ir.BagWithAll(_, new) | ir.Enqueue(_, new):
+                return self._to_store(new, new.type)
             case _:
                 return ()
 
     def unhandled(self, expr: ir.Expr) -> _Conditions:
-        return ()  # a sequence that gets too long in a recursion stays undefined
+        raise AssertionError(f"a `send` cannot be a part of `{expr.span.text}`")
 
-    def equation(self, x: ir.Expr) -> ir.Expr:
-        """An equation with a test first, if only one side can be too long. Other expressions stay as they are."""
 
-        def only_grows(side: ir.Expr) -> bool:
-            parts = children(side)
-            return bool(self.needs(side)) and all(
-                not self.may_fail(part) or (t.erased(part.type) == t.erased(side.type) and only_grows(part))
-                for part in parts
-            )
+class _Room:
+    """The conditions under which the bound of one type is large enough for the values that are stored."""
 
-        if not (isinstance(x, ir.Binary) and x.operator in ("==", "!=") and isinstance(x.left.type, t.Seq)):
-            return x
-        if [only_grows(side) for side in (x.left, x.right) if self.may_fail(side)] != [True]:
-            return x
-        tests = [*map(freshened, self.conditions(x))]
-        whole = build.all_of([*tests, x]) if x.operator == "==" else build.any_of([*map(build.not_, tests), x])
-        return replace(whole, span=x.span)
+    def __init__(self, spec: ir.Spec, name: str) -> None:
+        self.spec, self.name, self.ranges, self.analysis = spec, name, Ranges(spec), Analysis(spec)
+        self._messages = _Messages(self.analysis, self.to_store)
 
     def at_start(self, *, for_proof: bool) -> Iterator[ir.Expr]:
-        """The conditions on constants: the type has a value, and initial values and literals fit.
+        """The conditions on constants: the type has a value, and initial values fit.
 
-        An instance needs fewer: its bound is not negative, and a literal that does not fit is cut or reported.
+        An instance needs fewer: its bound is not negative, and a literal that does not fit is reported.
         """
         for part in everything(replace(self.spec, instances=())):
             match part:
                 case t.Range(low, high) if self.name in bounds_in(high):
                     if for_proof or not has_default(part, ()):
                         yield build.compare(low, "<=", high)
-                case ir.SeqLiteral() if for_proof:
-                    yield from self.needs(part)
-                case ir.VariableDecl(type=type_, initial=ir.Node() as value) if not self.analysis.reads(value):
-                    if for_proof or any(isinstance(x, ir.Read | ir.Call) for x in subterms(value)):
-                        yield from map(freshened, (*self.conditions(value), *self.to_store(value, type_)))
+                case ir.VariableDecl(type=type_, initial=ir.Node() as value):
+                    is_constant = not self.analysis.reads(value)
+                    if for_proof or (is_constant and any(isinstance(x, ir.Read | ir.Call) for x in subterms(value))):
+                        yield from (freshened(c) for c in self.to_store(value, type_) if not self.analysis.reads(c))
 
     def to_run(self, statement: ir.Statement) -> _Conditions:
         """The conditions of a statement, without those of the statements in it."""
-        values = [*expressions(statement)]
-        match statement:
-            case ir.Choice() if values:
-                return self.conditions(build.any_of(values))
-            case ir.Assign(name, value):
-                type_ = next(v.type for v in self.spec.variables if v.name == name)
-                return *self.conditions(value), *self.to_store(value, type_)
-            case _:
-                return tuple(condition for value in values for condition in self.conditions(value))
+        if not isinstance(statement, ir.Assign):
+            return ()
+        type_ = next(v.type for v in self.spec.variables if v.name == statement.variable)
+        return *self._messages.conditions(statement.value), *self.to_store(statement.value, type_)
 
     def to_update(self, updates: Body, later: _Conditions = ()) -> _Conditions:
         """The conditions of ghost updates, and the `later` ones, in terms of the state before the updates."""
@@ -211,22 +169,23 @@ class _Room(Preconditions):
         return later
 
     def to_store(self, value: ir.Expr, type_: t.Type) -> _Conditions:
-        """The conditions for the numbers of a value that do not come from a place of the same type."""
-        if self.name not in unbounded_in(type_, self.spec):
+        """The conditions for the numbers and lengths in a value that do not come from a place of the same type."""
+        if self.name not in unbounded_in(type_, self.spec) or self.ranges.fits(value, type_):
             return ()
+        own = self.inside(_length(value), type_.index) if isinstance(type_, t.Seq) else self.inside(value, type_)
         match value, type_:
-            case ir.WithAt(whole, _, new) | ir.Append(whole, new), t.Map(_, item) | t.Seq(_, item):
+            case ir.WithAt(whole, _, new), t.Map(_, item) | t.Seq(_, item):
                 return *self.to_store(whole, type_), *self.to_store(new, item)
-            case ir.Prefix(whole) | ir.Suffix(whole), _:
-                if self.ranges.fits(whole, type_):
-                    return ()
+            case ir.Append(whole, new), t.Seq(_, item):
+                return *own, *self.to_store(whole, type_), *self.to_store(new, item)
+            case ir.Prefix(whole) | ir.Suffix(whole), _ if self.ranges.fits(whole, type_):
+                return ()
             case ir.Binary("union", left, right) | ir.Concat(left, right), _:
-                return *self.to_store(left, type_), *self.to_store(right, type_)
+                return *own, *self.to_store(left, type_), *self.to_store(right, type_)
             case ir.SetLiteral(items) | ir.SeqLiteral(items), t.Set(item) | t.Seq(_, item):
-                return tuple(condition for each in items for condition in self.to_store(each, item))
-        if self.ranges.fits(value, type_):
-            return ()
-        return *self.inside(value, type_), *self._of_parts(value, type_, self.to_store)
+                return *own, *(condition for each in items for condition in self.to_store(each, item))
+            case _:
+                return *own, *self._of_parts(value, type_, self.to_store)
 
     def away_from_bound(self, value: ir.Expr, type_: t.Type) -> _Conditions:
         """The conditions that no number or length in a value has reached the bound."""
@@ -260,12 +219,22 @@ class _Room(Preconditions):
                     found = given(build.all_of([is_first, build.compare(place, "<=", _length(value))]), found)
                 return tuple(build.quantified("forall", (each,), condition) for condition in found)
             case _:
-                return ()  # `needs` has the messages that enter a bag or a queue
+                return ()  # `_Messages` has those that enter a bag or a queue
 
 
 def _length(sequence: ir.Expr) -> ir.Expr:
+    """The length of a sequence, if possible without building it."""
     assert isinstance(sequence.type, t.Seq)
-    return ir.Length(sequence, type=t.erased(sequence.type.index), span=sequence.span)
+    type_, span = t.erased(sequence.type.index), sequence.span
+    match sequence:
+        case ir.Append(whole):
+            return ir.Binary("+", _length(whole), ir.Const(1, type=type_, span=span), type=type_, span=span)
+        case ir.Concat(left, right):
+            return ir.Binary("+", _length(left), _length(right), type=type_, span=span)
+        case ir.SeqLiteral(items):
+            return ir.Const(len(items), type=type_, span=span)
+        case _:
+            return ir.Length(sequence, type=type_, span=span)
 
 
 def _assigned(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
@@ -282,9 +251,8 @@ class _Cuts:
 
     def applied(self) -> ir.Spec:
         procedures = tuple(replace(p, body=self._block(p.body)) for p in self.spec.procedures)
-        initially = (x for formula in self.spec.initially for x in (*self.room.conditions(formula), formula))
         actions = tuple(map(self._action, self.spec.actions))
-        return replace(self.spec, actions=actions, procedures=procedures, initially=tuple(initially))
+        return replace(self.spec, actions=actions, procedures=procedures)
 
     def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         body = self._block(action.body)
@@ -303,7 +271,7 @@ class _Cuts:
         for statement in reversed(body):
             match statement:
                 case ir.Pick(binder, where, span):
-                    if where is not None and (self.room.may_fail(where) or self._is_whole(binder)):
+                    if where is not None and self._is_whole(binder):
                         done = (*self._block((ir.Require(where, span),)), *done)  # each choice has its own test
                         statement = replace(statement, where=None)
                     done = self._after_choice(binder, done)

@@ -192,6 +192,8 @@ class Expressions:
 
     def _short(self, sequence: Term, type_: ty.Type) -> Term:
         assert isinstance(type_, ty.Seq)
+        if ty.is_unbounded_sequence(type_):
+            return sequence
         failure, risk = UNDEFINED, Risk.UNDEFINED
         if isinstance(type_.index, ty.Order):
             failure, risk = self.code.cut(EndOf(type_.index.name)), Risk.CUT

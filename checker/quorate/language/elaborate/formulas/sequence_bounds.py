@@ -23,6 +23,10 @@ def resized(expr: ir.Expr, wanted: t.Type) -> ir.Expr:
 def widened(expr: ir.Expr, other: t.Type | None) -> ir.Expr:
     """A sequence with enough positions for the values of the other type, too. Other values stay as they are."""
     match expr.type, plain(other):
+        case own, _ if t.is_unbounded_sequence(own):
+            return expr
+        case _, t.Seq() as wide if t.is_unbounded_sequence(wide):
+            return resized(expr, wide)
         case t.Seq(t.Range() as own), t.Seq(t.Range() as index, item):
             return resized(expr, t.Seq(replace(own, high=_greater(own.high, index.high)), item))
         case _:

@@ -30,6 +30,9 @@ from quorate.native.compiler.lower.values import (
     put_length,
 )
 
+_MOST_BITS = 1 << 19
+"""The greatest size of a sequence that grows, since it is on the stack."""
+
 # --- items of maps and sequences --------------------------------------------------------------------
 
 
@@ -113,6 +116,7 @@ def sequence(lower: Lowering, expr: ir.SeqLiteral, items: list[Lowered]) -> Lowe
     for value in items:
         part = sh.join(part, value.shape)
     shape = sh.Sequence(lower.encoding.shapes.of(expr.type.index), part, lower.encoding.domains.longest(expr.type))
+    shape = _with_room(expr, shape, len(items))
     kept = items[: shape.longest]
 
     def fill(row: c.Name) -> c.Body:
@@ -127,6 +131,15 @@ def sequence(lower: Lowering, expr: ir.SeqLiteral, items: list[Lowered]) -> Lowe
     return after([*lets, _too_long(lower, shape, c.Constant(0))], whole)
 
 
+def _with_room(expr: ir.Expr, shape: sh.Sequence, needed: int) -> sh.Sequence:
+    """The shape of a new sequence with at most this length. Only one over an unbounded type grows."""
+    if needed <= shape.longest or not ty.is_unbounded_sequence(expr.type):
+        return shape
+    if needed * max(1, sh.bits(shape.item)) > _MOST_BITS:
+        raise sh.Unsupported(f"`{expr.span.text}` may have {needed:,} items")
+    return replace(shape, longest=needed)
+
+
 def _too_long(lower: Lowering, shape: sh.Sequence, short: c.Term) -> c.When:
     """End the evaluation unless the condition `short` holds."""
     if isinstance(shape.index, sh.Finite) and isinstance(shape.index.type, ty.Order):
@@ -134,10 +147,11 @@ def _too_long(lower: Lowering, shape: sh.Sequence, short: c.Term) -> c.When:
     return lower.fail_unless(short)
 
 
-def appended(lower: Lowering, whole: Lowered, new: Lowered) -> Lowered:
+def appended(lower: Lowering, expr: ir.Append, whole: Lowered, new: Lowered) -> Lowered:
     """A sequence with one more item."""
     assert isinstance(whole.shape, sh.Sequence)
     shape = sh.Sequence(whole.shape.index, sh.join(whole.shape.item, new.shape), whole.shape.longest)
+    shape = _with_room(expr, shape, shape.longest + 1)
     let_whole, whole = named(convert(whole, shape), "row")
     let_new, new = named(convert(new, shape.item), "item")
     let_length, length = named(whole.length, "length")
@@ -183,10 +197,11 @@ def suffix(lower: Lowering, whole: Lowered, start: Lowered) -> Lowered:
     return after(lets, lower.checked(inside, built(shape, "suffix", fill)))
 
 
-def concatenated(lower: Lowering, left: Lowered, right: Lowered) -> Lowered:
+def concatenated(lower: Lowering, expr: ir.Concat, left: Lowered, right: Lowered) -> Lowered:
     """The items of one sequence, then those of another."""
     assert isinstance(left.shape, sh.Sequence) and isinstance(right.shape, sh.Sequence)
     shape = replace(left.shape, item=sh.join(left.shape.item, right.shape.item))
+    shape = _with_room(expr, shape, shape.longest + right.shape.longest)
     operands = [convert(left, shape), convert(right, replace(right.shape, item=shape.item))]
     lets, (left, right) = all_named(operands, "operand")
     first, second = left.length.term, right.length.term

@@ -319,7 +319,7 @@ def always_fits(value: sh.Shape, place: sh.Shape) -> bool:
 
 
 def fits(value: Lowered, place: sh.Shape) -> c.Term:
-    """The condition that all integers of a value are in the ranges of a shape."""
+    """The condition that all integers and lengths of a value are in the ranges of a shape."""
     shape = value.shape
     if always_fits(shape, place):
         return c.TRUE
@@ -332,11 +332,10 @@ def fits(value: Lowered, place: sh.Shape) -> c.Term:
             return c.either(c.negated(value.is_some), fits(value.content, item))
         case sh.Tuple(), sh.Tuple(_, fields):
             return c.both(*(fits(value.field(name), part) for name, part in fields))
-        case (
-            (sh.Mapping(), sh.Mapping(_, item))
-            | (sh.Collection(), sh.Collection(item))
-            | (sh.Sequence(), sh.Sequence(_, item))
-        ):
+        case sh.Sequence(), sh.Sequence(_, item, longest):
+            items = c.TRUE if always_fits(shape.item, item) else every_item(value, lambda each: fits(each, item))
+            return c.both(fits(value.length, sh.Integer(0, longest)), items)
+        case (sh.Mapping(), sh.Mapping(_, item)) | (sh.Collection(), sh.Collection(item)):
             return every_item(value, lambda each: fits(each, item))
         case _:
             return c.TRUE  # messages in transit were checked when they were sent
