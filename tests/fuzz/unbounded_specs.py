@@ -12,17 +12,17 @@ NUMBERS = ("0", "1", "3", "n", "n + 1", "n + 1", "n + 5", "2 * n", "n - 1", "len
 GUARDS = ("true", "true", "n > 0", "n < 2", "n < 4", "queue == []", "n not in seen", "queue + queue != [0]")
 UPDATES = (
     ("n := {0}", "n := n + 1", "if n == 1\n            n := {0}"),
-    ("seen := seen union {{{0}}}", "seen := {{x + 1 for x in seen}} union {{0}}", "last := Box({0})"),
+    ("seen := seen union {{{0}}}", "seen := {{x + 1 for x in seen}} union {{0}}", "last := Box(value: {0})"),
     ("queue := append(queue, {0})", "queue := [{0}] + queue", "queue := if queue == [] then [1, {0}] else tail(queue)"),
     ("queue := tail(append(queue, {0}))", "queue := fold x in queue from a = queue: append(a, x)"),
-    ("send Note({0}) to Node", "table[Key(n > 0)] := {0}"),
+    ("send Note(to: Node, value: {0})", "table[Key(n > 0)] := {0}"),
 )
 CHOICES = (
     "require {0}\n        n := c",
     "if c > 0\n            require {0}\n            n := c",
     "pick d in {{c, 0}} where {0}\n        n := d",
     "pick d in {{c}} minus seen\n        require {0}\n        last := Box(d)",
-    "keep(c)",
+    "keep(c: c)",
     "if {0}\n            keep(c)\n        else\n            require n > 0",
 )
 CHOICE_GUARDS = ("c > n", "c > n + 1", "c != n", "c <= n", "c not in seen", "n < 2")

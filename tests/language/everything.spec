@@ -70,7 +70,7 @@ role Server
     action move(x in Value, y, z in {value})
         let w = if x == y then x else z
         pick b in Ballot where b > none
-        send Prepare(b) from self
+        send Prepare(ballot: b) from self
         step_down()
         adopt(w)
     timeout expire

@@ -458,7 +458,6 @@ def kinds_of_tree() -> set[str]:
 def test_the_example_has_every_kind_of_tree() -> None:
     file = parsed((HERE / "everything.spec").read_text(encoding="utf-8"))
     assert kinds_of_tree() - {type(node).__name__ for node in nodes(file)} == {
-        "Labelled",  # not allowed in a spec
         "SpecHead",
         "Extends",
         "WithProof",

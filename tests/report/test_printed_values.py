@@ -88,7 +88,7 @@ def test_a_message_of_a_step_can_follow_sent(session: Session) -> None:
         ("total == [n0 -> 1, n0 -> 2, _ -> 1]", "listed twice"),
         ("owner == [7 -> n0]", "7"),
         ("owner == [7 -> n0, _ -> none]", "7"),
-        ("sent Ping(node: n0, term: 0, urgent: true)", "field 1 of `Ping` is `term`"),
+        ("sent Ping(nodes: n0, term: 0, urgent: true)", "`Ping` has no field `nodes`"),
         ("size(set: votes)", "cannot have a name"),
     ],
 )
@@ -98,10 +98,9 @@ def test_a_wrong_value_is_an_error(session: Session, text: str, problem: str) ->
     assert problem in caught.value.diagnostics[0].message
 
 
-@pytest.mark.parametrize("formula", ["few == [0 -> 1, 1 -> 1]", "sent Ping(term: zero, _, _)"])
-def test_a_spec_does_not_have_these_notations(formula: str) -> None:
+def test_a_spec_cannot_list_the_entries_of_a_map() -> None:
     with pytest.raises(SpecError) as caught:
-        load_source(Source("values.spec", f"{SPEC}invariant Pasted\n    {formula}\n"))
+        load_source(Source("values.spec", f"{SPEC}invariant Pasted\n    few == [0 -> 1, 1 -> 1]\n"))
     assert [each.code for each in caught.value.diagnostics] == ["Q0101"]
 
 

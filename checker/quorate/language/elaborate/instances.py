@@ -11,6 +11,7 @@ from quorate.language import types as t
 from quorate.language.analyses.unbounded import unbounded_in
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, TypeName
 from quorate.language.elaborate.formulas import members, unions
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.coercions import brief
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
@@ -292,15 +293,14 @@ class _Instance:
             case s.SeqDisplay(_, items), t.Seq(_, item):
                 return ir.SeqLiteral(tuple(self._value(i, item) for i in items), type=type_, span=span)
             case s.Apply(_, word, arguments), t.Record() if case := self.symbols.case(word, type_):
-                types = unions.parameters(self.expressions, case, word, len(arguments), span)
-                return unions.construct(self.expressions, case, [*map(self._value, arguments, types)], span)
+                given = unions.arguments(self.expressions, case, word, arguments, span)
+                return unions.construct(self.expressions, case, [self._value(*each) for each in given], span)
             case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.declared(
                 self.expressions, type_
             ):
                 self.symbols.uses.record(word)
                 fields = fields_of(self.expressions, type_)
-                if len(fields) != len(arguments):
-                    self.expressions.arity(name, [n for n, _ in fields], len(arguments), span)
+                arguments = Arguments(self.expressions, name, arguments, span).for_fields(fields)
                 parts = tuple(self._value(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True))
                 return ir.Construct(type=type_, span=span, fields=parts)
             case s.Name(_, text), t.Sort(sort) if text == sort:  # the node of a single role

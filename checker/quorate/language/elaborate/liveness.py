@@ -11,6 +11,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.liveness import any_step, is_about_steps
 from quorate.language.elaborate.context import Failed, Reads, Scope, Symbols
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import bind_all, item_type
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.properties import about_liveness
@@ -286,10 +287,8 @@ class LivenessProperties:
         action = self.steps.actions[self.steps.find(line.step, "by strong", self.steps.positions)]
         source = self._named(line.source)
         parameters = action.parameters
-        if len(line.arguments) != len(parameters):
-            names = [p.name for p in parameters]
-            self.expressions.arity(action.qualified, names, len(line.arguments), line.span)
-        pairs = [(a, p.type) for a, p in zip(line.arguments, parameters, strict=True)]
+        given = Arguments(self.expressions, action.qualified, line.arguments, line.span).for_parameters(parameters)
+        pairs = [(a, p.type) for a, p in zip(given, parameters, strict=True)]
         arguments = self.expressions.checks(pairs, own)
         if (state := own.reads.state) is not None:
             message = "the step must be the same during the whole run, so its arguments cannot depend on the state"

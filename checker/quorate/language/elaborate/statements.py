@@ -22,6 +22,7 @@ from quorate.language.elaborate.context import (
     Scope,
     Symbols,
 )
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import (
     bind_all,
     check_unshadowed,
@@ -230,10 +231,8 @@ class Bodies:
         node = (scope.node,) if symbol.role is not None else ()
         parameters = decl.parameters[len(node) :]
         note = (f"`{name.text}` is declared here", symbol.span)
-        if len(tree.arguments) != len(parameters):
-            self.expressions.unmatched(tree.arguments, scope)
-            self.expressions.arity(name.text, [p.name for p in parameters], len(tree.arguments), span, note)
-        pairs = [(a, p.type) for a, p in zip(tree.arguments, parameters, strict=True)]
+        given = Arguments(self.expressions, name.text, tree.arguments, span, scope, (note,)).for_parameters(parameters)
+        pairs = [(a, p.type) for a, p in zip(given, parameters, strict=True)]
         return ir.Invoke(decl.name, (*node, *self.expressions.checks(pairs, scope, note)), span)
 
     def _called(self, name: s.Word, scope: Scope) -> Procedure:

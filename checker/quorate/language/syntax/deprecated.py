@@ -172,6 +172,7 @@ def _mentioned(item: s.Tree) -> Iterator[_Name]:
     """The names in a declaration that can refer to a lemma, a definition or a proof."""
     trees = list(s.walk(item))
     fields = {id(tree.name) for tree in trees if isinstance(tree, s.Dot | s.Method)}
+    fields |= {id(tree.label) for tree in trees if isinstance(tree, s.Labelled)}
     bound = {tree.text for tree in trees if isinstance(tree, s.Word) and id(tree) not in fields}
     for tree in trees:
         match tree:

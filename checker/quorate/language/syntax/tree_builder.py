@@ -425,6 +425,10 @@ class Builder(Transformer[Any, Any]):
         receiver: Trees | None,
         after_sync: bool | None,
     ) -> s.SendStatement:
+        arguments, sender = _end("from", arguments, sender)
+        if receiver is None:
+            arguments, named = _end("to", arguments, None)
+            receiver = None if named is None else (named,)
         statement = s.SendStatement(span, message, arguments or (), sender, *(receiver or ()))
         return replace(statement, after_sync=bool(after_sync))
 
@@ -542,7 +546,17 @@ class Builder(Transformer[Any, Any]):
     ) -> s.Sent | s.SentDomain:  # fmt: skip
         if arguments is None and sender is None and receiver is None:
             return s.SentDomain(span, message, word == "flying")
+        arguments, sender = _end("from", arguments, sender)
+        arguments, receiver = _end("to", arguments, receiver)
         return s.Sent(span, message, arguments, sender, receiver, word == "flying")
+
+
+def _end(name: str, arguments: Trees | None, end: s.ExprTree | None) -> tuple[Trees | None, s.ExprTree | None]:
+    """The other arguments of a message, and its sender or receiver. Reports print these as `M(from: a, to: b)`."""
+    for each in arguments or ():
+        if end is None and isinstance(each, s.Labelled) and each.label.text == name:
+            return tuple(other for other in arguments or () if other is not each), each.value
+    return arguments, end
 
 
 def _block_name(keyword: str, first: s.Tree, lines: Trees) -> s.Word:

@@ -7,7 +7,6 @@ instance do, and they also accept the other notations of reports (`printed_value
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -38,9 +37,6 @@ def with_elements(sizes: Mapping[str, int]) -> TypingRules:
                 return printed_values.quorum(ex, tree, scope, family)
             case s.Apply(_, word), t.Message(name) as kind if word.text == name:
                 return printed_values.message(ex, tree, scope, kind)
-            case ((s.Apply(_, word, arguments) | s.Sent(_, word, arguments)), _) if arguments:
-                bare = printed_values.unlabelled(ex, word, arguments, wanted)
-                return typed(ex, replace(tree, arguments=bare), scope, wanted)
         return typed(ex, tree, scope, wanted)
 
     return rules

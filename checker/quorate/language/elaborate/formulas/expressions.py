@@ -65,7 +65,7 @@ class Expressions:
 
     def unmatched(self, arguments: Sequence[s.ExprTree], scope: Scope) -> None:
         """Resolve the names in arguments whose number is wrong, and report their own errors."""
-        for tree in arguments:
+        for tree in (each.value if isinstance(each, s.Labelled) else each for each in arguments):
             if not isinstance(tree, s.Wildcard):
                 with suppress(Failed, NeedsType):
                     self.infer(tree, replace(scope, reads=Reads()))

@@ -21,6 +21,7 @@ from quorate.language.elaborate.context import (
     TypeName,
 )
 from quorate.language.elaborate.formulas import collections, members, unions
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import check_enumerable, local, self_binder, value_parameters
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, plain, value_of
 from quorate.language.elaborate.formulas.copies import after, copied
@@ -422,8 +423,7 @@ def _case(
         if arguments:
             ex.arity(word.text, (), len(arguments), span)
         return ir.Const(case.position, type=case.type, span=span)
-    types = unions.parameters(ex, case, word, len(arguments), span)
-    return unions.construct(ex, case, ex.checks([*zip(arguments, types, strict=True)], scope), span)
+    return unions.construct(ex, case, ex.checks(unions.arguments(ex, case, word, arguments, span), scope), span)
 
 
 def _construct(
@@ -431,9 +431,7 @@ def _construct(
 ) -> ir.Expr:
     fields = fields_of(ex, type_)
     note = (f"`{type_.name}` is declared here", declared)
-    if len(arguments) != len(fields):
-        ex.unmatched(arguments, scope)
-        ex.arity(type_.name, [n for n, _ in fields], len(arguments), span, note)
+    arguments = Arguments(ex, type_.name, arguments, span, scope, (note,)).for_fields(fields)
     values = ex.checks([(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True)], scope, note)
     return ir.Construct(type=type_, span=span, fields=values)
 
@@ -507,9 +505,7 @@ def call(
     first = () if node is None else (node,)
     parameters = decl.parameters[len(first) :]
     note = (f"`{definition.item.name.text}` is declared here", definition.span)
-    if len(arguments) != len(parameters):
-        ex.unmatched(arguments, scope)
-        ex.arity(definition.item.name.text, [p.name for p in parameters], len(arguments), span, note)
+    arguments = Arguments(ex, definition.item.name.text, arguments, span, scope, (note,)).for_parameters(parameters)
     values = ex.checks([(a, p.type) for a, p in zip(arguments, parameters, strict=True)], scope, note)
     if again is not None:
         return ir.Recur((*first, *values), freshened(again.body), type=decl.type, span=span)

@@ -1,6 +1,6 @@
 """Values as reports print them, in expressions about one instance.
 
-These are maps by their entries, fields with their names, messages, and quorums by their members.
+These are maps by their entries, messages, and quorums by their members.
 """
 
 from __future__ import annotations
@@ -10,8 +10,9 @@ from collections.abc import Mapping, Sequence
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
-from quorate.language.elaborate.context import EnumValue, NeedsType, Scope, TypeName
-from quorate.language.elaborate.formulas import maps, operators, unions
+from quorate.language.elaborate.context import NeedsType, Scope
+from quorate.language.elaborate.formulas import maps, operators
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -93,35 +94,7 @@ def quorum(ex: Expressions, tree: s.SetDisplay, scope: Scope, family: t.Quorum) 
 
 def message(ex: Expressions, tree: s.Apply, scope: Scope, kind: t.Message) -> ir.Expr:
     """`Vote(term: 1, from: n0, to: n1)`"""
-    fields, given = fields_of(ex, kind), unlabelled(ex, tree.name, tree.arguments)
-    if len(given) != len(fields):
-        ex.arity(kind.name, [name for name, _ in fields], len(given), tree.span)
+    fields = fields_of(ex, kind)
+    given = Arguments(ex, kind.name, tree.arguments, tree.span).for_fields(fields)
     values = ex.checks([(each, type_) for each, (_, type_) in zip(given, fields, strict=True)], scope)
     return ir.Construct(values, type=kind, span=tree.span)
-
-
-def unlabelled(
-    ex: Expressions, name: s.Word, arguments: Sequence[s.ExprTree], wanted: t.Type | None = None
-) -> tuple[s.ExprTree, ...]:
-    """The arguments of a record, case or message without their names, which must be those of its fields in order."""
-    bare = list(arguments)
-    for i, (argument, (field, _)) in enumerate(zip(arguments, _fields(ex, name, wanted), strict=False)):
-        if isinstance(argument, s.Labelled):
-            if argument.label.text != field:
-                problem = f"field {i + 1} of `{name.text}` is `{field}`, got `{argument.label.text}`"
-                ex.report.error("Q0303", problem, argument.label.span, "write all fields in their declared order")
-            bare[i] = argument.value
-    return tuple(bare)
-
-
-def _fields(ex: Expressions, name: s.Word, wanted: t.Type | None) -> Sequence[tuple[str, t.Type]]:
-    match ex.symbols.names.get(name.text):
-        case TypeName(t.Record() as record):
-            return fields_of(ex, record)
-        case EnumValue() as known:
-            case = unions.meant(ex, name, known, wanted)
-            return union.cases[case.position] if (union := unions.declared(ex, case.type)) else ()
-        case ir.MessageDecl() as declared:
-            return declared.layout
-        case _:
-            return ()

@@ -86,7 +86,8 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             hint = "write `[k in K -> …]` or `updated(m, k, v)`; for an implication, write `=>`"
             ex.report.error("Q0101", "the entries of a map cannot be listed here", span, hint)
         case s.Labelled(_, label):
-            ex.report.error("Q0101", "this argument cannot have a name", label.span, f"delete `{label.text}:`")
+            hint = "only records, messages, definitions, procedures and steps take their arguments by name"
+            ex.report.error("Q0101", "this argument cannot have a name", label.span, hint)
         case s.Wildcard(span):
             ex.report.error("Q0312", "`_` is allowed only as an argument of `sent M(…)`", span, "write a value")
         case _:

@@ -9,6 +9,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, NeedsType, Scope, TypeName
 from quorate.language.elaborate.formulas import members
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.coercions import lifted, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -34,8 +35,10 @@ def meant(ex: Expressions, word: s.Word | s.Name, known: EnumValue, wanted: t.Ty
     return case
 
 
-def parameters(ex: Expressions, case: EnumValue, word: s.Word, given: int, span: Span) -> list[t.Type]:
-    """The types of the fields of a case. Reports a wrong number of arguments."""
+def arguments(
+    ex: Expressions, case: EnumValue, word: s.Word, given: Sequence[s.ExprTree], span: Span
+) -> list[tuple[s.ExprTree, t.Type]]:
+    """The argument and the type of each field of a case."""
     union = declared(ex, case.type)
     if union is None:
         if isinstance(ex.symbols.names.get(t.show(case.type)), Broken):
@@ -44,9 +47,9 @@ def parameters(ex: Expressions, case: EnumValue, word: s.Word, given: int, span:
             "Q0301", f"`{word.text}` is a case of an enum, not an integer", span, "use a number or a constant"
         )
     fields = union.cases[case.position]
-    if given != len(fields):
-        ex.arity(word.text, [name for name, _ in fields], given, span, (f"`{word.text}` is declared here", case.span))
-    return [type_ for _, type_ in fields]
+    note = (f"`{word.text}` is declared here", case.span)
+    trees = Arguments(ex, word.text, given, span, notes=(note,)).for_fields(fields, union.name)
+    return [(tree, type_) for tree, (_, type_) in zip(trees, fields, strict=True)]
 
 
 def construct(ex: Expressions, case: EnumValue, values: Sequence[ir.Expr], span: Span) -> ir.Expr:

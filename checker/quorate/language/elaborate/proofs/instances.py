@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Scope
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.refinement.names import start_of
@@ -75,10 +76,8 @@ class ClauseScopes:
         if not any(names):
             message = f"`{lemma.name}` takes no arguments: it does not begin with `forall`"
             ex.report.error("Q0429", message, premise.span, f"write just `{lemma.name}`", note)
-        first = next((each for each in names if each and len(each) == len(trees)), None)
-        if first is None:
-            ex.unmatched(trees, scope)
-            ex.arity(lemma.name, [binder.name for binder in max(names, key=len)], len(trees), premise.span, note)
+        first = next((each for each in names if each and len(each) == len(trees)), max(names, key=len))
+        trees = Arguments(ex, lemma.name, trees, premise.span, scope, (note,)).for_parameters(first)
         given = [(tree, b.type) for tree, b in zip(trees, first, strict=True) if not isinstance(tree, s.Wildcard)]
         values = iter(ex.checks(given, scope, note))
         arguments = tuple(None if isinstance(tree, s.Wildcard) else next(values) for tree in trees)

@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import EnumValue, Role, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import unions
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import bind_one, local
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -32,6 +33,8 @@ def has_any(symbols: Symbols, role: Role | None, tree: s.ExprTree) -> bool:
             return has_any(symbols, role, then) or has_any(symbols, role, otherwise)
         case s.Apply(_, name, arguments) if isinstance(symbols.names.get(name.text), TypeName | EnumValue):
             return any(has_any(symbols, role, argument) for argument in arguments)
+        case s.Labelled(_, _, value):
+            return has_any(symbols, role, value)
         case _:
             return False
 
@@ -61,16 +64,15 @@ def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, sc
             entry = build.at(value, local(binder, span))
             return build.quantified("forall", (binder,), matches(ex, entry, item, body, inner))
         case s.Apply(_, word, arguments), t.Record() if case := ex.symbols.case(word, type_):
-            types = unions.parameters(ex, case, word, len(arguments), span)
-            binders = [ir.Binder("field", each, None, span) for each in types]
-            tests = [matches(ex, local(b, span), b.type, a, scope) for b, a in zip(binders, arguments, strict=True)]
+            given = unions.arguments(ex, case, word, arguments, span)
+            binders = [ir.Binder("field", each, None, span) for _, each in given]
+            tests = [matches(ex, local(b, span), b.type, a, scope) for b, (a, _) in zip(binders, given, strict=True)]
             same = build.compare(value, "==", unions.construct(ex, case, [local(b, span) for b in binders], span))
             return build.quantified("exists", binders, build.all_of([*tests, same]))
         case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.declared(ex, type_):
             ex.symbols.uses.record(word)
             fields = ex.symbols.records[name].fields
-            if len(fields) != len(arguments):
-                ex.arity(name, [each for each, _ in fields], len(arguments), span)
+            arguments = Arguments(ex, name, arguments, span).for_fields(fields)
             parts = (ir.FieldOf(value, each, type=item, span=span) for each, item in fields)
             return build.all_of([matches(ex, p, p.type, a, scope) for p, a in zip(parts, arguments, strict=True)])
         case _:

@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Failed, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.tested_options import assuming
@@ -153,8 +154,7 @@ def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
 
 def _pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) -> tuple[ir.Expr | None, ...]:
     """The value that a pattern requires for each field of the message, or None."""
-    if tree.arguments is not None:
-        _check_arity(ex, decl, tree.arguments, scope, tree.span)
+    fields = None if tree.arguments is None else _fields(ex, decl, tree.arguments, scope, tree.span)
     ends: tuple[tuple[s.ExprTree | None, t.Type | None, Side], ...] = (
         (tree.sender, decl.sender, "from"),
         (tree.receiver, decl.receiver, "to"),
@@ -162,7 +162,7 @@ def _pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) 
     for end_tree, type_, end in ends:
         if end_tree is not None and type_ is None:
             _report_no_end(ex, decl, end, end_tree.span)
-    given: list[s.ExprTree | None] = [*(tree.arguments or (None,) * len(decl.fields))]
+    given: list[s.ExprTree | None] = [*(fields or (None,) * len(decl.fields))]
     given += [end_tree for end_tree, type_, _ in ends if type_ is not None]
     constrained = [(a, type_) for a, (_, type_) in zip(given, decl.layout, strict=True) if a and _has_value(a)]
     values = iter(ex.checks(constrained, scope))
@@ -216,8 +216,7 @@ def send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list[ir.Statem
         binder, inner = binders.bind_one(ex, tree.each, scope, what)
         each = Each(binder, ex.optional(tree.where, inner))
         inner = assuming(inner, tree.where)
-    _check_arity(ex, decl, tree.arguments, inner, tree.span)
-    pairs = zip(tree.arguments, (type_ for _, type_ in decl.fields), strict=True)
+    pairs = zip(_fields(ex, decl, tree.arguments, inner, tree.span), (type_ for _, type_ in decl.fields), strict=True)
     values, ends = ex.report.both(
         lambda: ex.checks(list(pairs), inner), lambda: _ends(ex, tree, decl, scope, inner, each)
     )
@@ -324,11 +323,14 @@ def _report_no_end(ex: Expressions, decl: ir.MessageDecl, end: Side, span: Span)
     ex.report.error("Q0410", f"`{decl.name}` has no {who}", span, hint, _here(decl))
 
 
-def _check_arity(ex: Expressions, decl: ir.MessageDecl, given: Sequence[s.ExprTree], scope: Scope, span: Span) -> None:
-    """Report a wrong number of arguments."""
-    if len(given) != len(decl.fields):
-        ex.unmatched(given, scope)
-        ex.arity(decl.name, [name for name, _ in decl.fields], len(given), span, _here(decl))
+def _fields(
+    ex: Expressions, decl: ir.MessageDecl, given: Sequence[s.ExprTree], scope: Scope, span: Span
+) -> tuple[s.ExprTree, ...]:
+    """The argument for each field of a message."""
+    for end in (each for each in given if isinstance(each, s.Labelled) and each.label.text in ("from", "to")):
+        message = f"`{decl.name}` gets `{end.label.text}` twice"  # the parser has moved the first one
+        ex.report.error("Q0303", message, end.span, "delete one of the two")
+    return Arguments(ex, decl.name, given, span, scope, (_here(decl),)).for_fields(decl.fields)
 
 
 def _here(decl: ir.MessageDecl) -> tuple[str, Span]:

@@ -9,6 +9,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.elaborate.context import RESERVED, Failed, Reads, Scope
+from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import bind_all, local
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.steps import Steps
@@ -32,8 +33,7 @@ class StepPatterns:
         An argument is evaluated only for bound names that satisfy the `conditions`.
         """
         found, symbols = [], self.ex.symbols
-        for pattern in tree.steps:
-            action = self._action(pattern, "taken")
+        for pattern, action in (self._resolved(each, "taken") for each in tree.steps):
             for each in (a for a in self.actions.values() if a is action or a.family == action.qualified):
                 same = replace(action, parameters=each.parameters[: len(action.parameters)])
                 where, part = self._selection(pattern, same, scope, "`taken`")
@@ -46,7 +46,8 @@ class StepPatterns:
     def fair_choice(self, item: s.FairChoiceItem, number: int) -> list[tuple[str, ir.Fairness]]:
         """The names of the actions of `fair any`, each with its part of the condition."""
         ex, links = self.ex, len(self.ex.symbols.links)
-        actions = [self._action(pattern, "fair any") for pattern in item.steps]
+        steps = [self._resolved(pattern, "fair any") for pattern in item.steps]
+        actions = [action for _, action in steps]
         binders, scope = bind_all(ex, item.bindings, Scope())
         condition = ex.optional(item.condition, scope)
         self._check_constant(scope, "the choice of these names")
@@ -62,7 +63,7 @@ class StepPatterns:
             return freshened(build.quantified("exists", binders, formula) if binders else formula)
 
         found: list[tuple[str, ir.Fairness]] = []
-        for pattern, action in zip(item.steps, actions, strict=True):
+        for pattern, action in steps:
             self._check_may_join(pattern, action)
             positions = tuple(self._position(pattern, action, binder) for binder in binders)
             matches, part = self._selection(pattern, action, scope, "fairness")
@@ -74,14 +75,16 @@ class StepPatterns:
             self._check_fit(pattern, replace(actions[0], fairness=found[0][1]), replace(action, fairness=found[-1][1]))
         return found
 
-    def _action(self, pattern: s.StepPattern, keyword: str) -> ir.ActionDecl:
+    def _resolved(self, pattern: s.StepPattern, keyword: str) -> tuple[s.StepPattern, ir.ActionDecl]:
+        """The pattern with its arguments in the order of the parameters, and its action."""
         action = self.steps.find(pattern.target, keyword, self.actions)
         if pattern.arguments is not None and action.kind == "lose":  # its parameters differ in proofs
             message = f"`{action.qualified}` takes no arguments here"
             self.ex.report.error("Q0303", message, pattern.span, "delete the parentheses")
-        if pattern.arguments is not None and len(pattern.arguments) != len(action.parameters):
-            self.ex.arity(action.qualified, [p.name for p in action.parameters], len(pattern.arguments), pattern.span)
-        return action
+        if pattern.arguments is None:
+            return pattern, action
+        given = Arguments(self.ex, action.qualified, pattern.arguments, pattern.span)
+        return replace(pattern, arguments=given.for_parameters(action.parameters)), action
 
     def _selection(
         self, pattern: s.StepPattern, action: ir.ActionDecl, scope: Scope, subject: str
