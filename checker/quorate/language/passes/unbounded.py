@@ -1,7 +1,8 @@
 """The bounds of unbounded types (`analyses.unbounded`), as a test before each assignment that can exceed one.
 
-Expressions have no bound. A search counts the steps that these tests cut. A proof has them as guards, and covers each value of the bounds. Each
-test compares a bound with finitely many values that do not depend on it, so a large enough bound passes it.
+Expressions have no bound. A search counts the steps that these tests cut. A proof has them as guards, and covers each
+value of the bounds. Each test compares a bound with finitely many values that do not depend on it, so a large enough
+bound passes it.
 """
 
 from __future__ import annotations
@@ -174,8 +175,8 @@ class _Room:
             return ()
         own = self.inside(_length(value), type_.index) if isinstance(type_, t.Seq) else self.inside(value, type_)
         match value, type_:
-            case ir.WithAt(whole, _, new), t.Map(_, item) | t.Seq(_, item):
-                return *self.to_store(whole, type_), *self.to_store(new, item)
+            case ir.WithAt(whole, _, new), t.Map(_, item) | t.Seq(_, item) if self.ranges.fits(whole, type_):
+                return self.to_store(new, item)
             case ir.Append(whole, new), t.Seq(_, item):
                 return *own, *self.to_store(whole, type_), *self.to_store(new, item)
             case ir.Prefix(whole) | ir.Suffix(whole), _ if self.ranges.fits(whole, type_):

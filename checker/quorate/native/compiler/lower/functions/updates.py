@@ -17,7 +17,7 @@ from quorate.native.compiler.lower.choices import all_choices, choices, items, n
 from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.loop_failures import fails_in_both_ways, may_be_cut
 from quorate.native.compiler.lower.sequences import before, change, has_place, item_shape, place_of, same_everywhere
-from quorate.native.compiler.lower.values import Lowered, add_item, evaluated, item_at, named, put
+from quorate.native.compiler.lower.values import Lowered, add_item, always_fits, evaluated, item_at, named, put
 from quorate.native.compiler.state_packing import Field
 from quorate.support.frozen import frozen
 
@@ -73,9 +73,11 @@ class _Update:
         if place.unchanged(expr):
             return ()
         match expr, place.shape:
-            case ir.WithAt(), sh.Mapping() | sh.Sequence():
+            case ir.WithAt(), sh.Mapping() | sh.Sequence() if self.can_hold(place, self.before_item(expr)):
                 return self.change_item(place, expr)
-            case ir.WithField(operand=operand, field=name, value=new), sh.Tuple(_, fields) if sh.is_wide(place.shape):
+            case ir.WithField(operand, name, new), sh.Tuple(_, fields) if sh.is_wide(place.shape) and self.can_hold(
+                place, operand
+            ):
                 index = place.shape.index(name)
 
                 def same(e: ir.Expr) -> bool:
@@ -113,10 +115,19 @@ class _Update:
         """Whether each item can be written as soon as it is known. A bound comes before the test of a range."""
         return not may_be_cut(self.lower, loop) or not (self.has_range or fails_in_both_ways(self.lower, loop))
 
+    def can_hold(self, place: StateSlice, value: ir.Expr) -> bool:
+        """Whether a value can be written before a part of it is replaced. That part need not be in range."""
+        return not self.has_range or place.unchanged(value) or always_fits(self.lower.value(value).shape, place.shape)
+
+    def before_item(self, expr: ir.WithAt) -> ir.Expr:
+        """The map or sequence in which an item is replaced, without earlier assignments to this item."""
+        operand = expr.operand
+        while isinstance(operand, ir.WithAt) and operand.key == expr.key and self.lower.total(operand):
+            operand = operand.operand
+        return operand
+
     def change_item(self, place: StateSlice, expr: ir.WithAt) -> c.Body:
-        key, operand = expr.key, expr.operand
-        while isinstance(operand, ir.WithAt) and operand.key == key and self.lower.total(operand):
-            operand = operand.operand  # the earlier assignment is overwritten
+        key, operand = expr.key, self.before_item(expr)
         let_key, key_value = named(self.lower.value(key), "key")
         whole = (
             self.lower.value(operand) if isinstance(place.shape, sh.Sequence) else Lowered(place.shape, c.Constant(0))
