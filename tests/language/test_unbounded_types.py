@@ -10,6 +10,7 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.hunt.growing import ShortSearches
 from quorate.interpret.instance import instantiate, selected_instances
+from quorate.interpret.watching import Watcher
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.prove.instance.induction import prove_instance
@@ -91,6 +92,44 @@ def test_a_verdict_names_each_bound_once() -> None:
     searched, proved = check(spec, spec.instances[0], Options()), prove_instance(spec, spec.instances[0], 1, 10)
     assert [note.split(";")[0] for note in searched.notes] == ["only within the limit Port <= 51"]
     assert "Count <= 1" in proved.notes[0] and "Port <= 51" in proved.notes[1]
+
+
+def test_a_watch_follows_a_ghost_beyond_the_bound() -> None:
+    text = """spec Watched
+type Count = 0..
+state k: 0..3 = 0
+ghost ticks: Count = 0
+ghost log: Seq[Count, Bool] = []
+action tick
+    k := min(k + 1, 3)
+after tick
+    ticks := ticks + 1
+    log := append(log, true)
+fair tick
+liveness Back
+    always eventually k == 0
+instance i
+    Count <= 1
+"""
+    spec = load_source(Source("watched.spec", text)).spec
+    (violation,) = Watcher(spec, ["ticks + length(log)"]).verdict(check(spec, spec.instances[0], Options())).violations
+    assert violation.trace is not None and violation.trace.watched[0].values[:4] == (0, 2, 4, 6)
+
+
+@pytest.mark.parametrize(("first", "operator"), [("n + 2", "*"), ("append(q, true)", "+")])
+def test_a_value_that_explodes_is_an_error(first: str, operator: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("quorate.interpret.operations.partial_operations._MOST_ITEMS", 1000)
+    lets = "".join(f"    let x{i + 1} = x{i} {operator} x{i}\n" for i in range(40))
+    action = f"action a\n    let x0 = {first}\n{lets}    require x40 != x0"
+    spec = loaded(f"state q: Seq[Count, Bool] = []\n{action}\ninstance i\n    Count <= 1")
+    with pytest.raises(SpecError, match="is too large"):
+        check(spec, spec.instances[0], Options())
+
+
+def test_an_initial_sequence_must_fit() -> None:
+    spec = loaded("state q: Seq[Count, Bool] = [true, true]\ninstance i\n    Count <= 1")
+    with pytest.raises(SpecError, match="length or number 2"):
+        check(spec, spec.instances[0], Options())
 
 
 def test_a_trace_has_no_bound(tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
 from quorate.language.analyses.type_sizes import HUGE
-from quorate.language.analyses.unbounded import bound_offsets, unbounded_in
+from quorate.language.analyses.unbounded import bound_offsets, bounds_in, unbounded_in
 from quorate.language.ir import Spec, UnionDecl
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError
@@ -66,6 +66,15 @@ class Domains:
     def longest(self, type_: ty.Seq) -> int:
         """The greatest length of a sequence."""
         return self.bounds(type_.index)[1] if isinstance(type_.index, ty.Range) else self.size(type_.index) - 1
+
+    def without_bounds(self) -> Domains:
+        """These domains, in which the unbounded types have no end. Their values cannot be listed."""
+
+        def bounds(type_: ty.Range) -> tuple[int, int]:
+            low, high = self.bounds(type_)
+            return -HUGE if bounds_in(type_.low) else low, HUGE if bounds_in(type_.high) else high
+
+        return Domains(self.spec, self.sizes, self.families, bounds, self.names)
 
     # --- sizes --------------------------------------------------------------------------------------
 

@@ -13,6 +13,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import PICKS, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.support.frozen import frozen
 
 # The state while a body runs: a copy that the statements change in place.
@@ -49,6 +50,7 @@ class Executor:
         self._evaluator = evaluator
         self._index = {variable.name: i for i, variable in enumerate(variables)}
         self._types = {variable.name: variable.type for variable in variables}
+        self._ghosts = {variable.name for variable in variables if variable.kind == "ghost"}
         self._procedures = {p.name: p for p in evaluator.spec.procedures}
         self._bodies: dict[str, CompiledBody] = {}
 
@@ -83,7 +85,10 @@ class Executor:
 
     def _assign(self, statement: ir.Assign) -> CompiledBody:
         index, value = self._index[statement.variable], self._evaluator.compile(statement.value)
-        outside = self._evaluator.domains.outside(self._types[statement.variable])
+        domains = self._evaluator.domains
+        outside = domains.outside(type_ := self._types[statement.variable])
+        # A search cuts a step before a ghost exceeds a bound. A fair run can go further, and `--watch` follows it.
+        is_error = domains.without_bounds().outside(type_) if statement.variable in self._ghosts else None
 
         def assign(s: WorkingState, e: Env) -> bool:
             s[index] = value(s, e)
@@ -91,7 +96,7 @@ class Executor:
 
         def assign_inside(s: WorkingState, e: Env) -> bool:
             new = value(s, e)
-            if found := outside and outside(new):
+            if (found := outside and outside(new)) and (is_error is None or is_error(new)):
                 raise range_error(statement.variable, found, statement)
             s[index] = new
             return True
@@ -262,4 +267,6 @@ def range_error(
     """The error for a value that contains an integer outside its range."""
     value, low, high = found
     what = "range " + (f"{low}..{high}" if low <= high else f"{low}..{high}, which is empty")
-    return EvaluationError("Q0609", f"`{name}` would get {value}, which is outside its {what}", at.span, "range")
+    may_be_length = not isinstance(at, ir.Assign) and any(map(ty.is_unbounded_sequence, ty.types_in(at.type)))
+    got = f"the length or number {value}" if may_be_length else value
+    return EvaluationError("Q0609", f"`{name}` would get {got}, which is outside its {what}", at.span, "range")

@@ -12,10 +12,19 @@ from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError, try_the_rest
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.source import Diagnostic, SpecError
 from quorate.verdict.check import FAILED_ASSERTION
 
 # A function from the tuple of a map or sequence, and a key, to the position of the key in the tuple.
 PositionOf: TypeAlias = Callable[[tuple[Value, ...], Value], int]
+
+_MOST_BITS = 10_000
+_MOST_ITEMS = 10_000_000
+
+
+def _too_large(expr: ir.Expr, limit: str) -> SpecError:
+    message = f"the value of `{expr.span.text}` is too large: the limit is {limit}"
+    return SpecError([Diagnostic("Q0508", message, expr.span, "add a guard that keeps its operands small")])
 
 
 def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
@@ -158,12 +167,26 @@ def concat(left: Eval, right: Eval, longest: tuple[int, ty.Type], expr: ir.Conca
         items: tuple[Value, ...] = left(s, e) + right(s, e)
         if len(items) > longest[0]:
             raise _too_long(*longest, expr)
+        if len(items) > _MOST_ITEMS:
+            raise _too_large(expr, f"{_MOST_ITEMS:,} items")
         return items
 
     return joined
 
 
 # --- integers ---------------------------------------------------------------------------------------
+
+
+def product(left: Eval, right: Eval, expr: ir.Binary) -> Eval:
+    """The product. Raises SpecError if it is huge: each further square would double the time and the memory."""
+
+    def multiplied(s: StateValues, e: Env) -> int:
+        result: int = left(s, e) * right(s, e)
+        if result.bit_length() > _MOST_BITS:
+            raise _too_large(expr, f"{_MOST_BITS:,} bits")
+        return result
+
+    return multiplied
 
 
 def divide(left: Eval, right: Eval, expr: ir.Divide) -> Eval:
