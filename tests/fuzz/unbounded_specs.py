@@ -13,8 +13,11 @@ GUARDS = ("true", "true", "n > 0", "n < 2", "n < 4", "queue == []", "n not in se
 UPDATES = (
     ("n := {0}", "n := n + 1", "if n == 1\n            n := {0}"),
     ("seen := seen union {{{0}}}", "seen := {{x + 1 for x in seen}} union {{0}}", "last := Box(value: {0})"),
-    ("queue := append(queue, {0})", "queue := [{0}] + queue", "queue := if queue == [] then [1, {0}] else tail(queue)"),
-    ("queue := tail(append(queue, {0}))", "queue := fold x in queue from a = queue: append(a, x)"),
+    (
+        *("queue := append(queue, {0})", "queue := [{0}] + queue", "queue := tail(append(queue, {0}))"),
+        "queue := if queue == [] then [1, {0}] else tail(queue)",
+        "queue := fold x in queue from a = queue: append(a, x)",
+    ),
     ("send Note(to: Node, value: {0})", "table[Key(n > 0)] := {0}"),
 )
 CHOICES = (

@@ -13,6 +13,7 @@ from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.interpreted.declared import replay_declared, sample_declared
+from quorate.explore.interpreted.greater_choices import deadlock_doubt
 from quorate.explore.interpreted.history_errors import interpreter_of
 from quorate.explore.interpreted.left_out import with_left_out
 from quorate.explore.interpreted.reference import INTERPRETER
@@ -24,7 +25,7 @@ from quorate.explore.reporting.coverage import coverage_of
 from quorate.explore.reporting.expectations import expectations, notes
 from quorate.explore.reporting.grouping import grouped
 from quorate.explore.reporting.terminal_advice import terminal_advice
-from quorate.explore.reporting.unchecked import with_unchecked_deadlock
+from quorate.explore.reporting.unchecked import with_doubtful_deadlock, with_unchecked_deadlock
 from quorate.explore.reporting.views import under_view, with_hidden_findings
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.ghost_start import check_ghost_start
@@ -81,6 +82,9 @@ def check(
         found = _liveness_results(spec, decl, engine, answer, options, progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
         replay_declared(spec, verdict.properties)
+        has_no_deadlock = any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties)
+        if has_no_deadlock and (doubt := deadlock_doubt(question, answer, options)):
+            verdict = with_doubtful_deadlock(verdict, doubt)
         advice = tuple(terminal_advice(question.interpreter, answer, verdict))
         if question.marked is not None:
             verdict = replace(verdict, coverage=coverage_of(spec, question.marked, answer))

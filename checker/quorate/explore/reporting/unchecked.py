@@ -27,6 +27,13 @@ def with_unchecked_deadlock(verdict: Verdict) -> Verdict:
     return _with_open(verdict, (open_,), "the instance names `Deadlock`, which this engine does not check")
 
 
+def with_doubtful_deadlock(verdict: Verdict, reason: str) -> Verdict:
+    """The verdict with the absence of deadlocks as undecided, although the search has found none."""
+    open_ = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message="not decided")
+    others = tuple(each for each in verdict.properties if each.kind != "deadlock")
+    return _with_open(replace(verdict, properties=others), (open_,), reason)
+
+
 def _with_open(verdict: Verdict, open_: tuple[PropertyResult, ...], reason: str) -> Verdict:
     verdict = replace(verdict, properties=(*verdict.properties, *open_))
     as_expected = verdict.assurance is Assurance.VIOLATED and not verdict.failures

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
+from itertools import dropwhile, takewhile
 from typing import Literal, TypeAlias
 
 from quorate.bounds import Limit
@@ -30,6 +31,7 @@ from quorate.language.traverse import (
     expressions,
     free,
     freshened,
+    map_body,
     map_branches,
     reached,
     rebuild,
@@ -49,6 +51,17 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     for limit in given_bounds(spec, decl):
         spec = _Cuts(spec, limit.name, limit).applied()
     return spec
+
+
+def without_guessed_cuts(spec: ir.Spec) -> ir.Spec:
+    """A result of `with_bounds` without the cuts for which it is open whether a greater choice has a step."""
+
+    def kept(statement: ir.Statement) -> Body:
+        return () if isinstance(statement, ir.Within) and statement.origin is ir.Origin.GUESSED_CUT else (statement,)
+
+    actions = tuple(replace(a, body=map_body(a.body, kept)) for a in spec.actions)
+    procedures = tuple(replace(p, body=map_body(p.body, kept)) for p in spec.procedures)
+    return replace(spec, actions=actions, procedures=procedures)
 
 
 def cut_by_ghosts(spec: ir.Spec) -> list[ir.ActionDecl]:
@@ -261,11 +274,12 @@ class _Cuts:
             body = self._after_choice(parameter, body)
         return replace(action, body=(*body, *self._tests(self.room.to_update(action.ghost_updates))))
 
-    def _tests(self, conditions: Iterable[ir.Expr]) -> Iterator[ir.Statement]:
+    def _tests(self, conditions: Iterable[ir.Expr], origin: ir.Origin | None = None) -> Iterator[ir.Statement]:
         """The tests pass at the end of an order, which the statement after them then meets."""
         for each in conditions:
             test = build.negated(false_past_the_end(build.not_(freshened(each)), self.room.analysis))
-            yield ir.Require(test, test.span) if self.limit is None else ir.Within(test, self.limit, test.span)
+            span = test.span
+            yield ir.Require(test, span) if self.limit is None else ir.Within(test, self.limit, span, origin=origin)
 
     def _block(self, body: Body) -> Body:
         done: Body = ()
@@ -299,10 +313,27 @@ class _Cuts:
             names = (x for x in reached(self.spec, root) if isinstance(x, ir.Local | ir.Read))
             return any((x.uid if isinstance(x, ir.Local) else x.name) in dependent for x in names)
 
+        def grows(term: ir.Expr) -> bool:
+            """Whether a term is the chosen number plus a value that does not depend on it."""
+            match term:
+                case ir.Binary("+", left, right) if not depends(left):
+                    return grows(right)
+                case ir.Binary("+" | "-", left, right):
+                    return grows(left) and not depends(right)
+                case _:
+                    return isinstance(term, ir.Local) and term.uid == binder.uid and isinstance(binder.type, t.Range)
+
+        def becomes_true(guard: ir.Expr) -> bool:
+            match guard:
+                case ir.Binary(">" | ">=", term, other) | ir.Binary("<" | "<=", other, term):
+                    return grows(term) and not depends(other)
+                case _:
+                    return False
+
         def stays_false(guard: ir.Expr) -> bool:
             match guard:
-                case ir.Binary("<" | "<=", ir.Local(uid=uid), other) | ir.Binary(">" | ">=", other, ir.Local(uid=uid)):
-                    is_limit = isinstance(binder.type, t.Range) and not bounds_in(binder.type.low)
+                case ir.Binary("<" | "<=", term, other) | ir.Binary(">" | ">=", other, term) if grows(term):
+                    uid, is_limit = binder.uid, isinstance(binder.type, t.Range) and not bounds_in(binder.type.low)
                 case ir.Binary("==", ir.Local(uid=uid), other) | ir.Binary("==", other, ir.Local(uid=uid)):
                     is_limit = isinstance(binder.type, t.Range) and self.room.ranges.fits(other, binder.type)
                 case ir.Binary("in", ir.Local(uid=uid), other):
@@ -310,6 +341,12 @@ class _Cuts:
                 case _:
                     return not depends(guard)
             return not depends(guard) or (is_limit and uid == binder.uid and not depends(other))
+
+        first = [*takewhile(lambda statement: isinstance(statement, ir.Require), body)]
+        guards = (guard for statement in first for x in expressions(statement) for guard in conjuncts(x))
+        is_passed = all(map(becomes_true, dropwhile(lambda guard: not depends(guard), guards)))
+        is_certain = is_passed and not can_disable(self.spec, body[len(first) :])
+        origin = None if is_certain else ir.Origin.GUESSED_CUT
 
         def cut(block: Body, *, avoidable: bool) -> Body:
             """`avoidable`: a greater value may take another branch, and so avoid each of these guards."""
@@ -321,11 +358,12 @@ class _Cuts:
                         parts = [*conjuncts(condition)]
                         open_ = (i for i, part in enumerate(parts) if avoidable or not stays_false(part))
                         tests = (build.any_of([is_away, *map(build.not_, parts[:i]), parts[i]]) for i in open_)
-                        done += (*self._tests(tests), statement)
+                        done += (*self._tests(tests, origin), statement)
                     case ir.Pick(other, where, span) if varies:
                         dependent.add(other.uid)
                         has_choice = build.quantified("exists", (other,), build.truth(True, span))
-                        done += (*self._tests([build.any_of([is_away, has_choice])]), replace(statement, where=None))
+                        done += self._tests([build.any_of([is_away, has_choice])], origin)
+                        done.append(replace(statement, where=None))
                         done += cut(() if where is None else (ir.Require(where, span),), avoidable=avoidable)
                     case ir.Choice():
                         done.append(map_branches(statement, partial(cut, avoidable=varies)))
