@@ -355,8 +355,7 @@ def test_the_command_writes_a_module_and_prints_how_to_check_it(
     assert capsys.readouterr().out == f"tlc -config {out}/SpinLock_three.cfg {out}/SpinLock.tla\n"
 
 
-@pytest.mark.parametrize("name", ["ghost_counts_a_loop", "assertion_in_a_loop"])
-def test_liveness_is_refused_if_an_after_block_can_cut_a_loop(name: str) -> None:
-    of = loaded(CASES / "unbounded" / f"{name}.spec").spec
+def test_liveness_is_refused_if_an_after_block_can_cut_a_loop() -> None:
+    of = loaded(CASES / "unbounded" / "ghost_counts_a_loop.spec").spec
     with pytest.raises(SpecError, match="`after` block that can exceed a bound"):
         export(of, of.instances)

@@ -62,7 +62,7 @@ class Values(Writer):
         if type_ != SHAPE:
             return super().literal(type_, scope)
         width, owner = self.value(SMALL, scope), self.pick(["none", *(atom.text for atom in scope.alike(NODE))])
-        return self.pick(["dot", f"line({width})", f"owned({width}, {owner})"])
+        return self.pick(["dot", f"line({width})", f"owned(owner: {owner}, width: {width})"])
 
     def taken_from(self, type_: Type, scope: Scope, depth: int) -> list[Callable[[], str]]:
         found = super().taken_from(type_, scope, depth)

@@ -121,6 +121,7 @@ def test_imports_have_one_direction() -> None:
 
 
 SINGLE_PASSES = {
+    "without_guessed_cuts": {"explore/interpreted/greater_choices.py"},
     "with_limits": {"explore/liveness/check.py", "explore/liveness/confirmation.py", "export/tla.py"},
     "with_fair_copies": {"export/temporal.py", "prove/liveness/vacuity.py"},
     "without_outcomes": {"prove/liveness/vacuity.py"},

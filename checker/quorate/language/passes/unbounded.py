@@ -78,16 +78,12 @@ def cutting_ghosts(spec: ir.Spec) -> list[ir.Read]:
 
 
 def without_ghost_cuts(spec: ir.Spec) -> ir.Spec:
-    """The spec in which no ghost update can exceed a bound, since the cut would hide the loops of fair runs.
-
-    Assertions are dropped, and left to the search for safety. Raises SpecError for an update of a variable.
-    """
+    """The spec, unless a ghost update can exceed a bound. Raises SpecError then: the cut would hide fair loops."""
     for ghost in cutting_ghosts(spec) if spec.liveness else ():
         message = f"liveness depends on `{ghost.name}`, whose `after` block can exceed the bound of an unbounded type"
         hint = "give the ghost its initial value in its declaration, and read it only in safety properties"
         raise SpecError([Diagnostic("Q0323", message, ghost.span, hint)])
-    cutting = cut_by_ghosts(spec) if spec.liveness else []
-    return replace(spec, actions=tuple(replace(a, ghost_updates=()) if a in cutting else a for a in spec.actions))
+    return spec
 
 
 def with_any_bounds(spec: ir.Spec) -> ir.Spec:
