@@ -13,7 +13,7 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
 from quorate.language.analyses.type_sizes import HUGE
-from quorate.language.analyses.unbounded import bound_offsets, unbounded_in
+from quorate.language.analyses.unbounded import bound_offsets, bounds_in, unbounded_in
 from quorate.language.ir import Spec, UnionDecl
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError
@@ -66,6 +66,15 @@ class Domains:
     def longest(self, type_: ty.Seq) -> int:
         """The greatest length of a sequence."""
         return self.bounds(type_.index)[1] if isinstance(type_.index, ty.Range) else self.size(type_.index) - 1
+
+    def without_bounds(self) -> Domains:
+        """These domains, in which the unbounded types have no end. Their values cannot be listed."""
+
+        def bounds(type_: ty.Range) -> tuple[int, int]:
+            low, high = self.bounds(type_)
+            return -HUGE if bounds_in(type_.low) else low, HUGE if bounds_in(type_.high) else high
+
+        return Domains(self.spec, self.sizes, self.families, bounds, self.names)
 
     # --- sizes --------------------------------------------------------------------------------------
 
@@ -271,7 +280,7 @@ class Domains:
                 return type_ if isinstance(type_, ty.Range) and not self.size(type_) else None
 
     def outside(self, type_: ty.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
-        """A function that finds an integer outside its range in a value, as (integer, low, high), or returns None.
+        """A function that finds an integer or a length outside its range, as (integer, low, high), or returns None.
 
         The result is None instead of a function if the type has no ranges.
         """
@@ -287,6 +296,9 @@ class Domains:
                 return (lambda v: _least(f(v[i]) for i, f in parts)) if parts else None
             case ty.Set(ty.Entry()) if empty := self.without_default(type_):
                 return lambda _: (0, *self.bounds(empty))
+            case ty.Seq(_, item) if ty.is_unbounded_sequence(type_):
+                longest, items = self.longest(type_), _in_all(self.outside(item), lambda v: v)
+                return lambda v: (len(v), 0, longest) if len(v) > longest else None if items is None else items(v)
             case ty.Map(_, item) | ty.Set(item) | ty.Seq(_, item):
                 return _in_all(self.outside(item), lambda v: v)
             case ty.Bag(item):
