@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import json
 import re
 from pathlib import Path
 from typing import Any
@@ -12,6 +13,7 @@ from quorate.cli import run
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.read.line_patterns import LinePattern, line_pattern
 from quorate.conform.resolve.map_file import read_map
+from quorate.report.text.conform import sentence, to_json
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
 
@@ -124,6 +126,63 @@ def test_groups_become_values() -> None:
     }
 
 
+def test_a_group_can_be_a_list() -> None:
+    pattern = line_pattern({"pattern": r"(?P<s>[\d ,]*);", "node": "a", "set": {"ids": "{s:*h}", "all": "{s:*}"}})
+    assert pattern.filled({"s": "161, 16 7"})["set"] == {"ids": ["a1", 10, 7], "all": [161, 16, 7]}
+    assert pattern.filled({"s": ""})["set"] == {"ids": [], "all": []}
+
+
+@pytest.mark.parametrize("number", ["1f", "100000000"], ids=["small", "folded"])
+def test_a_report_shows_a_hexadecimal_number_as_the_log_does(number: str, capsys: pytest.CaptureFixture[str]) -> None:
+    found = check({"a.log": f"voted in {number}\n".encode() * 2}, replaced(MAP, (r"\d", r"\w")) + 'args.t = "{t:x}"')
+    assert json.loads(json.dumps(to_json(found)))["fault"]["obstacles"][0]["arguments"] == [["t", int(number, 16)]]
+    Path("t.spec").write_text(SPEC)
+    assert run(["conform", "t.spec", "a.log", "--map", "map.toml"]) == 1
+    output = capsys.readouterr().out
+    assert f"vote(t: 0x{number})" in output and f"term = 0x{number}" in output and f"{int(number, 16)}" not in output
+
+
+RESTARTS = MAP + '[[lines]]\npattern = "started"\naction = "restart"\n'
+
+
+@pytest.mark.parametrize(
+    ("checks", "answer", "name"),
+    [("", "conforms in part", "the guards and values of `restart`"), ("checks.x = ['restart']", "inconclusive", "x")],
+)
+def test_the_answer_names_a_check_without_lines(checks: str, answer: str, name: str) -> None:
+    found = check({"a.log": b"voted in 1"}, checks + RESTARTS)
+    assert re.fullmatch(rf"{answer}: .*not checked: {name} \(no line for `restart`\)", sentence(found))
+    assert to_json(found)["not_done"] == [{"check": name, "missing": ["restart"]}]
+
+
+def test_a_pattern_that_no_check_needs_is_optional() -> None:
+    found = check({"a.log": b"voted in 1"}, "checks.x = ['vote']" + RESTARTS)
+    assert (sentence(found), found.warnings) == ("conforms: all 1 events are steps of the spec", ())
+
+
+@pytest.mark.parametrize("line", [b"voted in term 2", b"voted in 2,000", b"voted in 2e3", b"voted in 2; voted in"])
+@pytest.mark.parametrize(("like", "answer"), [("", Conforms.YES), ("like = 'voted'", Conforms.UNKNOWN)])
+def test_a_line_that_is_partly_understood_is_reported(line: bytes, like: str, answer: Conforms) -> None:
+    found = check({"a.log": b"voted in 1\n" + line}, replaced(MAP, ("$", "")) + like)
+    assert found.answer is answer and "line 2 of a.log was not understood" in (found.reason or found.warnings[0])
+
+
+@pytest.mark.parametrize("prefix", ["{}   | ", "[pod/{}/app] ", "{}.log:"])
+def test_nodes_that_share_a_file_are_not_one_node(prefix: str) -> None:
+    log = {"all.log": "".join(f"{prefix.format(node)}voted in 1\n" for node in ("s1", "s2")).encode()}
+    with pytest.raises(SpecError, match="line 1 of the same file is from `s1") as error:
+        check(log)
+    _, apart, _, together, _ = str(error.value.diagnostics[0].hint).split("`")
+    assert check(log, apart + replaced(MAP, ("voted", "^voted"))).answer is Conforms.YES
+    assert check(log, together + MAP).answer is Conforms.NO
+    with pytest.raises(SpecError, match="matches line 1, but not 3"):
+        check({"all.log": log["all.log"] + b"voted in 1"}, apart + MAP)
+
+
+def test_a_level_is_not_a_node() -> None:
+    assert check({"a.log": b"INFO  | voted in 1\nWARN  | voted in 1"}).answer is Conforms.NO
+
+
 @pytest.mark.parametrize("window", [200, 1000])
 def test_each_line_is_searched_once(window: int, monkeypatch: pytest.MonkeyPatch) -> None:
     calls, matches = list[object](), LinePattern.matches
@@ -151,6 +210,13 @@ def test_each_line_is_searched_once(window: int, monkeypatch: pytest.MonkeyPatch
         ("header.ordered = true" + MAP, "needs a single log"),
         ("header.ordered = true", "there are no patterns"),
         ("node_sorts = ['Nod']" + MAP, "not a sort"),
+        ("prefix = 'a'" + MAP, "in `prefix`, the pattern needs"),
+        ("checks.x = ['vot']" + MAP, "no entry of `lines` has this action"),
+        ("checks.x = 'vote'" + MAP, "must be a list of actions"),
+        ("undecided.x = 'why'" + MAP, "not a definition"),
+        ("undecided.x = 1" + MAP, "must be a reason"),
+        (MAP + "like = 1", "must be a string"),
+        (MAP + 'args.t = "a{t:*}"', "is a list"),
     ],
 )
 def test_a_mistake_in_the_map_file_is_an_error(text: str, message: str) -> None:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 import pytest
 from quorate.cli import run
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.resolve.map_file import read_map
+from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
 
 from tests.catalogue import ROOT, loaded
@@ -79,7 +80,13 @@ def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: 
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("system", "name", "events", "lines"),
-    [("etcd", "etcd1", 53, []), ("zookeeper", "zk1", 40, []), ("zookeeper", "zk2", 68, [2842, 15215])],
+    [
+        ("etcd", "etcd1", 114, []),
+        ("etcd", "etcd35_added", 155, []),
+        ("zookeeper", "zk1", 88, []),
+        ("zookeeper", "zk2", 140, [2842, 15215]),
+        ("zookeeper", "zk393_trunc", 73, [431]),
+    ],
 )
 def test_recorded_logs_have_their_known_deviations(system: str, name: str, events: int, lines: list[int]) -> None:
     directory = Path(os.environ.get("QUORATE_DATA", os.devnull)) / "logs" / name
@@ -88,6 +95,152 @@ def test_recorded_logs_have_their_known_deviations(system: str, name: str, event
     found = check(system, directory.glob("*.log.xz"))
     assert (found.answer, found.events) == (Conforms.NO if lines else Conforms.YES, events)
     assert [line for each in found.deviations for _, line in each.lines] == lines
+
+
+# --- single situations. Each has the logs by name, and a part of the answer with its cause.
+
+
+def answer(directory: Path, system: str, logs: Mapping[str, Iterable[str]]) -> str:
+    for name, lines in logs.items():
+        (directory / f"{name}.log").write_text("".join(f"{line}\n" for line in lines))
+    found = check(system, directory.glob("*.log"))
+    assert not found.warnings
+    if found.answer is Conforms.NO:
+        return f"rejected: {next(each.cause for each in found.deviations if not each.doubt)}"
+    return f"{found.answer.value}: {found.reason}"
+
+
+def vote(zxid: str, myid: int = 1) -> str:
+    return f"New election. My id = {myid}, proposed zxid=0x{zxid}"
+
+
+def establish(epoch: int) -> str:
+    return f"starting up and setting last processed zxid: 0x{epoch:x}00000000"
+
+
+def report(commit: str, peer: str = "0", who: str = "Learner") -> str:
+    return f"Synchronizing with {who} sid: 2 maxCommittedLog=0x{commit} minCommittedLog=0x0 peerLastZxid=0x{peer}"
+
+
+def diff(zxid: str) -> list[str]:
+    return [f"Getting a diff from the leader 0x{zxid}", "Learner received NEWLEADER message"]
+
+
+def truncate(history: str, target: str) -> list[str]:
+    return [vote(history), f"Truncating log to get in sync with the leader 0x{target}", diff("")[1]]
+
+
+LEADS, JOINS = [vote("0"), establish(1)], [vote("0"), *diff("0")]
+COMMITS, HAS_COMMITS = [*LEADS, report("100000009")], [vote("0"), *diff("100000009")]
+START, SERVES = "Starting quorum peer", "Learner received UPTODATE message"
+PROPOSAL = "WARN  [QuorumPeer[myid=1]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
+
+ZOOKEEPER = {
+    "own commits truncated": ([*COMMITS, *truncate("100000009", "100000003")], JOINS, "rejected: `forall d in Epoch"),
+    "commits truncated": (COMMITS, truncate("100000009", "100000003"), "loses"),
+    "commits truncated by a slow follower": (COMMITS, truncate("100000005", "100000003"), "loses"),
+    "commits truncated in a later epoch": (COMMITS, truncate("200000001", "100000003"), "loses"),
+    "proposals truncated": (COMMITS, [*JOINS, *truncate("10000000b", "100000009")], "conforms"),
+    "proposals truncated and sent again": (
+        [*LEADS, report("100000003", peer="100000005"), report("100000009")],
+        [*JOINS, *truncate("100000005", "100000003")],
+        "conforms",
+    ),
+    "proposals of an old epoch truncated": (
+        [vote("100000003"), establish(2), report("200000009")],
+        [*JOINS, *truncate("100000005", "100000003")],
+        "conforms",
+    ),
+    "successor": (COMMITS, [*HAS_COMMITS, establish(2)], "conforms"),
+    "successor shows its history": (COMMITS, [*JOINS, report("100000009"), establish(2)], "conforms"),
+    "successor hides its history": (COMMITS, [*JOINS, establish(2)], "inconclusive: the log shows no election"),
+    "rotated log": ([*JOINS, *COMMITS], [establish(2)], "inconclusive: the log shows no election"),
+    "successor reuses the epoch": (COMMITS, [*HAS_COMMITS, establish(1)], "rejected: `leader[e] == none"),
+    "commit lost in 3.5": (
+        [*LEADS, report("100000009", who="Follower")],
+        [*JOINS, vote("100000004"), establish(2)],
+        "rejected: `forall",
+    ),
+    "history lost in 3.4": (COMMITS, [*HAS_COMMITS[:2], PROPOSAL, vote("100000004")], "rejected: `accepted <= last"),
+    "history lost": (COMMITS, [*HAS_COMMITS, SERVES, START, vote("0")], "rejected: `accepted <= last"),
+    "killed while joining": (COMMITS, [*HAS_COMMITS, START, START, vote("0")], "inconclusive: the server may have"),
+    "no commits": (LEADS, JOINS, "inconclusive: not checked: leaders have all commits (no line for `report`)"),
+    "unknown wording": ([*COMMITS, report("1", who="Peer")], JOINS, "s1.log was not understood"),
+}
+
+
+@pytest.mark.parametrize("name", ZOOKEEPER)
+def test_a_situation_of_zookeeper_has_its_answer(tmp_path: Path, name: str) -> None:
+    one, other, expected = ZOOKEEPER[name]
+    assert expected in answer(tmp_path, "zookeeper", {"s1": one, "s2": other})
+
+
+@pytest.mark.parametrize("prefix", ["zoo{}  | ", "\x1b[36mzk-{}_1 |\x1b[0m ", "[pod/zk-{}/zookeeper] "])
+def test_servers_in_one_file_are_told_apart(tmp_path: Path, prefix: str) -> None:
+    lines = [*((1, line) for line in COMMITS), (2, vote("100000004", 2)), (3, vote("100000009", 3)), (2, establish(2))]
+    assert "rejected" in answer(tmp_path, "zookeeper", {"all": [prefix.format(n) + line for n, line in lines]})
+    with pytest.raises(SpecError, match="`all` has the id 2 here, but 1 in line 1"):
+        answer(tmp_path, "zookeeper", {"all": [line for _, line in lines]})
+
+
+def start(node: str, members: str, term: int = 1) -> list[str]:
+    return [
+        f"restarting member {node} in cluster 1 at commit index 0",
+        f"{node} switched to configuration voters=({' '.join(str(int(each, 16)) for each in members.split())})",
+        f"{node} became follower at term {term}",
+        f"newRaft {node} [peers: [], term: {term}, commit: 0, applied: 0]",
+    ]
+
+
+def wins(node: str, term: int, asked: str, voters: str) -> list[str]:
+    return [
+        f"{node} became candidate at term {term}",
+        *(f"{node} [logterm: 1, index: 3] sent MsgVote request to {each} at term {term}" for each in asked.split()),
+        *(f"{node} received MsgVoteResp from {each} at term {term}" for each in voters.split()),
+        f"{node} became leader at term {term}",
+    ]
+
+
+def casts(node: str, candidate: str, term: int) -> str:
+    return f"{node} [logterm: 1, index: 3, vote: 0] cast MsgVote for {candidate} [logterm: 1, index: 3] at term {term}"
+
+
+ALL = "a1 b2 33"
+A, B, WINS = start("a1", ALL), start("b2", ALL), wins("a1", 2, "b2 33", "b2")
+
+ETCD = {
+    "grown": (
+        [*start("a1", "a1"), *wins("a1", 2, "", ""), *start("a1", ALL, 2), *wins("a1", 3, "b2", "b2")],
+        "conforms",
+    ),
+    "shrunk": ([*A, *WINS, *B, *start("a1", "a1", 2), *wins("a1", 3, "", "")], "conforms"),
+    "missing logs": ([*A, *wins("a1", 2, "b2 33", "33")], "conforms"),
+    "voter's log begins later": ([*A, *WINS, *start("b2", ALL, 5)], "conforms"),
+    "no configuration": ([*WINS, *B, *start("d4", ALL), *start("e5", ALL)], "conforms"),
+    "no votes": ([*A, *wins("a1", 2, "b2 33", "")], "rejected: `has_majority"),
+    "no votes and no configuration": ([*wins("a1", 2, "b2 33", ""), *B], "rejected: `has_majority"),
+    "half of the votes": ([*start("a1", f"{ALL} d4"), *WINS], "rejected: `has_majority"),
+    "vote of a stranger": ([*A, *wins("a1", 2, "b2 33", "d4")], "rejected: `has_majority"),
+    "two leaders": ([*A, *WINS, *start("33", "33"), *wins("33", 2, "", "")], "rejected: `leader[t] == none"),
+    "vote for another": ([*A, *WINS, *B, casts("b2", "33", 2)], "agrees"),
+    "vote not cast": ([*A, *WINS, *B, "b2 became follower at term 3"], "agrees"),
+    "log begins in the election": ([*WINS[2:], *B], "inconclusive: the leader's log begins"),
+    "nothing about members": ([*wins("a1", 2, "", ""), *B], "inconclusive: the leader's log does not show"),
+    "killed candidate": ([*A, WINS[0], *A], "inconclusive: the member may have been killed"),
+    "killed voter": (
+        [*B, casts("b2", "33", 2), *start("b2", ALL, 2), casts("b2", "a1", 2)],
+        "inconclusive: the member",
+    ),
+    "lost term": ([*A, *WINS, *B, casts("b2", "a1", 2), *B], "rejected: `t >= term[n]"),
+    "lost vote": ([*A, *WINS, casts("b2", "a1", 2), *start("b2", ALL, 2), casts("b2", "33", 2)], "rejected: `voted"),
+    "joint configuration": ([*A, *WINS, f"{A[1]}&&(161)"], "was not understood"),
+}
+
+
+@pytest.mark.parametrize("name", ETCD)
+def test_a_situation_of_etcd_has_its_answer(tmp_path: Path, name: str) -> None:
+    lines, expected = ETCD[name]
+    assert expected in answer(tmp_path, "etcd", {"all": lines})
 
 
 def test_an_example_is_copied_with_its_map_file(tmp_path: Path) -> None:

@@ -25,7 +25,7 @@ from quorate.language import ir
 from quorate.language.analyses.first_elements import ordered_sorts
 from quorate.language.passes.peeks import peeked
 from quorate.language.passes.pipelines import for_traces
-from quorate.source import Diagnostic, SpecError
+from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts
@@ -73,6 +73,7 @@ def conform(
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
+    _check_undecided(spec, renaming)
     written, spec = spec, for_traces(spec)
     _check_ordered(spec, trace.header)
     job = PieceJob(
@@ -108,6 +109,14 @@ def _unchecked(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
     )
     for span in dict.fromkeys(span for action, span in before if (action, span) not in kept):
         yield f"the assertion at {span.source.name}:{span.line} was not checked: it needs ghost state or `sent`"
+
+
+def _check_undecided(spec: ir.Spec, renaming: Renaming) -> None:
+    """Raise SpecError (Q1004) if `undecided` of the map file names something else than a definition."""
+    names = [each.name.rpartition(".")[2] for each in spec.definitions]
+    for name in sorted(renaming.undecided.keys() - names):
+        message = f"`undecided` in the map file names `{name}`, which is not a definition of the spec"
+        raise SpecError([Diagnostic("Q1004", message, hint=did_you_mean(name, names) or "remove it")])
 
 
 def _check_ordered(spec: ir.Spec, header: Header) -> None:
@@ -217,11 +226,16 @@ def _divided(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool
 def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
     logs = job.trace.counts() if isinstance(job.trace, TextTrace) else ()
     silent = [f"no pattern matches a line of {log.file}" for log in logs if finished and not log.events]
-    unclear = list(filter(None, (found.ambiguity, *silent)))
+    text, is_read = job.renaming.text, finished or job.trace.follow
+    not_done = tuple(text.not_done(logs)) if text and is_read else ()
+    has_checks = text is not None and text.checks is not None
+    unclear = list(filter(None, (found.ambiguity, *silent, *_unread(logs, decisive=True))))
     shown, reason = found.shown, _reason(found, finished)
-    if unclear and not reason and not found.deviates:
-        reason = unclear[0]
-    unused = (*_unmatched(logs), *job.renaming.unused()) if finished or job.trace.follow else ()
+    if not reason and not found.deviates:
+        undone = f"not checked: {'; '.join(each.text for each in not_done)}" if not_done and has_checks else ""
+        reason = unclear[0] if unclear else undone
+    unused = (*_unmatched(() if has_checks else logs), *job.renaming.unused()) if is_read else ()
+    doubtful = (*(each for each in unclear if each not in reason), *_unread(logs, decisive=False))
     answer = Conforms.NO if found.deviates else Conforms.UNKNOWN if reason else Conforms.YES
     return Conformance(
         spec=job.spec.name,
@@ -243,8 +257,16 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         assumed=found.assumed,
         finished=finished,
         logs=logs,
-        warnings=(*(each for each in unclear if each not in reason), *found.spellings.values(), *unused),
+        warnings=(*doubtful, *found.spellings.values(), *unused),
+        not_done=not_done,
     )
+
+
+def _unread(logs: Sequence[TextLogCounts], decisive: bool) -> Iterator[str]:
+    for log in logs:
+        for each in (each for each in log.unread if each.decisive == decisive):
+            more = f" (and {each.count - 1:,} more)" * (each.count > 1)
+            yield f"line {each.line} of {log.file}{more} was not understood; it resembles the pattern `{each.pattern}`"
 
 
 def _unmatched(logs: Sequence[TextLogCounts]) -> Iterator[str]:

@@ -7,6 +7,7 @@ reports can display and compare them without the spec.
 from quorate.verdict.census import ActionCount, Census, Contribution
 from quorate.verdict.check import Expectation, PropertyResult, Verdict
 from quorate.verdict.conformance import (
+    CheckNotDone,
     Conformance,
     Conforms,
     Deviation,
@@ -14,6 +15,7 @@ from quorate.verdict.conformance import (
     EventAtFault,
     Obstacle,
     TextLogCounts,
+    UnreadLines,
 )
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status, cut_text
@@ -21,6 +23,7 @@ from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult,
 from quorate.verdict.trace import Clause, Edge, Place, Repetition, StateGraph, Step, Trace, Variable
 from quorate.verdict.values import (
     BagValue,
+    Hexadecimal,
     MapValue,
     RecordValue,
     SeqValue,
@@ -38,6 +41,7 @@ __all__ = [
     "Assurance",
     "BagValue",
     "Census",
+    "CheckNotDone",
     "Clause",
     "Conformance",
     "Conforms",
@@ -50,6 +54,7 @@ __all__ = [
     "Edge",
     "EventAtFault",
     "Expectation",
+    "Hexadecimal",
     "InductionFailure",
     "MapValue",
     "ObligationResult",
@@ -69,6 +74,7 @@ __all__ = [
     "Step",
     "TextLogCounts",
     "Trace",
+    "UnreadLines",
     "Validation",
     "Variable",
     "Verdict",

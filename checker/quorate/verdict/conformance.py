@@ -73,6 +73,31 @@ class Deviation:
 
 
 @frozen
+class UnreadLines:
+    """Lines of a text log that resemble a pattern, but were not read in full: the first `line`, and their `count`.
+
+    `decisive`: the map file says that such lines are events, so the log cannot conform.
+    """
+
+    pattern: str
+    line: int
+    count: int
+    decisive: bool
+
+
+@frozen
+class CheckNotDone:
+    """A check that was not done, because no line of the text logs gives an event for the `missing` actions."""
+
+    check: str
+    missing: tuple[str, ...]
+
+    @property
+    def text(self) -> str:
+        return f"{self.check} (no line for {', '.join(f'`{each}`' for each in self.missing)})"
+
+
+@frozen
 class TextLogCounts:
     """A text log: the `nodes` of its events, the `lines` that were read, and how often each pattern matched."""
 
@@ -80,6 +105,7 @@ class TextLogCounts:
     nodes: tuple[str, ...]
     lines: int
     matches: tuple[tuple[str, int], ...]
+    unread: tuple[UnreadLines, ...] = ()
 
     @property
     def events(self) -> int:
@@ -128,3 +154,4 @@ class Conformance:
     cut: Cut = ""
     logs: tuple[TextLogCounts, ...] = ()
     warnings: tuple[str, ...] = ()
+    not_done: tuple[CheckNotDone, ...] = ()

@@ -46,6 +46,10 @@ class MapValue:
     sparse: bool = False
 
 
+class Hexadecimal(int):
+    """A number that a log writes in base 16. `show` does the same, and JSON has the number."""
+
+
 # Elements of sorts and enumerators are their names; elements of orders are plain integers; none is None.
 ShownValue: TypeAlias = bool | int | str | RecordValue | SetValue | BagValue | SeqValue | MapValue | None
 
@@ -57,6 +61,8 @@ def show(value: ShownValue) -> str:
             return "none"
         case bool():
             return "true" if value else "false"
+        case Hexadecimal():
+            return hex(value)
         case int() | str():
             return str(value)
         case RecordValue(name, fields):

@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
-from quorate.conform.read.text_logs import PATH_HINT
+from quorate.conform.read.line_nodes import PATH_HINT
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.map_file import Renaming
 from quorate.support.frozen import frozen

@@ -25,6 +25,7 @@ from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.traverse import reached
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
+from quorate.verdict import Hexadecimal
 
 EventKind: TypeAlias = tuple[tuple[int, ...], frozenset[str], frozenset[str]]
 """The actions that an event can be, and the variables that it mentions: first those of which it mentions only the part
@@ -399,7 +400,9 @@ def instance(
     for name, known in names.items():
         size = made.worlds[0].domains.sizes[name]
         known += _unnamed(known, max(0, size - len(known)))
-    names |= {name: axis.labels() for name, axis in axes.items()}
+    in_hex = found.names.hexadecimal
+    names |= {name: [*map(Hexadecimal, range(made.worlds[0].domains.sizes[name]))] for name in in_hex}
+    names |= {name: axis.labels(Hexadecimal if name in in_hex else int) for name, axis in axes.items()}
     domains = replace(made.worlds[0].domains, names=names, _listed={})
     return replace(made, worlds=tuple(World(w.constants, domains) for w in made.worlds))
 

@@ -402,7 +402,7 @@ class _Task:
         event, found = rejected_event(self.steps, rejection), self.found
         closest, code = event.obstacles[0], () if event.code is None else (event.code,)
         action = event.action or "event without a name"
-        doubt = self.doubts.about(rejection, found.deviates)
+        doubt = self.job.renaming.doubt(event.obstacles) or self.doubts.about(rejection, found.deviates)
         new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, doubt)
         if found.shown is None or not (new.doubt or found.deviates):
             found = replace(found, shown=self._shown(rejection, event))

@@ -4,29 +4,63 @@ from __future__ import annotations
 
 import re
 import warnings
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
 
 from quorate.conform.read.events import MEMBERS, Json
 from quorate.source import did_you_mean
 from quorate.support.frozen import frozen
+from quorate.verdict import Hexadecimal
 
 Groups = Mapping[str, str | None]
 
 _REFERENCE = re.compile(r"\{(\w+)(?::([^{}]*))?\}")
-_NUMBERS = {"d": (10, re.compile(r"[-+]?[0-9]{1,40}")), "x": (16, re.compile(r"(0[xX])?[0-9a-fA-F]{1,40}"))}
+_FORMAT = re.compile(r"\*?[dxhs]?")
+_DECIMAL = re.compile(r"[-+]?[0-9]{1,40}")
+_NUMBERS = {"d": (10, _DECIMAL), "h": (10, _DECIMAL), "x": (16, re.compile(r"(0[xX])?[0-9a-fA-F]{1,40}"))}
 _INTEGER = re.compile(r"0|-?[1-9][0-9]{0,39}")
 _TEXTS = ("action", "received", "heard", "code", "note", "id", "type")
 """The members of events and messages that are never numbers."""
 
 _SHORT = 512  # characters
 
+_WORDS = re.compile(r"\\.|\(\?P<\w+>|\[(?:\\.|[^]])*\]|([A-Za-z][A-Za-z ]{7,})(?![?*{])")
+"""In a regular expression, the group finds fixed words."""
+
+_MORE_DIGITS = re.compile(r"(?<=\d)(\d|[.,'_]\d|[xXeE]\+?\d)")
+
 
 @frozen
 class LinePattern:
-    """In the texts of the `event`, `{name}` stands for a group of the `regex`."""
+    """In the texts of the `event`, `{name}` stands for a group of the `regex`.
+
+    A line that contains `like` is expected to match. `is_strict`: the map file gives this text, so it is not a guess.
+    """
 
     regex: re.Pattern[str]
     event: Mapping[str, Json]
+    like: str
+    is_strict: bool
+
+    @property
+    def kind(self) -> str:
+        """The action, or else the pattern."""
+        return str(self.event.get("action") or self.regex.pattern)
+
+    @cached_property
+    def uses_node(self) -> bool:
+        return any(each[1] == "node" for text in _texts(dict(self.event)) for each in _REFERENCE.finditer(text))
+
+    def misses(self, line: str, matches: Sequence[re.Match[str]]) -> bool:
+        """Whether a line has `like` outside the matches of all patterns, or this pattern reads a part of a number."""
+        start = line.find(self.like) if self.like else -1
+        while start >= 0:
+            end = start + len(self.like)
+            if all(each.end() <= start or end <= each.start() for each in matches):
+                return True
+            start = line.find(self.like, end)
+        ends = (m.end() for m in matches if m.re is self.regex and m.lastgroup and m.end(m.lastgroup) == m.end())
+        return any(_MORE_DIGITS.match(line, end) for end in ends)
 
     def matches(self, line: str) -> Iterator[re.Match[str]]:
         """The matches in the line that do not overlap. An empty one counts only if it is the first."""
@@ -67,10 +101,13 @@ def line_pattern(entry: Json) -> LinePattern:
     """One entry of `lines`. A group that the event does not mention is an argument. Raises ValueError."""
     if not isinstance(entry, dict):
         raise ValueError("it must be a table")
-    for name in sorted(entry.keys() - {"pattern", *MEMBERS}):
-        raise ValueError(f"it has an unknown key `{name}`; {did_you_mean(name, ('pattern', *MEMBERS)) or 'remove it'}")
+    for name in sorted(entry.keys() - (keys := {"pattern", "like", *MEMBERS})):
+        raise ValueError(f"it has an unknown key `{name}`; {did_you_mean(name, sorted(keys)) or 'remove it'}")
     event = {"node": "{node}", "args": {}, **entry}
     regex = compiled(event.pop("pattern", None))
+    like = event.pop("like", max(_WORDS.findall(regex.pattern), key=len, default="").strip())
+    if not isinstance(like, str):
+        raise ValueError("`like` must be a string")
     if not (event.get("action") or event.get("is") or event.get("set")):
         raise ValueError("it needs an `action`, or values in `set` or `is`")
     if not isinstance(event["args"], dict):
@@ -79,12 +116,14 @@ def line_pattern(entry: Json) -> LinePattern:
     for each in used:
         if each[1] not in (*regex.groupindex, "node"):
             raise ValueError(f"it uses `{each[0]}`, but the pattern has no group `(?P<{each[1]}>…)`")
-        if each[2] not in (None, "s", *_NUMBERS):
-            raise ValueError(f"`{each[0]}` has an unknown format; write `:d`, `:x` or `:s`")
+        if each[2] is not None and not (each[2] and _FORMAT.fullmatch(each[2])):
+            raise ValueError(f"`{each[0]}` has an unknown format; write `:d`, `:x`, `:h` or `:s`")
+        if "*" in each[0] and each[0] != each.string:
+            raise ValueError(f"`{each[0]}` is a list, so it cannot be a part of a text")
     others = {name: f"{{{name}}}" for name in regex.groupindex if name not in [each[1] for each in used]}
     for name in sorted(others.keys() & event["args"].keys()):
         raise ValueError(f"the group `{name}` is not used, because `args` gives `{name}` another value")
-    return LinePattern(regex, {**event, "args": others | event["args"]})
+    return LinePattern(regex, {**event, "args": others | event["args"]}, like, "like" in entry)
 
 
 def _texts(template: Json) -> Iterator[str]:
@@ -122,7 +161,12 @@ def _value(template: Json, groups: Groups) -> Json:
             whole = _REFERENCE.fullmatch(template)
             if whole and (groups[whole[1]] is None or whole[2] == "s"):
                 return groups[whole[1]]
+            if whole and whole[2] and whole[2].startswith("*"):
+                item = f"{{{whole[1]}:{whole[2][1:]}}}"
+                return [_value(item, {whole[1]: each}) for each in re.findall(r"[^\s,]+", groups[whole[1]] or "")]
             text = _text(template, groups)
+            if whole and whole[2] == "x":
+                return Hexadecimal(text)
             return int(text) if _INTEGER.fullmatch(text) else {"true": True, "false": False}.get(text, text)
         case _:
             return template
@@ -138,6 +182,6 @@ def _text(template: str, groups: Groups) -> str:
         base, digits = _NUMBERS[reference[2]]
         if not digits.fullmatch(text):
             raise ValueError(f"`{reference[0]}` must be a number in base {base}, got `{text[:50]}`")
-        return str(int(text, base))
+        return format(int(text, base), "x" if reference[2] == "h" else "d")
 
     return _REFERENCE.sub(group, template)

@@ -4,27 +4,23 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import field
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
 from itertools import islice
-from pathlib import Path
 
 from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, event_of
-from quorate.conform.read.line_patterns import Groups, LinePattern
+from quorate.conform.read.line_nodes import LineNodes, NodePatterns
+from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
 from quorate.files import refused
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
-from quorate.verdict import TextLogCounts
+from quorate.verdict import CheckNotDone, TextLogCounts, UnreadLines
 
 _NOISE = re.compile(r"\x1b\[[0-9;]{0,40}[mK]")  # colours
 _BREAK = re.compile(r"[\r\x00\ufeff]+")  # also the hole after a crash, and the start of a joined file
-_PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # without room for a date or a second number
 _BROKEN = "\ufffd"
-_SUFFIXES = re.compile(r"(\.(log|txt|out)([.-][\d_.-]*\d)?)?(\.(gz|bz2|xz))?$", re.IGNORECASE)
-
-PATH_HINT = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
 
 _LONGEST = 1 << 20
 """The characters of a line. A match handles signals only after some thousand operations, which can each scan a line."""
@@ -32,19 +28,30 @@ _LONGEST = 1 << 20
 
 @frozen
 class TextFormat:
-    """The part of a map file that describes text. `file` finds the node in the path of a log."""
+    """The part of a map file that describes text. `checks` has the actions that each check needs, if it lists them."""
 
     patterns: tuple[LinePattern, ...]
     header: Header
-    file: re.Pattern[str] | None
+    nodes: NodePatterns
+    checks: Mapping[str, Sequence[str]] | None
+
+    def not_done(self, logs: Sequence[TextLogCounts]) -> Iterator[CheckNotDone]:
+        """The checks that need an action without a line. If the map file lists none, each action is a check."""
+        kinds = [each.kind for each in self.patterns]
+        seen = {kind for log in logs for kind, (_, lines) in zip(kinds, log.matches, strict=True) if lines}
+        checks = {f"the guards and values of `{kind}`": [kind] for kind in kinds}
+        for check, needed in (checks if self.checks is None else self.checks).items():
+            if missing := tuple(kind for kind in needed if kind not in seen):
+                yield CheckNotDone(check, missing)
 
 
 class _TextLog:
-    """The events of one file. `node` is that of the lines that do not name theirs, unless it is `unclear`."""
+    """The events of one file."""
 
-    def __init__(self, log: LogFile, node: str, unclear: bool, patterns: Sequence[LinePattern]) -> None:
-        self._log, self._node, self._unclear, self._patterns = log, node, unclear, patterns
+    def __init__(self, log: LogFile, format_: TextFormat, writers: LineNodes) -> None:
+        self._log, self._writers, self._patterns, self._split = log, writers, format_.patterns, format_.nodes.split
         self._lines, self._matches, self._nodes = 0, Counter[int](), set[str]()
+        self._unread: dict[int, UnreadLines] = {}
         self._held: list[Event] = []
         self._rest = self._read()
 
@@ -58,7 +65,8 @@ class _TextLog:
 
     def counts(self) -> TextLogCounts:
         matches = tuple((each.regex.pattern, self._matches[i]) for i, each in enumerate(self._patterns))
-        return TextLogCounts(self._log.name, tuple(sorted(self._nodes)), self._lines, matches)
+        unread = tuple(self._unread.values())
+        return TextLogCounts(self._log.name, tuple(sorted(self._nodes)), self._lines, matches, unread)
 
     def _read(self) -> Iterator[Event | None]:
         for line in self._log.lines(hold=False):
@@ -74,23 +82,29 @@ class _TextLog:
                     yield from self._of_line(text)
 
     def _of_line(self, text: str) -> Iterator[Event]:
-        for i, groups in self._despite_damage(text) if _BROKEN in text else self._found(text):
+        _, rest = self._split(text)
+        found = self._despite_damage(rest) if _BROKEN in rest else self._found(rest)
+        self._count_unread(found[0][1].string if found else rest.replace(_BROKEN, ""), [match for _, match in found])
+        for i, match in found:
+            where, groups = TraceLine(self._log.name, self._lines, text), match.groupdict()
+            if not groups.get("node") and self._patterns[i].uses_node:
+                groups["node"] = self._writers.of(where)
             try:
-                data = self._patterns[i].filled({**groups, "node": groups.get("node") or self._own_node()})
+                data = self._patterns[i].filled(groups)
             except ValueError as error:
                 raise self._invalid(text, i, str(error)) from None
             self._matches[i] += 1
             self._nodes.add(str(data["node"]))
-            yield event_of(TraceLine(self._log.name, self._lines, text), data)
+            yield event_of(where, data)
 
-    def _own_node(self) -> str:
-        if self._unclear:
-            hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
-            reason = f"`{self._node}` can be a node, or a rotated log of another one"
-            raise refused("Q1004", self._log.name, reason, hint)
-        return self._node
+    def _count_unread(self, text: str, matches: Sequence[re.Match[str]]) -> None:
+        for i, pattern in enumerate(self._patterns):
+            if pattern.misses(text, matches):
+                first = UnreadLines(pattern.regex.pattern, self._lines, 0, pattern.is_strict)
+                known = self._unread.get(i, first)
+                self._unread[i] = replace(known, count=known.count + 1)
 
-    def _found(self, text: str) -> list[tuple[int, Groups]]:
+    def _found(self, text: str) -> list[tuple[int, re.Match[str]]]:
         """The matches from left to right, each with the number of its pattern."""
         found: list[tuple[int, re.Match[str]]] = []
         for i, pattern in enumerate(self._patterns):
@@ -99,16 +113,16 @@ class _TextLog:
             except Stopped as stop:
                 stop.args = (f"{stop}, in pattern {i + 1} of the map file at {self._log.name}:{self._lines}",)
                 raise
-        return [(i, match.groupdict()) for i, match in sorted(found, key=lambda each: each[1].start())]
+        return sorted(found, key=lambda each: each[1].start())
 
-    def _despite_damage(self, text: str) -> list[tuple[int, Groups]]:
+    def _despite_damage(self, text: str) -> list[tuple[int, re.Match[str]]]:
         """The matches in a line with broken bytes. Raises SpecError (Q1001) if their values depend on these bytes."""
         readings = [self._found(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " ")]
         fullest = max(readings, key=len)
         for reading in readings:
-            rest = iter(fullest)
-            for i, groups in reading:
-                if (i, groups) not in rest or _BROKEN in str(groups):
+            rest = ((i, match.groupdict()) for i, match in fullest)
+            for i, match in reading:
+                if (i, match.groupdict()) not in rest or _BROKEN in str(match.groupdict()):
                     raise self._invalid(text, i, "a value in it is not UTF-8")
         return fullest
 
@@ -139,26 +153,6 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
     logs = {file: LogFile(file, follow) for file in files}
     if format_.header.ordered and len(logs) > 1:
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
-    nodes = {file: _node(file, format_.file) for file in logs}
-    texts = {
-        file: _TextLog(logs[file], node, not format_.file and _may_be_rotated(node, nodes.values()), format_.patterns)
-        for file, node in nodes.items()
-    }
+    nodes = [format_.nodes.of_path(file) for file in logs]
+    texts = {file: _TextLog(log, format_, LineNodes(format_.nodes, file, nodes)) for file, log in logs.items()}
     return TextTrace(tuple(logs), format_.header, dict.fromkeys(logs, format_.header), logs, follow, texts=texts)
-
-
-def _node(file: str, pattern: re.Pattern[str] | None) -> str:
-    """The node in the path of a log. Raises SpecError (Q1004)."""
-    if pattern is None:
-        return _SUFFIXES.sub("", Path(file).name)
-    if not (found := pattern.search(file)) or not found["node"]:
-        raise refused("Q1004", file, "`file` in the map file finds no node in this path", PATH_HINT)
-    return found["node"]
-
-
-def _may_be_rotated(name: str, names: Collection[str]) -> bool:
-    return any(
-        not _PLAIN_NAME.fullmatch(name) or re.search(rf"(^|[\W_]){re.escape(other)}($|[\W_]|(?<!\d)\d)", name)
-        for other in names
-        if other != name
-    )

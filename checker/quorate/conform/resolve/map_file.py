@@ -7,17 +7,20 @@ translates the names of nodes within values.
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from functools import cached_property
 
 from quorate.conform.read.events import VERSION, Event, Header, Json, TraceFiles, TraceLine, header_of, is_name
+from quorate.conform.read.line_nodes import NodePatterns
 from quorate.conform.read.line_patterns import compiled, line_pattern
 from quorate.conform.read.text_logs import TextFormat
 from quorate.conform.stepping.trace_values import InvalidValue, parts
 from quorate.files import read_toml
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
+from quorate.verdict import Hexadecimal, Obstacle
 
 _TABLES = {
     "actions": dict,
@@ -34,10 +37,15 @@ _TABLES = {
     "most_hidden": int,
     "lost_steps": bool,
     "node_sorts": list,
+    "undecided": dict,
     "lines": list,
     "header": dict,
+    "checks": dict,
     "file": str,
+    "prefix": str,
+    "identity": str,
 }
+_OF_TEXT = ("lines", "header", "checks", "file", "prefix", "identity")
 _TRANSLATING = ("actions", "fields", "messages", "nodes", "none", "node_of", "ignore", "unlogged")
 
 
@@ -48,6 +56,7 @@ class Renaming:
     `fields`, `values` and `none` are searched for the name with its scope first, such as `Vote.granted`, and then for
     `granted`. The scope is the action or the message. For a record within a field, it is this field. `node_of` has, by
     action, the argument that contains the node. `used` collects the entries that have applied, by table and key.
+    `undecided` has definitions of the spec, each with the reason why a guard that calls it rejects nothing for sure.
     """
 
     actions: Mapping[str, str] = field(default_factory=dict)
@@ -64,6 +73,7 @@ class Renaming:
     most_hidden: int | None = None
     lost_steps: bool = True
     node_sorts: tuple[str, ...] | None = None
+    undecided: Mapping[str, str] = field(default_factory=dict, compare=False)
     text: TextFormat | None = field(default=None, compare=False)
     used: set[tuple[str, str]] = field(default_factory=set, compare=False)
 
@@ -76,6 +86,11 @@ class Renaming:
                 yield f"nothing in the trace matches {', '.join(keys)} in `{name}` of the map file"
         if self.most_hidden is not None and not self.hidden:
             yield "`most_hidden` in the map file has no effect without `hidden`"
+
+    def doubt(self, obstacles: Iterable[Obstacle]) -> str:
+        """The reason why the trace cannot decide one of the false guards; empty if it decides all."""
+        calls = (each.clause.text.partition("(")[0].strip() for each in obstacles if each.clause is not None)
+        return next((self.undecided[name] for name in calls if name in self.undecided), "")
 
     def _applies(self, table: str, key: str) -> bool:
         if found := key in getattr(self, table):
@@ -172,8 +187,9 @@ class Renaming:
         return self.fields[key] if self._applies("fields", key) else name
 
     def _value(self, scope: str, name: str, value: Json) -> Json:
+        kind = int if isinstance(value, Hexadecimal) else type(value)
         for key in (f"{scope}.{name}", name):
-            if key in self.none and type(value) is type(self.none[key]) and value == self.none[key]:
+            if key in self.none and kind is type(self.none[key]) and value == self.none[key]:
                 self.used.add(("none", key))
                 return None
             if key in self.values and isinstance(value, str | int):
@@ -235,6 +251,9 @@ def read_map(path: str) -> Renaming:
         for key, value in content.get(name, {}).items():
             if not isinstance(value, str) and not (name == "nodes" and type(value) is int):
                 raise _invalid(path, f"`{key}` in `{name}` must be a name")
+    for key, value in content.get("undecided", {}).items():
+        if not isinstance(value, str) or not value:
+            raise _invalid(path, f"`{key}` in `undecided` must be a reason, in quotes")
     if "constants" in content.get("header", {}):
         raise _invalid(path, "`header` has `constants`", "move them to the table `[constants]`")
     for key, value in content.get("values", {}).items():
@@ -249,27 +268,41 @@ def read_map(path: str) -> Renaming:
         content[name] = frozenset(content.get(name, ()))
     for name in content.keys() & {"hidden", "node_sorts"}:
         content[name] = tuple(content[name])
-    text: dict[str, Json] = {name: content.pop(name) for name in ("lines", "header", "file") if name in content}
+    text: dict[str, Json] = {name: content.pop(name) for name in _OF_TEXT if name in content}
     return Renaming(**content, text=_text_format(path, text) if text else None)
 
 
 def _text_format(path: str, content: Mapping[str, Json]) -> TextFormat:
     if not content.get("lines"):
         raise _invalid(path, f"`{min(content)}` is for text logs, but there are no patterns", "add `[[lines]]`")
-    patterns, part = [], "`file`"
+    patterns, nodes, part = [], {}, ""
+    one_node = content.get("prefix") == ""
     try:
-        file = compiled(content["file"]) if "file" in content else None
-        if file is not None and set(file.groupindex) != {"node"}:
-            raise ValueError("the pattern needs exactly one named group, `(?P<node>…)`")
+        for name in ("file", "identity", *("prefix",) * (not one_node)):
+            part = f"`{name}`"
+            nodes[name] = _node_pattern(content[name]) if name in content else None
         for number, entry in enumerate(content["lines"], 1):
             part = f"entry {number} of `lines`"
             patterns.append(line_pattern(entry))
     except ValueError as error:
         raise _invalid(path, f"in {part}, {error}") from None
-    if file is not None and all("node" in each.regex.groupindex for each in patterns):
+    if "file" in content and all("node" in each.regex.groupindex for each in patterns):
         raise _invalid(path, "`file` has no effect, because each pattern has a group `node`", "remove `file`")
     header = header_of(TraceLine(path, 1, "[header]"), {"trace": VERSION, **content.get("header", {})})
-    return TextFormat(tuple(patterns), header, file)
+    actions = [each.kind for each in patterns]
+    for check, needed in content.get("checks", {}).items():
+        if not isinstance(needed, list) or not needed:
+            raise _invalid(path, f"`{check}` in `checks` must be a list of actions")
+        for name in (each for each in needed if each not in actions):
+            reason = f"`{check}` in `checks` needs `{name}`, but no entry of `lines` has this action"
+            raise _invalid(path, reason, did_you_mean(str(name), actions))
+    return TextFormat(tuple(patterns), header, NodePatterns(**nodes, one_node=one_node), content.get("checks"))
+
+
+def _node_pattern(text: str) -> re.Pattern[str]:
+    if set((pattern := compiled(text)).groupindex) != {"node"}:
+        raise ValueError("the pattern needs exactly one named group, `(?P<node>…)`")
+    return pattern
 
 
 _KINDS = {str: "a string", dict: "a table", list: "a list", int: "an integer", bool: "true or false"}

@@ -18,6 +18,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
+from quorate.verdict import show
 
 ENDLESS: Final = 1 << 80
 """The end of the last range of a folded order."""
@@ -129,9 +130,9 @@ class Axis:
             raise Undecided(self.order)
         return element
 
-    def labels(self) -> list[int | str]:
+    def labels(self, number: type[int] = int) -> list[int | str]:
         """The elements as reports show them: `7`, `8..99` or `100..`."""
         return [
-            low if end == low + 1 else f"{low}..{'' if end == ENDLESS else end - 1}"
+            number(low) if end == low + 1 else f"{show(number(low))}..{show(number(end - 1)) * (end != ENDLESS)}"
             for low, end in zip(self.bounds, self.bounds[1:], strict=False)
         ]

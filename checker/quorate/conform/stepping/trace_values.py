@@ -18,6 +18,7 @@ from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
+from quorate.verdict import Hexadecimal
 
 _LARGEST = 1 << 64
 _INTEGER = re.compile(r"-?[0-9]{1,20}")
@@ -50,6 +51,7 @@ class ElementNames:
     axes: Mapping[str, Axis] = field(default_factory=dict)
     rigid: Callable[[str], str | None] = lambda order: "the header lists them"
     single: frozenset[str] = frozenset()  # the roles with one node, which can have any name
+    hexadecimal: set[str] = field(default_factory=set)  # the orders whose numbers a text log writes in base 16
 
     def in_spec(self, sort: str, name: Json) -> Json:
         """The name of an element after the translation by the map file."""
@@ -191,7 +193,9 @@ class ValueReader:
 
     def _position(self, order: ty.Order, raw: Json) -> int:
         """An element of an order. If the elements are nodes, it can be written as text. Raises InvalidValue."""
-        raw = self.names.in_spec(order.name, raw)
+        if isinstance(raw := self.names.in_spec(order.name, raw), Hexadecimal):
+            self.names.hexadecimal.add(order.name)
+            return int(raw)
         number = as_integer(raw) if order.name in self.names.of_nodes and isinstance(raw, str) else None
         return _integer(raw, order) if number is None else number
 
@@ -356,7 +360,7 @@ _JSON = {bool: "true or false", list: "an array", dict: "an object"}
 def _integer(raw: Json, type_: ty.Type) -> int:
     if isinstance(raw, bool) or not isinstance(raw, int):
         raise InvalidValue(f"a value of type {ty.show(type_)} must be an integer, got {_shown(raw)}")
-    return raw
+    return int(raw)
 
 
 def _shown(raw: Json) -> str:

@@ -69,6 +69,8 @@ def quiet_report(found: Conformance, style: Style) -> str:
 
 def _notes(found: Conformance) -> tuple[str, ...]:
     notes = (*(printable(f"warning: {each}") for each in found.warnings), *found.notes)
+    said = sentence(found)
+    notes += tuple(printable(f"not checked: {each.text}") for each in found.not_done if each.text not in said)
     if found.answer is Conforms.NO and found.reason:
         return (*notes, f"there can be more deviations, because the check ended early: {found.reason}")
     return notes
@@ -87,6 +89,9 @@ def sentence(found: Conformance) -> str:
     match found.answer:
         case Conforms.YES if found.events == 0:
             return "nothing to check: the trace has no events"
+        case Conforms.YES if found.not_done and not found.assumed:
+            steps, checks = f"all {found.events:,} events", "; ".join(each.text for each in found.not_done)
+            return f"conforms in part: {steps} are steps of the spec{start}; not checked: {checks}"
         case Conforms.YES if found.assumed:
             steps = f"{found.events - found.assumed:,} of {found.events:,} events are steps of the spec{start}"
             return f"conforms: {steps}; the others depend on messages from before the start, and were not checked"
