@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from itertools import product
 
 from quorate.conform.match.conflicts import RECENT, Trail, at_fault, contradicted, shortened
 from quorate.conform.match.event_order import OrderedEvent, Tape
@@ -166,9 +167,9 @@ class BehaviourSearch:
 
     def _is_refuted(self, first: Sequence[SearchPoint]) -> bool:
         """Whether a slice shows that no behaviour continues these points, which differ only in their states."""
-        for rejection, cells in self._suspects():
+        for wide, (rejection, cells) in product((False, True), self._suspects()):
             slicer = Slicer(self.steps, self._all_writers(), [each.run.state for each in first], first[0].is_pending)
-            if first[0].is_pending(rejection.place) and slicer.refutes(rejection.place, cells):
+            if first[0].is_pending(rejection.place) and slicer.refutes(rejection.place, cells, wide):
                 self.rejection = replace(rejection, is_refuted=True)
                 return True
         return False

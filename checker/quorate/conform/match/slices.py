@@ -91,11 +91,14 @@ class Slicer:
         self._steps, self._writers, self._first, self._pending = steps, writers, first, pending
         self._left = steps.most_states
 
-    def refutes(self, place: int, cells: set[Cell]) -> bool:
-        """Whether a slice that begins with these cells of an event fits in no order."""
+    def refutes(self, place: int, cells: set[Cell], wide: bool = False) -> bool:
+        """Whether a slice that begins with these cells of an event fits in no order.
+
+        With `wide`, the fault can also be in an event of the slice that shares no cell with another lane.
+        """
         watched: _ByEvent = defaultdict(set, {place: set(cells)})
         with suppress(_NoSlice, EvaluationError):
-            while suspicions := self._order(watched):
+            while suspicions := self._order(watched, wide):
                 for other, more in suspicions:
                     watched[other] |= more
             return suspicions is None
@@ -123,7 +126,7 @@ class Slicer:
         shared = {place for each in users.values() if len(set(map(writers.lane, each))) > 1 for place in each}
         return list(lanes.values()), shared
 
-    def _order(self, watched: _ByEvent) -> _Suspicions | None:
+    def _order(self, watched: _ByEvent, wide: bool) -> _Suspicions | None:
         """The suspicions about shared events in an order that passes; None if there is no such order."""
         lanes, shared = self._slice(watched)
         todo: list[tuple[tuple[int, ...], State, _Suspicions]] = [((0,) * len(lanes), s, ()) for s in self._first]
@@ -142,7 +145,7 @@ class Slicer:
                 for after in list(self._after(state, self._writers.events[place], watched[place], unwatched)):
                     if (following, after) not in known:
                         known.add((following, after))
-                        new = ((place, unwatched),) if unwatched and place in shared else ()
+                        new = ((place, unwatched),) if unwatched and (wide or place in shared) else ()
                         todo.append((following, after, suspicions + new))
         return None
 

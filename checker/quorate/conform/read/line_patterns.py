@@ -64,7 +64,10 @@ class LinePattern:
 
     def matches(self, line: str) -> Iterator[re.Match[str]]:
         """The matches in the line that do not overlap. An empty one counts only if it is the first."""
-        found = self._search(line, 0)
+        found = self.regex.search(line) if len(line) <= _SHORT else self._search(line, 0)
+        return iter(()) if found is None else self._following(line, found)
+
+    def _following(self, line: str, found: re.Match[str] | None) -> Iterator[re.Match[str]]:
         while found is not None:
             yield found
             found = self._search(line, found.end())
@@ -105,7 +108,7 @@ def line_pattern(entry: Json) -> LinePattern:
         raise ValueError(f"it has an unknown key `{name}`; {did_you_mean(name, sorted(keys)) or 'remove it'}")
     event = {"node": "{node}", "args": {}, **entry}
     regex = compiled(event.pop("pattern", None))
-    like = event.pop("like", max(_WORDS.findall(regex.pattern), key=len, default="").strip())
+    like = event.pop("like", next(filter(None, _WORDS.findall(regex.pattern)), "").strip())
     if not isinstance(like, str):
         raise ValueError("`like` must be a string")
     if not (event.get("action") or event.get("is") or event.get("set")):

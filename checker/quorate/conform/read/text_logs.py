@@ -99,7 +99,7 @@ class _TextLog:
 
     def _count_unread(self, text: str, matches: Sequence[re.Match[str]]) -> None:
         for i, pattern in enumerate(self._patterns):
-            if pattern.misses(text, matches):
+            if (matches or (pattern.like and pattern.like in text)) and pattern.misses(text, matches):
                 first = UnreadLines(pattern.regex.pattern, self._lines, 0, pattern.is_strict)
                 known = self._unread.get(i, first)
                 self._unread[i] = replace(known, count=known.count + 1)
@@ -109,7 +109,8 @@ class _TextLog:
         found: list[tuple[int, re.Match[str]]] = []
         for i, pattern in enumerate(self._patterns):
             try:
-                found += [(i, match) for match in pattern.matches(text)]
+                for match in pattern.matches(text):
+                    found.append((i, match))
             except Stopped as stop:
                 stop.args = (f"{stop}, in pattern {i + 1} of the map file at {self._log.name}:{self._lines}",)
                 raise
