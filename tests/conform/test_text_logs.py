@@ -160,10 +160,10 @@ def test_a_pattern_that_no_check_needs_is_optional() -> None:
     assert (sentence(found), found.warnings) == ("conforms: all 1 events are steps of the spec", ())
 
 
-@pytest.mark.parametrize("line", [b"voted in term 2", b"voted in 2,000", b"voted in 2e3", b"voted in 2; voted in"])
+@pytest.mark.parametrize("line", [" in term 2", " in 2,000", " in 2e3", " in 2; voted in", "\xa0in 2"])
 @pytest.mark.parametrize(("like", "answer"), [("", Conforms.YES), ("like = 'voted'", Conforms.UNKNOWN)])
-def test_a_line_that_is_partly_understood_is_reported(line: bytes, like: str, answer: Conforms) -> None:
-    found = check({"a.log": b"voted in 1\n" + line}, replaced(MAP, ("$", "")) + like)
+def test_a_line_that_is_partly_understood_is_reported(line: str, like: str, answer: Conforms) -> None:
+    found = check({"a.log": f"voted in 1\nvoted{line}".encode()}, replaced(MAP, ("$", "")) + like)
     assert found.answer is answer and "line 2 of a.log was not understood" in (found.reason or found.warnings[0])
 
 

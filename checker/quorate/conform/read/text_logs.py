@@ -98,6 +98,7 @@ class _TextLog:
             yield event_of(where, data)
 
     def _count_unread(self, text: str, matches: Sequence[re.Match[str]]) -> None:
+        text = text.replace("\xa0", " ")  # as in lines that were copied from a web page
         for i, pattern in enumerate(self._patterns):
             if (matches or (pattern.like and pattern.like in text)) and pattern.misses(text, matches):
                 first = UnreadLines(pattern.regex.pattern, self._lines, 0, pattern.is_strict)
