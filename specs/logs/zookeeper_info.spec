@@ -14,20 +14,23 @@ spec ZookeeperInfo
 sort  Server
 order Epoch from zero
 order Zxid from zero
+order Id from zero      # a server's `myid`; zero if it is unknown
 
 # A server is `voting` until it follows or leads, and `killed` if it restarts while `joining`.
 enum Stage = unknown, voting, joining, killed, serving
 
 record Truncation(server: Server, history: Zxid, target: Zxid)
+record Resend(follower: Id, history: Zxid, target: Zxid)
 
 state leader: Map[Epoch, Server?] = [e in Epoch -> none]
 state inherited: Map[Epoch, Zxid] = [e in Epoch -> zero]    # the history with which it began
 state unelected: Set[Epoch] = {}                            # for these, it can be longer
 state first: Map[Epoch, Zxid] = [e in Epoch -> zero]        # its proposals have greater zxids
-state resent: Map[Epoch, Zxid] = [e in Epoch -> zero]       # the last proposal that it sent again
-state truncations: Set[Truncation] = {}
+state resent: Set[Resend] = {}                              # until the follower truncates
+state truncations: Set[Truncation] = {}                     # those without a resend
 
 role Server
+    durable id: Id = zero
     durable stage: Stage = unknown
     durable proposed: Zxid = zero       # the history in its last vote
     durable incoming: Zxid = zero       # the history that a leader is sending
@@ -38,6 +41,9 @@ role Server
 
     # `accept` is logged before the history is stored and acknowledged.
     define has_acknowledged(last in Zxid) = stage != killed or accepted <= last
+
+    action identify(myid in Id)
+        id := myid
 
     action vote(last in Zxid)
         require has_acknowledged(last)
@@ -74,9 +80,19 @@ define has_commits(n in Server, e in Epoch) =
 define is_inherited(commit in Zxid, d in Epoch) =
     forall e in Epoch: d < e and leader[e] != none => commit <= inherited[e]
 
-# A leader also truncates its own proposals that are not yet committed, and then sends them again.
 define loses(t in Truncation, commit in Zxid, d in Epoch) =
-    first[d] < t.history and resent[d] <= t.target and t.target < commit
+    first[d] < t.history and t.target < commit
+
+# A history can grow after the vote that shows it, and a log can begin after the server's id.
+define resembles(t in Truncation, r in Resend) =
+    r.target == t.target and t.server.id in {zero, r.follower}
+    and (r.history != t.history or r.follower != t.server.id)
+
+define spares_commit(commit in Zxid, d in Epoch) =
+    forall t in truncations, r in resent: resembles(t, r) => not loses(t, commit, d)
+
+define spares_commits(t in Truncation) =
+    forall r in resent, d in Epoch, s in Server: resembles(t, r) => not loses(t, s.committed[d], d)
 
 # The logs of different servers have no order, so each of these steps checks what the others record.
 action establish(n in Server, e in Epoch)
@@ -95,6 +111,7 @@ action establish(n in Server, e in Epoch)
 action report(n in Server, commit in Zxid)
     if n.leads != none
         let d = the n.leads
+        require spares_commit(commit, d)
         require forall t in truncations: not loses(t, commit, d)
         require forall e in Epoch: d < e and is_elected(e) => commit <= inherited[e]
         require is_inherited(commit, d)
@@ -104,8 +121,12 @@ action report(n in Server, commit in Zxid)
 
 action truncate(n in Server, last in Zxid)
     require forall d in Epoch: n.committed[d] <= last
-    if last < history(n)
+    let r = Resend(n.id, history(n), last)
+    if r in resent
+        resent := resent minus {r}
+    elif last < history(n)
         let t = Truncation(n, history(n), last)
+        require spares_commits(t)
         require forall d in Epoch, s in Server: not loses(t, s.committed[d], d)
         truncations := truncations union {t}
 
@@ -113,10 +134,11 @@ action begin(n in Server, zxid in Zxid)
     if n.leads != none
         first[the n.leads] := max(first[the n.leads], zxid)
 
-# A follower with the history `peer` joins a leader that has committed up to `commit`.
-action compare(n in Server, commit, peer in Zxid)
-    if n.leads != none and max(commit, inherited[the n.leads]) < peer
-        resent[the n.leads] := max(resent[the n.leads], peer)
+# A follower with the history `peer` joins a leader that has committed up to `commit`. The leader
+# truncates its own proposals that are not yet committed, and then sends them again.
+action compare(n in Server, follower in Id, commit, peer in Zxid)
+    if n.leads != none and inherited[the n.leads] <= commit and commit < peer
+        resent := resent union {Resend(follower, peer, commit)}
 
 invariant OneLeader
     forall m, n in Server: m.leads != none and m.leads == n.leads => m == n
@@ -141,7 +163,8 @@ instance small
     Server = 1
     Epoch = 2
     Zxid = 2
-    expect states 64024
+    Id = 1
+    expect states 51264
 
 private proof
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import permutations
 from pathlib import Path
 
 import pytest
@@ -83,9 +84,9 @@ def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: 
     [
         ("etcd", "etcd1", 114, []),
         ("etcd", "etcd35_added", 155, []),
-        ("zookeeper", "zk1", 88, []),
-        ("zookeeper", "zk2", 140, [2842, 15215]),
-        ("zookeeper", "zk393_trunc", 73, [431]),
+        ("zookeeper", "zk1", 100, []),
+        ("zookeeper", "zk2", 160, [2842, 15215]),
+        ("zookeeper", "zk393_trunc", 85, [431]),
     ],
 )
 def test_recorded_logs_have_their_known_deviations(system: str, name: str, events: int, lines: list[int]) -> None:
@@ -126,12 +127,14 @@ def diff(zxid: str) -> list[str]:
     return [f"Getting a diff from the leader 0x{zxid}", "Learner received NEWLEADER message"]
 
 
-def truncate(history: str, target: str) -> list[str]:
-    return [vote(history), f"Truncating log to get in sync with the leader 0x{target}", diff("")[1]]
+def truncate(history: str, target: str, myid: int = 1) -> list[str]:
+    return [vote(history, myid), f"Truncating log to get in sync with the leader 0x{target}", diff("")[1]]
 
 
 LEADS, JOINS = [vote("0"), establish(1)], [vote("0"), *diff("0")]
 COMMITS, HAS_COMMITS = [*LEADS, report("100000009")], [vote("0"), *diff("100000009")]
+RESENDS = [*LEADS, report("100000003", peer="100000005"), report("100000009")]
+SHORTENS = truncate("100000005", "100000003", 2)
 START, SERVES = "Starting quorum peer", "Learner received UPTODATE message"
 PROPOSAL = "WARN  [QuorumPeer[myid=1]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
 
@@ -141,11 +144,13 @@ ZOOKEEPER = {
     "commits truncated by a slow follower": (COMMITS, truncate("100000005", "100000003"), "loses"),
     "commits truncated in a later epoch": (COMMITS, truncate("200000001", "100000003"), "loses"),
     "proposals truncated": (COMMITS, [*JOINS, *truncate("10000000b", "100000009")], "conforms"),
-    "proposals truncated and sent again": (
-        [*LEADS, report("100000003", peer="100000005"), report("100000009")],
-        [*JOINS, *truncate("100000005", "100000003")],
-        "conforms",
-    ),
+    "proposals truncated and sent again": (RESENDS, SHORTENS, "conforms"),
+    "sent again twice": ([*RESENDS[:3], *RESENDS[2:]], [*SHORTENS, *SHORTENS], "conforms"),
+    "sent again once, truncated twice": (RESENDS, [*SHORTENS, *SHORTENS], "rejected: `forall"),
+    "sent again to another server": (RESENDS, truncate("100000005", "100000003", 3), "rejected: `forall"),
+    "later proposals sent again": (RESENDS, truncate("100000005", "100000002", 2), "rejected: `forall"),
+    "sent again after another history": (RESENDS, truncate("100000004", "100000003", 2), "inconclusive: the logs do"),
+    "sent again to an unknown server": (RESENDS, [*diff("100000005"), *SHORTENS[1:]], "inconclusive: the logs do"),
     "proposals of an old epoch truncated": (
         [vote("100000003"), establish(2), report("200000009")],
         [*JOINS, *truncate("100000005", "100000003")],
@@ -173,6 +178,7 @@ ZOOKEEPER = {
 def test_a_situation_of_zookeeper_has_its_answer(tmp_path: Path, name: str) -> None:
     one, other, expected = ZOOKEEPER[name]
     assert expected in answer(tmp_path, "zookeeper", {"s1": one, "s2": other})
+    assert expected.replace("s1", "s2") in answer(tmp_path, "zookeeper", {"s1": other, "s2": one})
 
 
 @pytest.mark.parametrize("prefix", ["zoo{}  | ", "\x1b[36mzk-{}_1 |\x1b[0m ", "[pod/zk-{}/zookeeper] "])
@@ -219,11 +225,14 @@ ETCD = {
     "no configuration": ([*WINS, *B, *start("d4", ALL), *start("e5", ALL)], "conforms"),
     "no votes": ([*A, *wins("a1", 2, "b2 33", "")], "rejected: `has_majority"),
     "no votes and no configuration": ([*wins("a1", 2, "b2 33", ""), *B], "rejected: `has_majority"),
-    "half of the votes": ([*start("a1", f"{ALL} d4"), *WINS], "rejected: `has_majority"),
+    "half of the votes": ([*start("a1", f"{ALL} d4"), *wins("a1", 2, "b2 33 d4", "b2")], "rejected: `has_majority"),
     "vote of a stranger": ([*A, *wins("a1", 2, "b2 33", "d4")], "rejected: `has_majority"),
     "two leaders": ([*A, *WINS, *start("33", "33"), *wins("33", 2, "", "")], "rejected: `leader[t] == none"),
-    "vote for another": ([*A, *WINS, *B, casts("b2", "33", 2)], "agrees"),
-    "vote not cast": ([*A, *WINS, *B, "b2 became follower at term 3"], "agrees"),
+    "vote for another": ([*A, *WINS, *B, casts("b2", "33", 2)], "rejected: `agrees"),
+    "gap hides a candidate": ([*A, *WINS[1:]], "or has a gap there"),
+    "gap hides a removal": ([*start("a1", f"{ALL} d4 e5"), *WINS], "conforms"),
+    "gap hides the last removal": ([*A, *wins("a1", 2, "", ""), *B], "inconclusive: the leader's log does not show"),
+    "gap hides an addition": ([*start("a1", "a1"), *wins("a1", 2, "b2 33", "")], "rejected: `has_majority"),
     "log begins in the election": ([*WINS[2:], *B], "inconclusive: the leader's log begins"),
     "nothing about members": ([*wins("a1", 2, "", ""), *B], "inconclusive: the leader's log does not show"),
     "killed candidate": ([*A, WINS[0], *A], "inconclusive: the member may have been killed"),
@@ -241,6 +250,32 @@ ETCD = {
 def test_a_situation_of_etcd_has_its_answer(tmp_path: Path, name: str) -> None:
     lines, expected = ETCD[name]
     assert expected in answer(tmp_path, "etcd", {"all": lines})
+
+
+FIRST, SECOND, AGAIN = casts("b2", "33", 2), casts("b2", "a1", 2), start("b2", ALL, 2)
+ASKS, COUNTS = wins("33", 2, "a1 b2", "33")[:-1], wins("33", 2, "a1 b2", "33 b2")[:-1]
+KILLED = "inconclusive: the member may have been killed"
+
+# The log of the voter b2, and that of the candidate 33. The candidate a1 counts b2 and wins.
+VOTERS = {
+    "vote not stored": ([FIRST, *AGAIN, SECOND], ASKS, KILLED),
+    "term not stored": ([FIRST, *B, SECOND], ASKS, KILLED),
+    "own vote not stored": ([*wins("b2", 2, "a1 33", "b2")[:-1], *B, SECOND], ASKS, KILLED),
+    "both counted": ([FIRST, *AGAIN, SECOND], COUNTS, "rejected"),
+    "both counted and term lost": ([FIRST, *B, SECOND], COUNTS, "rejected"),
+    "no restart": ([FIRST, SECOND], ASKS, "rejected"),
+    "restart in a later term": ([FIRST, "b2 became follower at term 3", *start("b2", ALL, 3)], ASKS, "rejected"),
+    "gap hides the vote": (["b2 became follower at term 3"], ASKS, "may have a gap"),
+    "gap hides the second vote": ([FIRST, *AGAIN, *start("b2", ALL, 3), *start("b2", ALL, 3)], ASKS, "may have a gap"),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", VOTERS)
+def test_the_order_of_files_does_not_change_the_answer_about_a_vote(tmp_path: Path, name: str) -> None:
+    voter, rival, expected = VOTERS[name]
+    for logs in permutations([[*A, *WINS], [*B, *voter], [*start("33", ALL), *rival]]):
+        assert expected in answer(tmp_path, "etcd", dict(zip("xyz", logs, strict=True)))
 
 
 def test_an_example_is_copied_with_its_map_file(tmp_path: Path) -> None:

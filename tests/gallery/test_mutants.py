@@ -82,14 +82,20 @@ def test_every_guard_of_a_spec_has_a_mutant(base: Path) -> None:
 # Guards without a mutant, since removing them violates no property. Most of them only fix the order of steps
 # in a process, as line numbers do in the paper. The others only prevent steps that are harmless but useless.
 GUARDS_WITHOUT_MUTANT = {
-    # These come before a stricter guard, and separate what the logs cannot decide from a fault.
+    # These separate what the logs cannot decide from a fault.
     "etcd_info": {
         "require has_stored_term(n, t)",
         "require has_stored_vote(n, candidate, t)",
-        "require shows_election(n)",
+        "require shows_election(n, t)",
+        "require shows_vote(voter, t)",
+        "require shows_votes(n)",
         "require shows_members(n, t)",
     },
-    "zookeeper_info": {"require has_acknowledged(last)"},
+    "zookeeper_info": {
+        "require has_acknowledged(last)",
+        "require spares_commit(commit, d)",
+        "require spares_commits(t)",
+    },
     "bakery": {
         "require phase[p] == outside",
         "require phase[p] == looking and q not in done[p]",
