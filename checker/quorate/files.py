@@ -3,6 +3,9 @@
 A file can be compressed, `-` is standard input, and text can be UTF-8, UTF-16 or UTF-32, with or without a byte order
 mark. All readers get UTF-8 without the mark. Bytes that are not valid UTF-8 are passed on, because only the reader of
 a format knows whether they matter.
+
+A file can be joined from parts. All of them are read if they are compressed, or if they are text in one encoding.
+Any other mixture is an error, because a reader of text logs would skip a part without notice.
 """
 
 from __future__ import annotations
@@ -11,7 +14,7 @@ import codecs
 import io
 import re
 from collections.abc import Generator, Iterable, Iterator
-from contextlib import closing
+from contextlib import closing, suppress
 from typing import Any, Final, TypeVar
 
 from quorate.source import Diagnostic, SpecError
@@ -21,7 +24,21 @@ STANDARD_INPUT: Final = "-"
 BLOCK: Final = 1 << 16
 
 _LONGEST_LINE = 1 << 26
+_MAGIC = 5  # the bytes that `_COMPRESSED` needs
 _COMPRESSED = re.compile(rb"(?P<gzip>\x1f\x8b)|(?P<bzip2>BZh[1-9][1\x17])|(?P<xz>\xfd7zXZ)|(?P<zstd>\x28\xb5\x2f\xfd)")
+# A search with one pattern for each is much faster than with alternatives, because each begins with fixed bytes.
+_PACKED = {
+    "gzip data": re.compile(rb"\x1f\x8b\x08[\0-\x1f]"),
+    "bzip2 data": re.compile(rb"BZh[1-9]1AY&SY.{4}[\0-\x07]", re.DOTALL),
+    "xz data": re.compile(rb"\xfd7zXZ\0"),
+    "zstd data": re.compile(rb"\x28\xb5\x2f\xfd"),
+    "lz4 data": re.compile(rb"\x04\x22\x4d\x18"),
+    "zip data": re.compile(rb"PK\x03\x04"),
+}
+_NOT_IN_UTF8 = {**_PACKED, "text in UTF-16 or UTF-32": re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")}
+_NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"\n(?<=[\r -~]{24}\n)")}
+_OVERLAP = 32  # more bytes than any of these patterns needs
+_JOIN_HINT = "unpack each part and save it as UTF-8, and then join them; or compress each part before you join them"
 # Without a byte order mark, the zero bytes of the first character show the encoding, as in RFC 4627.
 _WIDE = {
     "utf-32-le": re.compile(rb"\xff\xfe\0\0|[\t-~]\0\0\0"),
@@ -83,7 +100,7 @@ def blocks(name: str) -> Generator[bytes, None, None]:
     """The content of a file as UTF-8, in parts. Raises SpecError (Q0701, Q0702, Q0705, Q1020)."""
     with opened(name) as stream:
         try:
-            yield from as_utf8(_unpacked(name, stream))
+            yield from as_utf8(unmixed(name, _unpacked(name, stream)))
         except OSError as error:
             raise unreadable(name, error) from None
 
@@ -124,32 +141,65 @@ def pipe_hint(method: str, name: str) -> str:
 
 
 def _unpacked(name: str, stream: io.BufferedReader) -> Iterator[bytes]:
-    method = compression(stream.peek(8))
+    data = stream.read(_MAGIC)
+    if compression(data) is None:
+        yield data
+        yield from iter(lambda: stream.read1(BLOCK), b"")
+        return
+    while method := compression(data):
+        data = yield from _unpacked_part(name, method, data, stream)
+        while len(data := data.lstrip(b"\0")) < _MAGIC and (more := stream.read1(BLOCK)):  # zeros are padding
+            data += more
+    if data:
+        raise refused("Q1020", name, "its compressed data is followed by other data", _JOIN_HINT)
+
+
+def _unpacked_part(name: str, method: str, data: bytes, stream: io.BufferedReader) -> Generator[bytes, None, bytes]:
+    """The content of the compressed part that begins with `data`. Returns the bytes that were read beyond its end."""
     if method == "zstd":
         raise refused("Q1020", name, "it is compressed with zstd", pipe_hint(method, name))
-    content, damage = (stream, ()) if method is None else _decompressor(method, stream)
-    try:
-        while block := content.read1(BLOCK):
-            yield block
-    except damage:
-        reason = f"its {method} data is damaged or incomplete"
-        raise refused("Q1020", name, reason, f"test it with `{method} -t`") from None
+    unpacker, damage = _decompressor(method)
+    with suppress(damage):
+        while True:
+            yield (block := unpacker.decompress(data, BLOCK))
+            if unpacker.eof:
+                return bytes(unpacker.unused_data)
+            data = unpacker.unconsumed_tail if method == "gzip" else b""
+            if not block and not data and not (data := stream.read1(BLOCK)):
+                break
+    raise refused("Q1020", name, f"its {method} data is damaged or incomplete", f"test it with `{method} -t`")
 
 
-def _decompressor(method: str, stream: io.BufferedReader) -> tuple[Any, tuple[type[Exception], ...]]:
-    """The content of a compressed stream, and the errors that damaged data causes."""
+def _decompressor(method: str) -> tuple[Any, type[Exception]]:
+    """A decompressor for one part, and the error that damaged data causes.
+
+    The file classes of `bz2` and `lzma` cannot be used, because they ignore data after the last valid part.
+    """
     if method == "gzip":
-        import gzip
         import zlib
 
-        return gzip.GzipFile(fileobj=stream), (OSError, EOFError, zlib.error)
+        return zlib.decompressobj(16 + zlib.MAX_WBITS), zlib.error
     if method == "bzip2":
         import bz2
 
-        return bz2.BZ2File(stream), (OSError, EOFError)
+        return bz2.BZ2Decompressor(), OSError
     import lzma
 
-    return lzma.LZMAFile(stream), (lzma.LZMAError, EOFError)
+    return lzma.LZMADecompressor(), lzma.LZMAError
+
+
+def unmixed(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+    """The parts of a text. Raises SpecError (Q1020) if it contains compressed data, or lines in another encoding."""
+    start, recent, line = b"", b"", 1
+    for part in parts:
+        if part is not None:
+            start, recent = start + part[: 4 - len(start)], recent[-_OVERLAP:] + part
+            line += part.count(b"\n")
+            for what, pattern in (_NOT_IN_UTF8 if encoding_of(start) == "utf-8" else _NOT_IN_WIDE).items():
+                if found := pattern.search(recent):
+                    line -= recent.count(b"\n", found.start())
+                    raise refused("Q1020", name, f"it continues with {what} in line {line}", _JOIN_HINT)
+        yield part
 
 
 # --- encodings and lines ----------------------------------------------------------------------------

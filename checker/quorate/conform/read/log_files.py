@@ -63,7 +63,7 @@ class LogFile:
         while again:
             with files.opened(self.name) as stream:
                 try:
-                    yield from files.as_utf8(self._arriving(stream.fileno()))
+                    yield from files.as_utf8(files.unmixed(self.name, self._arriving(stream.fileno())))
                 except OSError as error:
                     raise unreadable(self.name, error) from None
             again = self._regular
