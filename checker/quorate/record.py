@@ -8,6 +8,7 @@ from __future__ import annotations
 import atexit
 import dataclasses
 import enum
+import errno
 import fcntl
 import functools
 import inspect
@@ -226,6 +227,17 @@ def _key(key: object) -> str:
     return key if isinstance(key, str) else json.dumps(key)
 
 
+def _make_durable(descriptor: int) -> None:
+    """Make a file survive a power failure. On macOS, `fsync` leaves the data in the cache of the drive."""
+    os.fsync(descriptor)
+    if hasattr(fcntl, "F_FULLFSYNC"):
+        try:
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
+        except OSError as error:
+            if error.errno not in (errno.ENOTSUP, errno.ENOTTY, errno.EINVAL):  # as on some network file systems
+                raise
+
+
 class _TraceFile:
     """A file to which one process appends lines. `start` is the length of the complete lines that it had before."""
 
@@ -234,6 +246,8 @@ class _TraceFile:
         self._buffer, self._lock = bytearray(), threading.RLock()
         try:
             self._claim()
+            if sync:
+                self._sync_name()
         except BaseException:
             self._file.close()
             raise
@@ -247,6 +261,14 @@ class _TraceFile:
         beginning = b'{"trace":'
         if not beginning.startswith(os.pread(self._file.fileno(), len(beginning), 0)):
             raise FileExistsError(f"`{self._file.name}` is not a trace; record to another file")
+
+    def _sync_name(self) -> None:
+        """Without its entry in the directory, a new file can be lost as a whole."""
+        directory = os.open(os.path.dirname(os.path.realpath(self._file.name)), os.O_RDONLY)
+        try:
+            _make_durable(directory)
+        finally:
+            os.close(directory)
 
     def _end_of_lines(self) -> int:
         """The position after the last line break. A crash can leave a part of a line after it."""
@@ -272,7 +294,7 @@ class _TraceFile:
             while self._buffer:
                 del self._buffer[: self._file.write(self._buffer)]
             if self._sync:
-                os.fsync(self._file)
+                _make_durable(self._file.fileno())
 
     def close(self) -> None:
         """Close the file. A forked process does not write its copy of the buffer."""

@@ -32,6 +32,17 @@ def file_names(name: int) -> tuple[str, str]:
     return f"quorate-{name:016x}.index", f"quorate-{name:016x}.states"
 
 
+def _make_durable(descriptor: int) -> None:
+    """Like `fsync`, which on macOS leaves the data in the cache of the drive. `record` cannot import this function."""
+    os.fsync(descriptor)
+    if hasattr(fcntl, "F_FULLFSYNC"):
+        try:
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
+        except OSError as error:
+            if error.errno not in (errno.ENOTSUP, errno.ENOTTY, errno.EINVAL):  # as on some network file systems
+                raise
+
+
 class SearchDirectory:
     """A locked directory, which is created if necessary. `patience`: the seconds to wait for the lock."""
 
@@ -75,7 +86,7 @@ class SearchDirectory:
             for each in (each for name in names if name not in self._durable for each in file_names(name)):
                 with self._open(each, "rb") as file:
                     os.fsync(file.fileno())
-            os.fsync(self.descriptor)
+            _make_durable(self.descriptor)  # the drive then writes the files too
         self._durable = set(names)
 
     def store(self, manifest: Manifest) -> None:
@@ -85,9 +96,9 @@ class SearchDirectory:
             with self._open(DRAFT, "xb") as file:
                 file.write(encode(manifest))
                 file.flush()
-                os.fsync(file.fileno())
+                _make_durable(file.fileno())
             os.replace(DRAFT, CHECKPOINT, src_dir_fd=self.descriptor, dst_dir_fd=self.descriptor)
-            os.fsync(self.descriptor)
+            _make_durable(self.descriptor)
 
     def keep_only(self, names: Collection[int]) -> int:
         """Delete all other files of states. Returns the bytes of those that remain."""
