@@ -1,13 +1,13 @@
 - id: quorate
   name: quorate ci
   description: Check every instance, and prove every proof, of the specs that change.
-  entry: quorate ci
+  entry: quorate ci --only-specs
   language: python
   files: \.(spec|quorate)$
   require_serial: true
 - id: quorate-fmt
   name: quorate fmt
   description: Format specs.
-  entry: quorate fmt
+  entry: quorate fmt --only-specs
   language: python
   files: \.(spec|quorate)$

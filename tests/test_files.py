@@ -178,3 +178,59 @@ def test_events_can_have_the_members_of_a_logger(quorate):
     assert (code, "`--ignore pod`" in text) == (2, True)
     code, text = quorate("conform", "lamp.spec", "run.ndjson", "--ignore", "pod")
     assert (code, "all 2 events" in text) == (0, True)
+
+
+PACKERS = {"gzip": gzip.compress, "bzip2": bz2.compress, "xz": lzma.compress}
+FIRST, SECOND = b"a1 became leader at term 1\n" * 3, b"b2 became leader at term 1\n" * 9000
+
+
+def joined(*parts):
+    Path("log").write_bytes(b"".join(parts))
+    return files.read_bytes("log")
+
+
+@pytest.mark.parametrize("block", [7, files.BLOCK])
+@pytest.mark.parametrize("first", PACKERS)
+def test_all_compressed_parts_of_a_joined_file_are_read(first, block, monkeypatch):
+    monkeypatch.setattr(files, "BLOCK", block)
+    rest = SECOND[: 4 * block]
+    for pack in PACKERS.values():
+        assert joined(PACKERS[first](FIRST), bytes(12), pack(b""), pack(rest), bytes(4)) == FIRST + rest
+
+
+@pytest.mark.parametrize("method", PACKERS)
+def test_compressed_and_plain_parts_cannot_be_mixed(method, monkeypatch):
+    monkeypatch.setattr(files, "BLOCK", 7)
+    pack = PACKERS[method]
+    with pytest.raises(SpecError, match="followed by other data"):
+        joined(pack(FIRST), b"\n")
+    for content in (FIRST + pack(FIRST), pack(FIRST + pack(FIRST)), FIRST.decode().encode("utf-16") + pack(FIRST)):
+        with pytest.raises(SpecError, match=f"continues with {method} data in line 4"):
+            joined(content)
+
+
+@pytest.mark.parametrize("method", PACKERS)
+def test_a_last_part_that_is_cut_anywhere_is_an_error(method):
+    part = PACKERS[method](FIRST)
+    for end in range(1, len(part)):
+        with pytest.raises(SpecError, match=r"incomplete|other data"):
+            joined(part, part[:end])
+
+
+@pytest.mark.parametrize("wide", ["utf-16", "utf-16-be", "utf-32"])
+def test_encodings_cannot_be_mixed(wide):
+    other = FIRST.decode().encode(wide)
+    for parts in ((FIRST, other), (other, FIRST)):
+        with pytest.raises(SpecError, match=r"continues with text in UTF-.* in line 4"):
+            joined(*parts)
+
+
+@pytest.mark.parametrize("command", ["ci", "fmt"])
+def test_hooks_skip_the_files_of_other_tools(command, quorate):
+    write("rpm.spec", "Name: demo\nVersion: 1\n\n%description\nA demo.\n")
+    write("app.spec", "a = Analysis(['app.py'])\npyz = PYZ(a.pure)\n")
+    write("broken.spec", replaced(SPEC, ("spec Lamp", "spek Lamp")))
+    assert quorate(command, "--only-specs", "rpm.spec", "app.spec")[0] == 0
+    assert quorate(command, "rpm.spec")[0] == 2
+    code, text = quorate(command, "--only-specs", "rpm.spec", "broken.spec")
+    assert (code, "broken.spec" in text, "rpm.spec" in text) == (2, True, False)

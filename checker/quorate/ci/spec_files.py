@@ -67,6 +67,11 @@ def looks_like_spec(path: Path) -> bool:
     return bool(_HEAD.match(text) or (_DECLARATION.search(text) and not _RPM.search(text)))
 
 
+def without_foreign(names: Iterable[str]) -> tuple[str, ...]:
+    """The names, except those of files that a search in their directory would not take for specs."""
+    return tuple(name for name in names if not os.path.isfile(name) or looks_like_spec(Path(name)))
+
+
 def _shown(path: Path) -> str:
     """The path relative to the working directory if it is in there, otherwise unchanged."""
     absolute = Path(os.path.abspath(path))

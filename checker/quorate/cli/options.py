@@ -157,6 +157,9 @@ def _specs_below(directory: str) -> tuple[str, ...]:
     return found
 
 
+only_specs_option = click.option(
+    "--only-specs", is_flag=True, help="Skip named files of other tools, such as RPM; for pre-commit hooks."
+)
 specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_specs, metavar="[FILE]...")
 instance_option = click.option(
     "-i", "--instance", "instances", multiple=True, metavar="NAME", help="Use only this instance; repeatable."

@@ -10,7 +10,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, jobs_option, memory, time_limit_option
+from quorate.cli.options import console_options, jobs_option, memory, only_specs_option, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options
 from quorate.support.machine import cores
@@ -41,6 +41,7 @@ from quorate.support.machine import cores
 @click.option(
     "--changed", metavar="REV", help="Check only specs that changed since the merge base with the git revision REV."
 )
+@only_specs_option
 @click.option("--cache/--no-cache", default=True, help="Reuse verdicts of specs that did not change.")
 @click.option(
     "--github/--no-github", default=None, help="Write annotations and a summary for GitHub Actions; default: detect."
@@ -54,6 +55,7 @@ def command(
     jobs: int | None,
     fail_fast: bool,
     changed: str | None,
+    only_specs: bool,
     cache: bool,
     github: bool | None,
     formats: Formats,
@@ -66,9 +68,13 @@ def command(
     since the last check are not checked again. For the settings, see `quorate explain ci`.
     """
     from quorate.ci.settings import find_settings
+    from quorate.ci.spec_files import without_foreign
     from quorate.cli.output.ci_report import publish
     from quorate.cli.project_run import ProjectRun
 
+    if only_specs and paths and not (paths := without_foreign(paths)):
+        console.note("none of the files is a spec")
+        return Exit.OK
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
     report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed, instances)
     publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)

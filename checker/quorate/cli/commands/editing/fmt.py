@@ -13,7 +13,7 @@ from quorate.cli import command_line
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
 from quorate.cli.next_command import Next, recommend_page
-from quorate.cli.options import console_options, specs_by_default
+from quorate.cli.options import console_options, only_specs_option, specs_by_default
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
 from quorate.files import STANDARD_INPUT, compression, encoding_of, pipe_hint
@@ -25,8 +25,9 @@ from quorate.source import Diagnostic, Source, SpecError
 @click.argument("files", nargs=-1, type=click.Path(), callback=specs_by_default, metavar="[FILE]...")
 @click.option("--check", is_flag=True, help="Write no file. The exit code is 1 if a file is not formatted.")
 @click.option("--diff", is_flag=True, help="Write no file. Print the changes.")
+@only_specs_option
 @console_options
-def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -> Exit:
+def command(files: tuple[str, ...], check: bool, diff: bool, only_specs: bool, console: Console) -> Exit:
     """Format specs: their indentation, the blanks between symbols, and empty lines.
 
     FILE can be a directory, for all specs below it, or `-`, to format standard input and print the result. The default
@@ -34,10 +35,12 @@ def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -
     spaces.
     """
     codes, errors = list[Exit](), list[Diagnostic]()
-    for file in _files(files):
+    for file in _files(files, only_specs):
         code, found = _format(file, check, diff, console)
         codes.append(code)
         errors += found
+    if not codes and only_specs:
+        return Exit.OK
     if not codes:
         console.note("there are no specs to format")
         console.note(str(Next("write a first one", ["init"])))
@@ -48,9 +51,10 @@ def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -
     return worst(codes)
 
 
-def _files(given: tuple[str, ...]) -> Iterator[str]:
-    from quorate.ci.spec_files import specs_at
+def _files(given: tuple[str, ...], only_specs: bool) -> Iterator[str]:
+    from quorate.ci.spec_files import specs_at, without_foreign
 
+    given = without_foreign(given) if only_specs else given
     yield from [STANDARD_INPUT] if STANDARD_INPUT in given else []
     yield from specs_at([Path(file) for file in given if file != STANDARD_INPUT])
 
