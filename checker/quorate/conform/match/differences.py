@@ -77,7 +77,7 @@ def _unlike(matcher: EventMatcher, resolved: ResolvedEvent, sent: SentMessages) 
         equal = next((m for kind, m in left if pattern.kind == kind and pattern.fits(m)), None)
         if equal is not None:
             _remove(left, pattern, equal)
-        elif pattern.kind in matcher.stored:
+        else:
             missing.append(pattern)
     if not left and not missing:
         yield "the messages", "it would send these messages in another order, or to other nodes"

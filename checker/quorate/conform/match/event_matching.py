@@ -58,7 +58,7 @@ class EventMatcher:
     def required(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
         """The variables that the step of an event must change, and the kinds of messages that it must send."""
         changed = {c.variable for c in (*resolved.set, *resolved.present) if _differs(state, c)}
-        return changed, {pattern.kind for _, pattern in resolved.sent or ()} & self.stored
+        return changed, {pattern.kind for _, pattern in resolved.sent or ()}
 
     def fits(self, resolved: ResolvedEvent, before: State, done: Done, sent: SentMessages) -> bool:
         """Whether the step agrees with the event."""
@@ -107,11 +107,6 @@ class EventMatcher:
         """The kinds of messages that have a handler."""
         return frozenset(a.message for a in self.driver.spec.actions if a.kind == "on" and a.message is not None)
 
-    @cached_property
-    def stored(self) -> frozenset[str]:
-        """The kinds of messages that a state contains. Sending any other message has no effect in the spec."""
-        return self.handled | {v.message for v in self.driver.spec.variables if v.message is not None}
-
     def assignments(self, resolved: ResolvedEvent, sent: SentMessages) -> Iterator[tuple[SentMessages, ...]]:
         """All ways to assign the messages that a step sent to those of the event, with none left over.
 
@@ -130,9 +125,6 @@ class EventMatcher:
                 yield ()
             return
         pattern, rest = patterns[0], patterns[1:]
-        if pattern.kind not in self.stored:
-            yield from (((), *others) for others in self._assignments(rest, left))
-            return
         in_order = self.driver.spec.network_of(pattern.kind).kind == "fifo"
         tried: set[tuple[str, Value]] = set()
         for i, (kind, message) in enumerate(left):

@@ -336,8 +336,8 @@ class Breaks:
         """Record the next event of a node. `breaks`: it breaks channels; `receives`: it removes a message from one."""
         lane, here = event.lane, (event.lane, nth)
         restarts = self._restarts.setdefault(lane, [])
-        if receives and isinstance(event.received, str):
-            self._received[event.received] = (here, len(restarts))
+        if receives and event.receipt is not None:
+            self._received[event.receipt] = (here, len(restarts))
         if breaks:
             if lane in self._crashed and event.action == "restart":
                 restarts.pop()

@@ -98,8 +98,11 @@ class MessageMatcher:
         self.driver, self.resolver = matcher.driver, matcher.resolver
         self.transit = Transit(matcher)
         self.consumes = self.driver.spec.has_transit
-        kinds = self.transit.kinds
-        self.forgetful = {k: i for k, i in self._unread().items() if kinds[k] == "set" and k not in unseen}
+        kinds, unread = self.transit.kinds, self._unread()
+        self._outputs = unread.keys() - matcher.handled - received_by(self.driver.spec.actions)  # only compared
+        self.forgetful = {
+            k: i for k, i in unread.items() if (kinds[k] == "set" and k not in unseen) or k in self._outputs
+        }
         self._looking = {i for i, action in enumerate(self.driver.spec.actions) if self._looks(action)}
         self.cut = False
         self.open_ids: set[str] = set()
@@ -129,6 +132,10 @@ class MessageMatcher:
         ours = [
             self._any_to(resolved, c, kind) for c in resolved.candidates if kind in received_by([actions[c.action]])
         ]
+        if resolved.content and not any(
+            k == resolved.content.kind and resolved.content.fits(m) for _, k, m, _ in there
+        ):
+            return f"the message {name} was not sent as {describe(self.matcher, resolved.content)}"
         if not ours:
             return f"{name} is a {kind}, which this step does not receive"
         there = [each for each in there if any(pattern.fits(each[2]) for pattern in ours)]
@@ -157,7 +164,9 @@ class MessageMatcher:
         self, hypothesis: Hypothesis, resolved: ResolvedEvent, candidate: Candidate, binder: ir.Binder
     ) -> Iterable[Value]:
         assert isinstance(binder.type, ty.Message) and binder.domain is not None
-        kind, pattern = binder.type.name, Pattern(binder.type.name, ())
+        kind, pattern = binder.type.name, resolved.content or Pattern(binder.type.name, ())
+        if pattern.kind != kind:
+            return ()
         if isinstance(resolved.received, str):
             copies = hypothesis.copies(resolved.received)
             if copies is not None:
@@ -165,13 +174,9 @@ class MessageMatcher:
                 if candidate.action in self._looking:
                     copies = tuple(copy for copy in copies if copy[2] != GONE)
                 there = [m for k, m, place in copies if k == kind and (place == 0 or not takes)]
-                return distinct(m for m in there if fits.fits(m))
+                return distinct(m for m in there if fits.fits(m) and pattern.fits(m))
             if resolved.received in self.survey.sent or kind in self.all_sent:
                 return ()
-        elif resolved.received is not None:
-            pattern = resolved.received
-        if pattern.kind != kind:
-            return ()
         pattern = self._addressed(resolved, candidate, pattern)
         if pattern.full is not None:
             return (pattern.full,)
@@ -219,8 +224,8 @@ class MessageMatcher:
             known = self._without_receipt(known, name, done)
         awaited = [
             i
-            for i, (each, _) in enumerate(resolved.sent or ())
-            if each is not None and (self.survey.is_piece or self.receipts(each))
+            for i, (each, pattern) in enumerate(resolved.sent or ())
+            if each is not None and pattern.kind not in self._outputs and (self.survey.is_piece or self.receipts(each))
         ]
         named: Iterable[AwaitedMessages] = (_NOTHING,)
         if awaited:
@@ -246,8 +251,9 @@ class MessageMatcher:
     def unseen(self, hypothesis: Hypothesis, done: Done, count: bool) -> Iterator[Hypothesis]:
         """The hypotheses after a step without an event; `count`: the report counts it as added."""
         sent = self.matcher.sent(hypothesis.state, done)
+        state = self._forgotten(done.taken.state, _NOTHING, (), tuple(m for m in sent if m[0] in self._outputs))
         for left in self.transit.left(hypothesis.known, hypothesis.state, done, sent):
-            yield hypothesis.after(done, done.taken.state, left, hypothesis.posted, count)
+            yield hypothesis.after(done, state, left, hypothesis.posted, count)
 
     def lost(self, hypothesis: Hypothesis, done: Done) -> Iterator[Hypothesis]:
         """The hypotheses after a step that a kill kept out of the trace."""

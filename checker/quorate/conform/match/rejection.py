@@ -127,7 +127,7 @@ def _unavailable(matcher: EventMatcher, kind: str) -> str:
 def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, state: State, received: str) -> Obstacle:
     """The obstacle if no step could be tried: there is no candidate action, or no such message."""
     names = [matcher.driver.spec.actions[c.action].qualified for c in resolved.candidates]
-    if resolved.idle:
+    if resolved.idle and (resolved.event.action or not resolved.set):
         fields, sentences = differences(matcher, resolved, state, None)
         return Obstacle(resolved.event.action or "no step", "effect", differences=sentences, fields=fields)
     if resolved.candidates and not matcher.possible(resolved, state):

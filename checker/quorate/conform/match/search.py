@@ -321,7 +321,7 @@ class BehaviourSearch:
         changed = self.steps.cells.changed(point.run.state, run.state)
         if event is None:
             return Trail(point.trail, None, changed)
-        return Trail(point.trail, event.where, changed, event.ids, event.received)
+        return Trail(point.trail, event.where, changed, event.ids, event.receipt)
 
     def _gaps(self, point: SearchPoint, ordered: OrderedEvent) -> tuple[tuple[EventSource, int], ...]:
         lane, nth = ordered.resolved.place

@@ -24,6 +24,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
 from quorate.language.passes.peeks import peeked, with_sent_for_flying
 from quorate.support.budget import Budget
 
@@ -34,6 +35,9 @@ Attempt: TypeAlias = tuple[State, Done | Blocked]
 """A step that was tried, from a state."""
 
 _Ends: TypeAlias = tuple[tuple[ty.Type, Value], ...]
+
+_Choice: TypeAlias = tuple[int | str, ty.Type, Set[str], list[str]]
+"""The uid of a parameter or the name of a pick, its type, and the growing and the unbounded types in that."""
 
 
 class GivenUp(Exception):
@@ -46,6 +50,7 @@ class Successors:
     Afterwards `short` has the orders whose bound disabled a step, and `free` the sorts and orders from which a step
     chose an element that the trace does not give. `undecided` has the reasons why steps could not be evaluated, by the
     order that was folded too much. `assumed` has the events that were not checked, since their message is unknown.
+    `at_bound` has the unbounded types of which a greater bound may allow more steps.
     """
 
     def __init__(self, messages: MessageMatcher, slack: Mapping[str, int], most_states: int, budget: Budget) -> None:
@@ -53,6 +58,7 @@ class Successors:
         self.matcher, self.survey, self.driver = messages.matcher, messages.survey, messages.driver
         self.short: set[str] = set()
         self.free: set[str] = set()
+        self.at_bound: set[str] = set()
         self.undecided: dict[str | None, str] = {}
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
@@ -68,14 +74,15 @@ class Successors:
         exact = (peeked(spec, action) for action in with_sent_for_flying(spec).actions)
         self._seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
 
-    def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[tuple[int | str, ty.Type, Set[str]]]:
-        """The choices among all elements of a sort or order that can grow: parameters by uid, picks by name."""
+    def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[_Choice]:
+        """The choices among all values of a type that can grow."""
         chosen: list[tuple[int | str, ir.Binder]] = [(b.uid, b) for b in action.parameters]
         chosen += [(b.name, b) for b in picks(self.driver.spec, action.body)]
         for key, binder in chosen[action.role is not None :]:
             names = sorts_in(binder.type, self.driver.spec) & growing
-            if binder.domain is None and names:
-                yield key, binder.type, names
+            unbounded = unbounded_in(binder.type, self.driver.spec)
+            if binder.domain is None and (names or unbounded):
+                yield key, binder.type, names, unbounded
 
     def too_many(self) -> GivenUp:
         return GivenUp(f"the trace allows more than {self.most_states:,} alternative states")
@@ -104,7 +111,7 @@ class Successors:
             return False  # the comparison with the step raises it again
 
     def _accept(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
-        if resolved.idle and self.matcher.unchanged(resolved, run.state):
+        if resolved.idle and self._is_unchanged(run, resolved):
             yield run
         name = resolved.received if isinstance(resolved.received, str) else None
         for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
@@ -119,6 +126,13 @@ class Successors:
                         yield from [run] if self._waits(resolved) else runs
                     elif len(tried) < MOST_TRIED:
                         tried.append((before.state, result))
+
+    def _is_unchanged(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
+        try:
+            return self.matcher.unchanged(resolved, run.state)
+        except Undecided as reason:
+            self.doubt(reason)
+            return False
 
     def _note_choices(self, run: Hypothesis, done: Done) -> None:
         if self.free:
@@ -159,9 +173,10 @@ class Successors:
         self, state: State, candidate: Candidate, given: Mapping[int, Value], passes: Passes | None = None
     ) -> Iterator[Done | Blocked]:
         """Like `Driver.attempt`, and notes where the instance is too small."""
-        for key, type_, names in self._choices[candidate.action]:
+        for key, type_, names, unbounded in self._choices[candidate.action]:
             if key not in given and key not in candidate.picks:
                 self.free |= names
+                self.at_bound.update(unbounded)
                 self.unnamed.offer(type_)
         for result in self.driver.attempt(state, candidate.action, given, passes):
             self.budget.check_time()
@@ -170,6 +185,8 @@ class Successors:
                     self.short.add(result.stop.bound.order)
             elif isinstance(result, Blocked) and isinstance(result.stop, Undecided):
                 self.doubt(result.stop)
+            elif isinstance(result, Blocked) and result.stop is not None:
+                self.at_bound.update(unbounded_types(self.driver.spec))
             yield result
 
     def _exact_attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done]:

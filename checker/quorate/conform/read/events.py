@@ -10,7 +10,7 @@ import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field
-from functools import reduce
+from functools import partial, reduce
 from typing import Any, Protocol
 
 from quorate.conform.read.log_files import LogFile
@@ -108,9 +108,14 @@ class Event:
         return [message["id"] for message in self.sent or () if message.get("id") is not None]
 
     @property
+    def receipt(self) -> str | None:
+        """The id of the message that the event receives."""
+        return self.received.get("id") if isinstance(self.received, Mapping) else self.received
+
+    @property
     def needs(self) -> tuple[str, ...]:
         """The ids of messages that were sent before the event."""
-        return (*self.heard, self.received) if isinstance(self.received, str) else self.heard
+        return self.heard if self.receipt is None else (*self.heard, self.receipt)
 
     @property
     def lane(self) -> EventSource:
@@ -258,12 +263,15 @@ def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset
         events += 1
         text = line.decode(errors="replace").rstrip("\r\n")
         where = TraceLine(log.name, number, text if adapter is None else text[max(0, text.find("{")) :])
-        data = _object(where, line.endswith(b"\n"))
+        data, repeated = _object(where, line.endswith(b"\n"))
         if adapter is not None:
             yield where, data
         elif (own := _without_logger(where, data, ignored)) is not None:
             if "\ufffd" in text and text.encode() not in line:
                 _check_stray_bytes(where, own)
+            for owner, name in repeated:
+                if owner is not data or (name in own and _has_meaning(name)):
+                    raise where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
             yield where, own
     if adapter is not None and number and not events:
         hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
@@ -281,10 +289,14 @@ def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[
     return own if own.keys() - {"time"} else None
 
 
+def _has_meaning(member: str) -> bool:
+    return member not in ("note", "time", "code") and not member.startswith("x-")
+
+
 def _check_stray_bytes(where: TraceLine, data: dict[str, Json]) -> None:
     """Raise SpecError (Q1001) if a byte that is not UTF-8 is in a member that has a meaning."""
     for name, value in data.items():
-        if name not in ("note", "time", "code") and not name.startswith("x-") and "\ufffd" in str(value):
+        if _has_meaning(name) and "\ufffd" in str(value):
             raise where.error("Q1001", f"`{name}` is not UTF-8", "save the trace with the encoding UTF-8")
 
 
@@ -292,18 +304,29 @@ def _refuse(name: str) -> Json:
     raise ValueError(f"{name} is not valid JSON")
 
 
-_JSON = json.JSONDecoder(parse_constant=_refuse)
+_Repeated = list[tuple[dict[str, Json], str]]
+"""Objects, each with a name for which it had different values. JSON keeps only the last one."""
 
 
-def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
+def _members(repeated: _Repeated, pairs: list[tuple[str, Json]]) -> dict[str, Json]:
+    found = dict(pairs)
+    if len(found) < len(pairs):
+        repeated += [(found, name) for name, value in pairs if found[name] != value]
+    return found
+
+
+def _object(where: TraceLine, complete: bool) -> tuple[dict[str, Json], _Repeated]:
     """The JSON object in a line; not `complete`: the line has no line break. Raises SpecError (Q1001)."""
+    repeated: _Repeated = []
     hint = "a trace has one JSON object per line"
     if not where.text.lstrip().startswith("{"):
         hint += "; a text log needs `[[lines]]` in a map file: see `quorate explain trace-format`"
     elif not complete:
         hint = "this is the last line and has no line break; if it was not written completely, remove it"
     try:
-        data = _JSON.decode(where.text)
+        data = json.JSONDecoder(parse_constant=_refuse, object_pairs_hook=partial(_members, repeated)).decode(
+            where.text
+        )
         if "\\u" in where.text and "\\ud" in where.text.lower():
             json.dumps(data, ensure_ascii=False).encode()
     except json.JSONDecodeError as error:
@@ -316,7 +339,7 @@ def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
         raise where.error("Q1001", f"this line cannot be read: {error}") from None
     if not isinstance(data, dict):
         raise where.error("Q1001", "this line is not a JSON object", hint)
-    return data
+    return data, repeated
 
 
 def header_of(where: TraceLine, data: dict[str, Json]) -> Header:

@@ -71,12 +71,16 @@ class ActionResolver:
         key = event.action, node, event.received is None
         if not event.args and key in self._without_args:
             return self._without_args[key]
-        found = tuple([c for n in numbers if (c := self._candidate(event, node, n)) is not None])
+        found = tuple([c for n in numbers if (c := self.candidate(event, node, n)) is not None])
+        if not found and event.action is None and (event.args or event.received is not None):
+            what = "these `args`" if numbers else "`received`" if event.received is not None else "`args`"
+            hint = "give its `action`, and list its node in `nodes` of the header"
+            raise event.where.error("Q1002", f"no action of the spec can be this event with {what}", hint)
         if not event.args:
             self._without_args[key] = found
         return found
 
-    def _candidate(self, event: Event, node: tuple[str, int] | None, number: int) -> Candidate | None:
+    def candidate(self, event: Event, node: tuple[str, int] | None, number: int) -> Candidate | None:
         """The action with the choices that the event gives.
 
         The result is None if the event does not name an action, and its `args` do not fit this one.

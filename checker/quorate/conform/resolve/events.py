@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import fields
 from functools import cached_property
 from typing import NamedTuple
 
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
 from quorate.conform.read.text_logs import TextTrace
-from quorate.conform.resolve.actions import ActionResolver, Candidate
+from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
 from quorate.conform.resolve.patterns import Pattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
 from quorate.conform.stepping.action_bodies import sends
@@ -24,7 +25,7 @@ class ResolvedEvent(NamedTuple):
     * `node`: the role and number of the node, if the spec has this node.
     * `idle`: the event does not have to be a step of the spec.
     * `restored`: the event is a restart, and `set` has the durable fields that it gives.
-    * `received`: the id of a message, or its known fields.
+    * `received`: the id of a message, or else its known fields. `content` has these fields in both cases.
     * `complete`: the variables that change only as `set` describes. If the event has a node, then for the fields of a
       role this applies only to this node.
     * `nth`: the number of earlier events of the same lane.
@@ -39,6 +40,7 @@ class ResolvedEvent(NamedTuple):
     idle: bool = False
     restored: bool = False
     received: str | Pattern | None = None
+    content: Pattern | None = None
     set: tuple[KnownValue, ...] = ()
     present: tuple[KnownValue, ...] = ()
     sent: tuple[tuple[str | None, Pattern], ...] | None = None
@@ -51,6 +53,25 @@ class ResolvedEvent(NamedTuple):
     @property
     def place(self) -> Nth:
         return self.event.lane, self.nth
+
+
+_WITHOUT_STEP = ("where", "node", "action", "heard", "set", "present", "seq", "missing", "base", "code")
+"""The members of an event that are checked even if it is not a step, or that claim nothing."""
+
+_OF_STEPS = [each.name for each in fields(Event) if each.name not in _WITHOUT_STEP]
+
+
+def _members_of_steps(event: Event) -> list[str]:
+    """The members of the event that only a step can confirm."""
+    return [name for name in _OF_STEPS if getattr(event, name) not in (None, (), {})]
+
+
+def _check_members(event: Event, allowed: Mapping[str, bool]) -> None:
+    """Raise SpecError (Q1001) if a crash or a restart has a member that would not be compared."""
+    for name in _members_of_steps(event):
+        if not allowed.get(name):
+            hint = "remove it, or log the step to which it belongs as an event of its own"
+            raise event.where.error("Q1001", f"this `{event.action}` cannot have `{name}`", hint)
 
 
 class EventResolver:
@@ -151,7 +172,7 @@ class EventResolver:
         if node is not None:
             for nodes in (self.down, self._interrupted):
                 (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
-        received = self.patterns.received(event)
+        content = self.patterns.received(event)
         changes = self.places.changes(event, node) if event.set else ()
         present = self.places.values(event, node, event.present) if event.present else ()
         sent = self.patterns.sent(event, node)
@@ -159,8 +180,9 @@ class EventResolver:
             event,
             node,
             self.actions.candidates(event, node, numbers),
-            idle=event.action is None and not changes and not sent,
-            received=received,
+            idle=event.action is None and not _members_of_steps(event),
+            received=content if event.receipt is None else event.receipt,
+            content=content,
             set=changes,
             present=present,
             sent=sent,
@@ -179,12 +201,28 @@ class EventResolver:
         if len(known) == 1 and self.roles.keys() <= self.reader.names.closed:
             self._nodes[event.node] = known[0], self.patterns.node_number(self.roles[known[0]], event.node)
         if len(known) != 1:
-            owners = {a.role for a in self.spec.actions if a.role and event.action in (a.label, a.qualified)}
+            owners = self._owners(event)
             if known:
                 known = self._meant(event, known, owners)
             elif not any(a.role is None and a.qualified == event.action for a in self.spec.actions):
                 known = list(owners) if len(owners) == 1 else []
         return (known[0], self.patterns.node_number(self.roles[known[0]], event.node)) if known else None
+
+    def _owners(self, event: Event) -> set[str]:
+        """The roles that have the action of the event, the fields of a restart, or the receipt of a nameless event."""
+        actions, owners = self.spec.actions, list[str | None]()
+        if event.action is None and event.received is not None:
+            owners = [a.role for a in actions if message_parameter(a) is not None and a.kind != "lose"]
+        elif event.action is not None:
+            owners = [a.role for a in actions if a.role and event.action in (a.label, a.qualified)]
+        if event.action in ("crash", "restart") and not owners:
+            return set(self._having(event, self.roles))
+        return set() if None in owners else set(filter(None, owners))
+
+    def _having(self, event: Event, roles: Iterable[str]) -> list[str]:
+        """The roles that have all fields of the event, if it gives any."""
+        places = [next(parts(place)) for place in (*event.set, *event.present)]
+        return [role for role in roles if places and all(f"{role}.{name}" in self.variables for name in places)]
 
     def _is_known(self, role: str, node: str | int) -> bool:
         names = self.reader.names
@@ -195,9 +233,7 @@ class EventResolver:
 
     def _meant(self, event: Event, known: list[str], owners: Collection[str]) -> list[str]:
         """Of several roles with a node of this name, those that have the action, or else the fields."""
-        places = [next(parts(place)) for place in (*event.set, *event.present)]
-        having = [role for role in known if all(f"{role}.{name}" in self.variables for name in places)]
-        found = [role for role in known if role in owners] or (having if places else [])
+        found = [role for role in known if role in owners] or self._having(event, known)
         if len(found) != 1 and event.action not in {a.qualified for a in self.spec.actions if a.role is None}:
             action = f"{known[0]}.{event.action or 'action'}"
             hint = f"write the `action` with its role, such as `{action}`, or rename one of the nodes"
@@ -212,12 +248,14 @@ class EventResolver:
         if isinstance(self.trace, TextTrace) and (event.args or not self.roles):
             message = f"`{event.action}` is a step of a role, and has no arguments"
             raise event.where.error("Q1002", message, "use the groups in `set`, or declare this action in the spec")
+        restart = event.action == "restart"
         if node is None:
-            return ResolvedEvent(event, None, (), idle=True, nth=nth)
+            _check_members(event, {})
+            present = (*self.places.changes(event, None), *self.places.values(event, None, event.present))
+            return ResolvedEvent(event, None, (), idle=True, present=present, nth=nth)
         crashes = [i for i, a in enumerate(self.spec.actions) if a.kind == "crash" and a.role == node[0]]
         stops = [i for i, a in enumerate(self.spec.actions) if a.kind == "stop" and a.role == node[0]]
         already = node in self.down
-        restart = event.action == "restart"
         (self.down.discard if restart else self.down.add)(node)
         late = self.late_crashes and node not in self._interrupted
         self._interrupted.discard(node)
@@ -226,7 +264,8 @@ class EventResolver:
         else:
             idle = not crashes or (restart and already and not late)
             step, possible = bool(crashes) and (not idle or event.missing > 0), crashes
-        candidates = tuple(Candidate(i, {self.spec.actions[i].parameters[0].uid: node[1]}) for i in possible if step)
+        _check_members(event, {"sent": restart, "args": step})
+        candidates = tuple(c for i in possible if step and (c := self.actions.candidate(event, node, i)))
         changes = self.places.changes(event, node)
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
         present = self.places.values(event, node, event.present)
@@ -234,11 +273,11 @@ class EventResolver:
             event,
             node,
             candidates,
-            idle=idle,
+            idle=idle and not _members_of_steps(event),
             restored=restart,
             set=restored,
             present=(*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
-            sent=self.patterns.sent(event, node) if restart and event.sent and not idle else None,
+            sent=self.patterns.sent(event, node) if restart and event.sent is not None else None,
             complete=frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
             nth=nth,
             killed=restart and not already,

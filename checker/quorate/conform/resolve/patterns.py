@@ -46,10 +46,9 @@ class PatternResolver:
         self.roles = {role.name: role.type for role in spec.roles}
         self.messages = {m.name: dict(m.layout) for m in spec.messages}
 
-    def received(self, event: Event) -> str | Pattern | None:
-        if event.received is None or isinstance(event.received, str):
-            return event.received
-        return self.pattern(event, event.received, None)
+    def received(self, event: Event) -> Pattern | None:
+        """The known fields of the received message; None if the event gives at most its id."""
+        return self.pattern(event, event.received, None) if isinstance(event.received, Mapping) else None
 
     def sent(self, event: Event, node: tuple[str, int] | None) -> tuple[tuple[str | None, Pattern], ...] | None:
         if event.sent is None:

@@ -78,8 +78,16 @@ def for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 
 def for_traces(spec: ir.Spec) -> ir.Spec:
-    """The spec that recorded runs must match: without properties, and without the ghost state that only they read."""
-    return apply_passes(spec, without_safety, without_liveness, partial(without_history, errors=HistoryErrors.OF_SENDS))
+    """The spec that recorded runs must match: without properties, and without the ghost state that only they read.
+
+    A message without a handler is never in transit, so the set of sent ones stays to show that a step sends it.
+    """
+    outputs = {m.name for m in spec.messages} - {a.message for a in spec.actions if a.kind == "on"}
+    kept = (
+        ir.Read(v.name, type=v.type, span=v.span) for v in spec.variables if v.kind == "sent" and v.message in outputs
+    )
+    needed = partial(without_history, constraints=tuple(kept), errors=HistoryErrors.OF_SENDS)
+    return apply_passes(spec, without_safety, without_liveness, needed)
 
 
 def for_watching(spec: ir.Spec, expr: ir.Expr) -> ir.Spec:

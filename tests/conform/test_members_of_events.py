@@ -1,0 +1,94 @@
+"""Each member of an event is compared with the spec, or is an error. None is ignored."""
+
+import pytest
+from quorate.conform.conformance import conform
+from quorate.source import SpecError
+from quorate.verdict import Conforms
+
+from tests.conform.checking import check, spec_of
+
+YES, NO = Conforms.YES, Conforms.NO
+
+PINGS = """spec Pings
+sort Node
+message Ping(n: 1..2) from Node to Node
+message Done(n: 1..2) from Node
+network {}
+role Node
+    durable count: 0..2 = 0
+    action ping(other in Node)
+        require count < 2
+        count := count + 1
+        send Ping(count) to other
+    on Ping(m)
+        send Done(m.n)
+"""
+HEAD = {"trace": 1, "nodes": {"Node": ["a", "b"]}}
+ALL = {**HEAD, "messages": True}
+M1 = {"id": "m1", "type": "Ping", "to": "b", "fields": {"n": 1}}
+PING = {"node": "a", "action": "ping", "sent": [M1]}
+CRASH, RESTART = ({"node": "a", "action": name} for name in ("crash", "restart"))
+
+
+def done(n):
+    return [{"id": "d1", "type": "Done", "fields": {"n": n}}]
+
+
+def receipt(received, **members):
+    return {"node": "b", "received": received, **members}
+
+
+TRACES = {
+    "a receipt of an unknown id": (NO, ALL, receipt("m9")),
+    "a receipt of an unsent message": (NO, HEAD, receipt({"type": "Ping"})),
+    "a receipt without a header": (NO, receipt({"type": "Ping"})),
+    "one receipt": (YES, HEAD, PING, receipt("m1")),
+    "two receipts": (NO, HEAD, PING, receipt("m1"), receipt("m1")),
+    "an id with its fields": (YES, ALL, PING, receipt(M1, sent=done(1))),
+    "an id with other fields": (NO, HEAD, PING, receipt({**M1, "fields": {"n": 2}})),
+    "fields with an unknown id": (NO, ALL, PING, receipt({**M1, "id": "m9"}, sent=done(1))),
+    "arguments of a disabled step": (NO, HEAD, *[{"node": "a", "args": {"other": "b"}}] * 3),
+    "values that the fields have": (YES, HEAD, {"node": "a", "set": {"count": 0}}),
+    "values that they no longer have": (NO, HEAD, PING, {"node": "a", "set": {"count": 0}}),
+    "a wrong message without a handler": (NO, HEAD, PING, receipt("m1", sent=done(2))),
+    "a missing message without a handler": (NO, ALL, PING, receipt("m1", action="on Ping")),
+    "an extra message without a handler": (NO, HEAD, {**PING, "sent": [M1, *done(1)]}),
+    "a message of a restart": (NO, HEAD, CRASH, {**RESTART, "sent": [M1]}),
+    "a restart without a header": (NO, {**RESTART, "set": {"count": 2}}, PING),
+    "a restart of a client": (YES, HEAD, {"node": "client", "action": "restart"}),
+}
+
+
+@pytest.mark.parametrize("network", ["fifo", "reordering"])
+@pytest.mark.parametrize("name", TRACES)
+def test_each_member_is_compared(name, network, tmp_path):
+    expected, *lines = TRACES[name]
+    assert check(tmp_path, spec_of(PINGS.format(network)), lines).answer is expected
+
+
+@pytest.mark.parametrize(
+    ("event", "message"),
+    [
+        ({**CRASH, "sent": [M1]}, "`crash` cannot have `sent`"),
+        ({**CRASH, "received": "m1"}, "`crash` cannot have `received`"),
+        ({**RESTART, "args": {"n": 1}}, "`restart` cannot have `args`"),
+        ({**RESTART, "node": "c", "set": {"count": 1}}, "`c` is not an element of Node"),
+        ({"action": "restart", "is": {"count": 1}}, "no field `count`"),
+        ({"node": "a", "args": {"otter": "b"}}, "no action of the spec can be this event with these `args`"),
+        ({"received": "m1"}, "no action of the spec can be this event with `received`"),
+    ],
+)
+def test_a_member_that_cannot_be_compared_is_an_error(event, message, tmp_path):
+    with pytest.raises(SpecError, match=message):
+        check(tmp_path, spec_of(PINGS.format("fifo")), [HEAD, event])
+
+
+def test_only_members_without_a_meaning_can_be_repeated(tmp_path):
+    def answer(members):
+        (tmp_path / "log").write_text(f'{{"node": "a", "action": "ping", {members}}}')
+        return conform(spec_of(PINGS.format("fifo")), [str(tmp_path / "log")]).answer
+
+    assert answer('"node": "a", "time": 1, "time": 2, "msg": "x", "msg": "y"') is YES
+    for members in ('"set": {"count": 2}, "set": {}', '"set": {"count": 2, "count": 1}'):
+        with pytest.raises(SpecError, match="occurs twice"):
+            answer(members)
