@@ -127,7 +127,8 @@ def _as_a_whole(job: PieceJob) -> Conformance | None:
     if job.trace.follow:
         raise _needs_pieces(job, "`--follow` checks a trace in pieces")
     try:
-        answer = _answer(job, check_piece(job, Findings()), finished=True)
+        whole = replace(job, least_margin=0) if _indivisible(job) else job
+        answer = _answer(job, check_piece(whole, Findings()), finished=True)
     except TooLarge as name:
         if _indivisible(job):
             why = f"the trace needs more than {MOST_ELEMENTS:,} elements of {name}, too many for one piece"

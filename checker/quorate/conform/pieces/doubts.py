@@ -29,6 +29,11 @@ def of_size(name: str) -> str:
     return f"the answer depends on elements that the trace does not name; give the size with `--set {name}=N`"
 
 
+def of_bound(name: str) -> str:
+    """The doubt if a greater bound of an unbounded type can help."""
+    return f"the answer may depend on the bound of {name}; log each choice in `args` and give no bound, or raise it"
+
+
 @dataclass
 class Doubts:
     """The doubts of one search. `earlier` is the one that earlier events and pieces cause."""
@@ -59,9 +64,17 @@ class Doubts:
         # After a deviation the verdict is known, and the report says that later ones can follow from it.
         return "" if deviates else self.standing()
 
+    def past_end(self) -> Set[str]:
+        """The sorts and orders whose unnamed elements may have changed a value, or its comparison with the trace."""
+        return self.steps.driver.watch.past_end | self.unwritable()
+
+    def unwritable(self) -> Set[str]:
+        """The sorts and orders at whose unnamed elements a map of the spec may differ from one of the trace."""
+        return self.steps.driver.watch.overrun & self.steps.matcher.resolver.reader.padded
+
     def standing(self) -> str:
         """The doubt about each later rejection."""
-        if (orders := self.steps.driver.watch.past_end & self.steps.survey.names.axes.keys()) and not self.earlier:
+        if (orders := self.past_end() & self.steps.survey.names.axes.keys()) and not self.earlier:
             return f"a step depends on whether {min(orders)} has a last element; try a larger `--window`"
         return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
 

@@ -29,7 +29,7 @@ from quorate.conform.match.trace_instance import (
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
-from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, Doubts, of_division, of_size
+from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, Doubts, of_bound, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
@@ -43,6 +43,7 @@ from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sor
 from quorate.explore.problem import first_state
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
+from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
 from quorate.language.traverse import reached
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.budget import STOPS, Budget, cause_of
@@ -73,6 +74,7 @@ class PieceJob:
     all_deviations: bool
     progress: Callable[[int, int], None] | None
     side_by_side: bool = True
+    least_margin: int = MOST_UNNAMED  # of a folded order; a trace that needs a smaller one is divided
 
     @property
     def piece_size(self) -> int:
@@ -112,6 +114,7 @@ class Findings:
     remarks: frozenset[str] = frozenset()
     sizes: tuple[tuple[str, str], ...] = ()
     margins: Mapping[str, int] = field(default_factory=dict)
+    overrun: Set[str] = frozenset()  # as in `WatchingEvaluator`
     end: Checkpoint | None = None
     ambiguity: str = ""  # these two are as in `node_names`
     spellings: Mapping[str, str] = field(default_factory=dict)
@@ -145,13 +148,21 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
     # With two more elements of each sort, the search notices if a piece leaves such a choice open.
     slack = dict.fromkeys(sorted(growing), 2 * survey.is_piece)
     slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
+    smaller: dict[str, int] | None = None
+    refused: Set[str] = frozenset()
     while True:
         first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
-        task = _Task(job, before, survey, events, slack)
-        found = task.findings(first, last)
+        try:
+            task = _Task(job, before, survey, events, slack, refused)
+            found = task.findings(first, last)
+        except SpecError:  # an assumption excludes the larger instance, or it is too large
+            if smaller is None:
+                raise
+            refused, slack, smaller = {name for name in slack if slack[name] != smaller[name]}, smaller, None
+            continue
         if found is not None:
             return found
-        slack = slack | task.grown()  # the missing step may exist in a larger instance
+        smaller, slack = slack, slack | task.grown()  # the missing step may exist in a larger instance
 
 
 def _folded(job: PieceJob, survey: Survey) -> Set[str]:
@@ -179,7 +190,7 @@ def _fold(job: PieceJob, names: ElementNames, margins: Mapping[str, int], arrivi
     single: dict[str, set[int]] = {}
     while margins and (found.missing or not names.axes):
         single = {order: {*single.get(order, ()), *found.missing.get(order, ())} for order in margins}
-        axes = (_axis(order, numbers[order], margins[order], single[order]) for order in margins)
+        axes = (_axis(order, numbers[order], margins[order], single[order], job.least_margin) for order in margins)
         names.axes = {axis.order: replace(axis, greatest=greatest[axis.order]) for axis in axes}
         first, found = convert()
     for sort, elements in names.elements.items():
@@ -188,24 +199,32 @@ def _fold(job: PieceJob, names: ElementNames, margins: Mapping[str, int], arrivi
     return first
 
 
-def _axis(order: str, numbers: Set[int], margin: int, single: Set[int]) -> Axis:
+def _axis(order: str, numbers: Set[int], margin: int, single: Set[int], least: int) -> Axis:
     while (axis := Axis.around(order, numbers, margin, single)) is None:
-        if margin <= MOST_UNNAMED:
+        if margin <= least:
             raise TooLarge(order)
         margin //= 2
     return axis
 
 
 class _Task:
-    """The search for the events in one instance."""
+    """The search for the events in one instance. `refused`: it could not be repeated with more of these elements."""
 
     def __init__(
-        self, job: PieceJob, before: Findings, survey: Survey, events: Sequence[Event] | None, slack: Mapping[str, int]
+        self,
+        job: PieceJob,
+        before: Findings,
+        survey: Survey,
+        events: Sequence[Event] | None,
+        slack: Mapping[str, int],
+        refused: Set[str] = frozenset(),
     ) -> None:
+        self.refused = refused
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
         made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
         named = {name: max(1, made.worlds[0].domains.sizes[name] - more) for name, more in slack.items()}
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False, named=named)
+        self.driver.watch.overrun.update(before.overrun)
         self.hidden = tuple(self._hidden(name) for name in job.renaming.hidden)
         reader = ValueReader(spec, survey.names, made.worlds[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
@@ -223,6 +242,7 @@ class _Task:
         unclear = before.ambiguity or ambiguity(survey.names, job.renaming)
         self.doubts = Doubts(self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear))
         self.given = {*job.trace.header.constants, *job.overrides}
+        self.bounded = self.given.intersection(unbounded_types(spec))
         self.events, self.has_rejected = events, False
         self.found = replace(
             before,
@@ -279,6 +299,17 @@ class _Task:
         return (self.steps.free | self.driver.watch.endless | at_first) & self.slack.keys()
 
     @property
+    def _assumed(self) -> Set[str]:
+        """The sorts and orders whose size can decide which values of the constants satisfy the assumptions."""
+        spec, found = self.job.spec, set[str]()
+        open_ = {c.name for c in spec.constants} - self.given
+        for clause in (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses):
+            parts = list(reached(spec, clause))
+            if any(isinstance(part, ir.Read) and part.name in open_ for part in parts):
+                found.update(*(self.driver.watch.ranges_over(part) for part in parts if isinstance(part, ir.Node)))
+        return found
+
+    @property
     def _short(self) -> Set[str]:
         """The orders whose end has disabled a step, or has left no room for a choice."""
         watch = self.driver.watch
@@ -286,6 +317,8 @@ class _Task:
 
     def grown(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
+        if self.refused:
+            return {}
         grown = {}
         for name in self._short | self._chosen:
             more = max(1, 2 * self.slack[name])
@@ -320,13 +353,20 @@ class _Task:
     def _doubt_about_limits(self, first: Arrival | None, rejection: Rejection) -> str:
         """A rejection counts if no limit has affected the search, or if a slice confirms it without any limit."""
         sizes = self._sizes_that_matter(first)
-        doubt = HIDDEN if self.search.hides_more else of_size(min(sizes)) if sizes else ""
+        doubt = HIDDEN if self.search.hides_more else of_size(min(sizes)) if sizes else self._doubt_about_bounds()
         if doubt and not self.has_rejected:
             other = _Task(self.job, self.before, self.survey, self.events, self.slack)
-            cells = SizelessCells(other.driver, other.matcher.domains, self.slack.keys(), self.given)
-            if other.search.confirms(rejection, other._first_runs(first), cells):
+            cells = SizelessCells(other.driver, other.matcher.domains, self.slack.keys() | self.bounded, self.given)
+            if other.search.confirms(rejection, other._first_runs(first), cells) and not other.doubts.unwritable():
                 return ""
         return doubt
+
+    def _doubt_about_bounds(self) -> str:
+        """The user's bound of an unbounded type limits the search, but not the spec."""
+        spec = self.job.spec
+        at_first = {name for type_ in chosen_at_first(spec, self.given).values() for name in unbounded_in(type_, spec)}
+        names = (self.steps.at_bound | at_first) & self.bounded
+        return of_bound(min(names)) if names else ""
 
     def _sizes_that_matter(self, first: Arrival | None) -> Set[str]:
         """The sorts and orders whose size may have affected the search. `Doubts` handles the folded ones."""
@@ -334,7 +374,8 @@ class _Task:
         for name, type_ in chosen_at_first(spec, self.given).items():
             self.steps.unnamed.start(name, type_)
         bounds = in_bounds(spec, (spec.variables, spec.constants, spec.records, spec.messages, spec.actions))
-        found = (watch.past_end | self.steps.unnamed.scarce() | self._short | bounds) & unfolded
+        found = (self.doubts.past_end() | self.steps.unnamed.scarce() | self._short | bounds | self._assumed) & unfolded
+        found |= self.refused
         # Only an instance with unnamed elements shows that they make no difference.
         few = {name: MOST_UNNAMED for name in watch.ranged & unfolded if self.slack[name] < MOST_UNNAMED}
         if few and not found and not self.has_rejected:
@@ -376,6 +417,7 @@ class _Task:
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),
+            overrun=frozenset(self.driver.watch.overrun),
             margins={order: min(self.slack[order], _MOST_KEPT_MARGIN) for order in axes},
         )
 
@@ -387,7 +429,8 @@ class _Task:
         end = checkpoint(self.before.end, run, self.messages, exporter, job.window, job.piece_size)
         unnamed = any(last >= len(sorts[sort]) for sort, last in exporter.greatest.items())
         doubt = self.doubts.standing() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
-        return replace(end, doubt=doubt or self.doubts.standing() or (HIDDEN if self.search.hides_more else ""))
+        limit = HIDDEN if self.search.hides_more else self._doubt_about_bounds()
+        return replace(end, doubt=doubt or self.doubts.standing() or limit)
 
     def _is_only(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
         """Whether the rest of the search finds no other state after the last event."""

@@ -14,6 +14,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.unbounded import bounds_in
 from quorate.language.traverse import binders, reached
 
 SIZES: Final = -1
@@ -58,6 +59,9 @@ class SizelessCells(Cells):
 
 
 def in_bounds(spec: ir.Spec, part: object) -> set[str]:
-    """The sorts and orders whose size is in a bound of a range in this part of the spec."""
+    """The sorts, orders and unbounded types whose size is in a bound of a range in this part of the spec."""
     bounds = [(each.low, each.high) for each in reached(spec, part) if isinstance(each, ty.Range)]
-    return {name for each in reached(spec, bounds) if isinstance(each, ir.SizeOf) for name in sorts_in(each.of, spec)}
+    sizes = (each.of for each in reached(spec, bounds) if isinstance(each, ir.SizeOf))
+    return {name for each in sizes for name in sorts_in(each, spec)} | {
+        n for _, high in bounds for n in bounds_in(high)
+    }

@@ -115,6 +115,7 @@ class ValueReader:
         self._unions = {r.name: r for r in self.spec.records if isinstance(r, ir.UnionDecl)}
         self._quorums = {q.name: q.of for q in self.spec.quorums}
         self._blank: dict[ty.Type, Value] = {}
+        self.padded: set[str] = set()  # the types of the keys that maps have omitted
 
     def fields(self, type_: ty.Type) -> tuple[tuple[str, ty.Type], ...]:
         """The names and types of the fields of a record or message."""
@@ -289,6 +290,8 @@ class ValueReader:
         if self.domains is None:
             return ()
         size = self.domains.size(key)
+        if len(given) < size:
+            self.padded.add(ty.show(key))
         values = [None] * size if len(given) >= size else [self.blank(item)] * size
         for place, value in given:
             values[self.place_of(key, place)] = value

@@ -2,16 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 
+from quorate.conform.stepping.folding import same
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
-from quorate.conform.stepping.trace_values import sorts_in
+from quorate.conform.stepping.trace_values import InvalidValue, blank, sorts_in
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import binders, computed_names
+from quorate.language.traverse import binders, children, computed_names
+
+_COPYING = (
+    *(ir.Call, ir.LetIn, ir.If, ir.Old, ir.Lift, ir.Unwrap, ir.FieldOf, ir.Construct, ir.WithField),
+    *(ir.SetLiteral, ir.SetOf, ir.Quantified),
+    *(ir.SeqLiteral, ir.Length, ir.Append, ir.Prefix, ir.Suffix, ir.Concat),
+    *(ir.BagWith, ir.BagWithAll, ir.BagWithout, ir.BagItems, ir.Heads, ir.Enqueue, ir.Dequeue, ir.QueueLength),
+)
+"""The operations that only select and copy values. A set drops equal items, but only other operations can see that."""
+
+
+def _compared(expr: ir.Expr) -> Iterable[ir.Expr]:
+    """The operands whose values an operation may compare with others."""
+    match expr:
+        case ir.Binary("union") | ir.Binary(left=ir.NoneValue()) | ir.Binary(right=ir.NoneValue()):
+            return ()
+        case ir.At(key=key) | ir.WithAt(key=key):
+            return (key,)
+        case ir.SentMatch(fields=fields) | ir.InTransit(fields=fields):
+            return filter(None, fields)
+        case _:
+            return () if isinstance(expr, _COPYING) else children(expr)
 
 
 class WatchingEvaluator(NarrowEvaluator):
@@ -19,11 +41,13 @@ class WatchingEvaluator(NarrowEvaluator):
 
     It collects sorts and orders. `endless`: a quantifier of the spec ranges over all elements. `ranged`: an evaluated
     expression did so. `past_end`: its result may differ without the unnamed ones. `filled`: `next` gave the last one.
+    `overrun`: a map has a value at an unnamed key that it cannot have in a trace.
     """
 
     def __init__(self, domains: Domains, reads: Mapping[str, Eval], named: Mapping[str, int]) -> None:
         super().__init__(domains, reads)
         self.endless, self.ranged, self.past_end, self.filled = set[str](), set[str](), set[str](), set[str]()
+        self.overrun: set[str] = set()
         self._named = named
         self._ended: Set[str] = frozenset()  # these have only their named elements during a second evaluation
 
@@ -32,13 +56,17 @@ class WatchingEvaluator(NarrowEvaluator):
         match expr:
             case ir.SizeOf(counted):
                 types: list[ty.Type] = [counted]
-            case ir.Binary("==" | "!=" | "in", left):
-                types = [each.key for each in ty.types_in(left.type, self.spec) if isinstance(each, ty.Map)]
             case ir.MapOf():
                 types = []  # each entry depends only on its own key
             case _:
                 types = [b.type for b in binders(expr) if b not in computed_names(expr) and self._is_open(b)]
+                types += self._compared_keys(expr)
         return {name for type_ in types for name in sorts_in(type_, self.spec) if name in self._named}
+
+    def _compared_keys(self, expr: ir.Expr) -> list[ty.Type]:
+        """The keys of the maps that this operation may compare as a whole."""
+        parts = (part for operand in _compared(expr) for part in ty.types_in(operand.type, self.spec))
+        return [part.key for part in parts if isinstance(part, ty.Map)]
 
     def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
         values, name = super().choices(binder), ty.show(binder.type)
@@ -51,18 +79,36 @@ class WatchingEvaluator(NarrowEvaluator):
         value = super()._compile(expr)
         if isinstance(expr, ir.Next) and ty.show(expr.type) in self._named:
             return self._watching_last(ty.show(expr.type), value)
+        if isinstance(expr, ir.MapOf) and ty.show(expr.binder.type) in self._named:
+            return self._watching_rest(ty.show(expr.binder.type), expr.body.type, value)
         if not (names := self.ranges_over(expr)):
             return value
         if isinstance(expr, ir.Quantified):
             self.endless |= names
         compound = (b.type for b in binders(expr) if self._is_open(b) and ty.show(b.type) not in names)
-        plain = all(names.isdisjoint(sorts_in(type_, self.spec)) for type_ in compound)
+        plain = all(names.isdisjoint(sorts_in(type_, self.spec)) for type_ in (*compound, *self._compared_keys(expr)))
         return self._watching(names, value, plain and isinstance(expr, ir.Quantified | ir.SetOf | ir.Extreme))
 
     def _watching_last(self, order: str, value: Eval) -> Eval:
         def watched(s: StateValues, e: Env) -> Value:
             if (result := value(s, e)) == self.domains.sizes[order] - 1:
                 self.filled.add(order)
+            return result
+
+        return watched
+
+    def _watching_rest(self, key: str, item: ty.Type, value: Eval) -> Eval:
+        if self._named[key] >= self.domains.sizes[key]:
+            return value
+        try:
+            omitted = [blank(self.domains, item)]
+        except InvalidValue:
+            omitted = []
+
+        def watched(s: StateValues, e: Env) -> Value:
+            result = value(s, e)
+            if not omitted or not same(result[-1], omitted[0]):
+                self.overrun.add(key)
             return result
 
         return watched
