@@ -209,7 +209,8 @@ class Oracle:
                                                          if a.kind not in ("crash", "stop")}:  # fmt: skip
             yield from ((*new, here.contents) for new in self.by_crash(here, line, later, role))
             return
-        if name is None and not event.get("set") and not event.get("sent") and self.agrees(here.state, line, role, {}):
+        is_idle = name is None and not any(event.get(member) for member in ("args", "received", "sent"))
+        if is_idle and self.agrees(here.state, line, role, event.get("set", {})):
             yield here.state, here.network, here.contents
         named = {a.role for a in self.spec.actions if a.label == name}
         for step in self.steps(here.state):

@@ -25,7 +25,7 @@ from quorate.source import Source
 from quorate.verdict import Conformance, Conforms
 
 from tests.conform.oracle import Oracle
-from tests.conform.walks import EventWriter, walk
+from tests.conform.walks import NAMELESS, EventWriter, walk
 
 Json = dict[str, Any]
 
@@ -186,14 +186,14 @@ def observed(rng: random.Random) -> Observed:
     groups = [events]
     if not ordered and rng.random() < 0.6:
         groups = [[e for e in events if e.get("node") == node] for node in {e.get("node"): 0 for e in events}]
-    files = []
+    files, faults = [], {a.label for a in writer.spec.actions if a.kind not in NAMELESS}
     for group in groups or [[]]:
         claims: Json = {"ordered": True} if ordered else {}
         if rng.random() < 0.5:
             claims["complete"] = rng.sample(("x", "y"), rng.randrange(1, 3))
         if rng.random() < 0.5:
             claims["messages"] = True
-        lines = [observed_part(event, claims, share, rng) for event in group]
+        lines = [observed_part(event, claims, share, rng, faults) for event in group]
         for line in lines:
             if line.get("received") in contents and rng.random() < 0.1:
                 line["received"] = contents[line["received"]]
@@ -236,7 +236,7 @@ def without_some(events: list[Json], names: Collection[str], rng: random.Random)
     return found, hidden
 
 
-def observed_part(event: Json, claims: Json, share: float, rng: random.Random) -> Json:
+def observed_part(event: Json, claims: Json, share: float, rng: random.Random, faults: Collection[str]) -> Json:
     """Return an event with a part of its members, but with those that the header promises."""
     if event["action"] in ("noise", "crash", "restart"):
         return event
@@ -246,7 +246,7 @@ def observed_part(event: Json, claims: Json, share: float, rng: random.Random) -
             kept[member] = event[member]
     if "set" in kept and not claims.get("complete") and rng.random() < 0.3:
         kept["is"] = kept.pop("set")
-    if rng.random() < 0.1:
+    if rng.random() < 0.1 and not (kept.get("args") and kept["action"] in faults):
         del kept["action"]
     for message in kept.get("sent", ()):
         if rng.random() > share:
