@@ -92,3 +92,11 @@ def test_only_members_without_a_meaning_can_be_repeated(tmp_path):
     for members in ('"set": {"count": 2}, "set": {}', '"set": {"count": 2, "count": 1}'):
         with pytest.raises(SpecError, match="occurs twice"):
             answer(members)
+
+
+@pytest.mark.parametrize(("last", "expected"), [(2, YES), (1, NO)])
+def test_messages_without_a_handler_are_compared_in_pieces(last, expected, tmp_path):
+    second = {**PING, "sent": [{**M1, "id": "m2", "fields": {"n": 2}}]}
+    answers = [receipt("m1", sent=done(1)), receipt("m2", sent=[{**done(last)[0], "id": "d2"}])]
+    lines = [{**ALL, "ordered": True}, PING, answers[0], second, answers[1]]
+    assert check(tmp_path, spec_of(PINGS.format("fifo")), lines, window=3).answer is expected
