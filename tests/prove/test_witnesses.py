@@ -62,6 +62,17 @@ def test_the_cache_has_a_witness_that_is_confirmed_again(monkeypatch):
     assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.INCONCLUSIVE
 
 
+def test_an_undefined_assumption_has_no_witness():
+    found = verdict(f"{SAFE}order T from zero\nconstant c: T\nassume c.next <= c\n")
+    assert [p.vacuous for p in found.properties] == [True]
+
+
+def test_the_length_of_a_longer_sequence_observes_the_end():
+    lines = "order Slot from zero\nstate log: Seq[Slot, Bool] = []\n"
+    premise = "(exists s in Slot: s > length(log)) and (forall s in Slot: s <= length(append(log, true)))"
+    assert set(Ends(spec(f"{FLAG}{lines}liveness Done\n    {premise} leads to done\n{RANKING}")).observed) == {"Slot"}
+
+
 def test_the_scope_has_only_the_assumptions_of_the_user():
     text = f"{SAFE}type Count = 0..\nconstant first: Count\nstate c: Count = first + 1\n"
     assert verdict(f"{text}state log: Seq[Count, Count] = [first]\n").scope.assumptions == ()
@@ -134,6 +145,8 @@ def test_the_form_of_a_guard_shows_whether_it_observes_the_end(guard):
         ("forall t in T where t > last: wait[t] == 3", True),
         ("forall t in T: f[t] <= t", True),
         ("forall s, t in T: s <= t => wait[s] <= wait[t]", True),
+        ("forall s in T: exists t in T: t >= s and wait[t] == 0", True),
+        ("exists t in T: forall s in T: t >= s", False),
         ("forall s, t in T: s < t => wait[s] < wait[t]", False),
         ("forall t in T: t <= last", False),
         ("exists s in T: forall t in T: t <= s", False),

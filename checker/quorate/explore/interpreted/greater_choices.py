@@ -21,8 +21,6 @@ from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.passes.unbounded import without_guessed_cuts
 from quorate.source import SpecError
 
-MOST_STATES = 200_000
-
 _MORE = (1, 4, 16, 128)
 """What is added to the bounds, in turn."""
 
@@ -40,7 +38,7 @@ def deadlock_doubt(problem: Problem, answer: Answer, options: Options) -> str | 
         return strict.may_stop(state) or any(_goes_on(instance, larger(more), state) for more in _MORE)
 
     model = GivenModel(problem.initial, strict.expand, may_stop)
-    ends = Limits(options.depth, options.budget, frozenset({DEADLOCK}), states=MOST_STATES)
+    ends = Limits(options.depth, options.budget, frozenset({DEADLOCK}))
     found = search(model, len(spec.actions), (), ends)
     if found.end is End.INTERRUPTED:
         raise KeyboardInterrupt

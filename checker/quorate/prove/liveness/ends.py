@@ -130,7 +130,7 @@ class Ends:
         names = [b for b in binders(x) if b not in computed_names(x) and self._finiteness.endless_in(b.type)]
         if not names or isinstance(x, ir.MapOf):
             return []
-        if isinstance(x, ir.Quantified) and (x.kind == "exists") is wanted:
+        if _claims_one(x, wanted):
             return []
         # `t.prev <= e` bounds t, but by an element that an instance may lack.
         earlier = {uid for part in subterms(x) if isinstance(part, ir.Previous) for uid in free(part)}
@@ -155,7 +155,9 @@ class Ends:
     def _is_uniform(self, formula: ir.Expr, wanted: _Wanted, tables: AbstractSet[str]) -> bool:
         """Whether the formula only compares the elements that it binds, and looks them up in the `tables`."""
         endless_in = self._finiteness.endless_in
-        names = {b.uid for x in subterms(formula) for b in binders(x) if endless_in(b.type)}
+        parts = [*_parts(formula, wanted)]
+        order = [b.uid for x, _ in parts for b in binders(x) if endless_in(b.type)]
+        names, claimed = {*order}, {b.uid for x, truth in parts if _claims_one(x, truth) for b in binders(x)}
 
         def is_table(x: ir.Expr) -> bool:
             return is_table(x.operand) if isinstance(x, ir.At | ir.FieldOf) else _is_read(x, tables)
@@ -172,6 +174,12 @@ class Ends:
             match x:
                 case ir.Next() | ir.Previous() | ir.First() | ir.Extreme():
                     return False
+                case ir.Append() | ir.Concat() | ir.SeqLiteral() if endless_in(x.type):
+                    return False  # its length can be the last element
+                case ir.Binary(">=", ir.Local(uid=high), ir.Local(uid=low)) | ir.Binary(
+                    "<=", ir.Local(uid=low), ir.Local(uid=high)
+                ) if truth and high in claimed and low in names and order.index(low) < order.index(high):
+                    return True  # an `exists` can take a later element if the one before it is later
                 case ir.At(table, key) | ir.Binary("in", key, table) if is_name(key):
                     return is_table(table) and isinstance(table.type, ty.Map | ty.Set)
                 case ir.Binary(operator, left, right) if operator in _PRESERVED and (is_name(left) or is_name(right)):
@@ -181,7 +189,12 @@ class Ends:
                 case _:
                     return isinstance(x, ir.Lift) or not any(map(is_name, children(x)))
 
-        return all(allows(*part) for part in _parts(formula, wanted))
+        return all(allows(*part) for part in parts)
+
+
+def _claims_one(x: ir.Expr, wanted: _Wanted) -> bool:
+    """Whether this is a quantifier to which a single choice of its names gives the wanted truth value."""
+    return isinstance(x, ir.Quantified) and (x.kind == "exists") is wanted
 
 
 def _wanted_in(statement: ir.Statement, x: ir.Expr) -> _Wanted:

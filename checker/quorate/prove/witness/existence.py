@@ -28,6 +28,7 @@ from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.planning.quorums import intersections
+from quorate.prove.planning.transitions import DEFINEDNESS
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Style, Writer
@@ -45,7 +46,8 @@ def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int
     parts = {x for fact in facts for x in t.subterms(fact.formula)}
     counted = {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
     used = {each.sort for x in parts for each in (x, *x.bound)} - plan.vocabulary.enums.keys()
-    is_whole = is_start_known(plan.spec) and not plan.refused
+    is_total = not any(fact.basis is Basis.ASSUMED or fact.source == DEFINEDNESS for fact in facts)
+    is_whole = is_total and is_start_known(plan.spec) and not plan.refused
     if not (is_whole and all(map(_is_exact, parts)) and counted.isdisjoint(used) and not _reads_transit(plan, parts)):
         return False
     large = (_at_least(s, least[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in least)

@@ -147,13 +147,14 @@ class _RunSearch:
     def has_state(self) -> bool:
         """Whether a single state can take the place of a run that is too long, or whose states are too large."""
         spec, clause = self.plan.spec, self.clause
-        if self.ends.spared:
+        if self.ends.observed:
             return False  # the state may need an end
         has_names = not any(b.domain is not None or inhabited(b.type, spec, b.span) for b in clause.binders)
-        if has_names and all(map(_is_true, (clause.initially, clause.premise, *self.property_.assumed))):
+        is_trivial = has_names and all(map(_is_true, (clause.initially, clause.premise, *self.property_.assumed)))
+        if is_trivial and not self.ends.spared:
             return True  # each initial state is one
         if self._state is None:
-            return exists(self.plan, (*self._facts, *self.plan.initial), {})
+            return not self.ends.spared and exists(self.plan, (*self._facts, *self.plan.initial), {})
         return self.result(self._state) is _Found.UNDECIDED and self.starts.confirm(self._state)
 
     def states(self) -> Iterator[Proposal]:
@@ -180,11 +181,12 @@ class _RunSearch:
     def _is_state(self, proposal: Proposal) -> bool:
         spec, is_first = self.plan.spec, self.clause.initially is not None
         invariants = (clause for p in stated(spec) if p.name not in self.plan.refused for clause in p.clauses)
-        formulas = (*(spec.initially if is_first else invariants), premise_of(self.clause), *self.property_.assumed)
+        premise = premise_of(self.clause, self.ends.spared)
+        formulas = (*(spec.initially if is_first else invariants), premise, *self.property_.assumed)
         with suppress(*UNCONFIRMED):
             interpreter = proposal.interpreter(replace(spec, actions=()), Meter(4 * _WORK))
             state = proposal.state(interpreter, initial=is_first)
-            return state is not None and interpreter.holds(formulas, state)
+            return state is not None and self._spare(interpreter)(state) and interpreter.holds(formulas, state)
         return False
 
 
