@@ -12,6 +12,7 @@ from dataclasses import replace
 from enum import Enum, auto
 from functools import cached_property
 from itertools import chain
+from typing import assert_never
 
 from quorate.explore.answer import TooManyStates
 from quorate.explore.liveness.check import vacuity
@@ -216,6 +217,8 @@ def _has_last(domains: Domains, order: str, type_: ty.Type, value: Value) -> boo
             parts = ((item, each) for each in (value[:-1] if key == own else value))
         case ty.Seq(index, item):
             parts = chain([(index, len(value))], ((item, each) for each in value))
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Enum() | ty.Quorum() | ty.Bag() | ty.Queue():
+            return True  # the first have no element of an order, and proofs of liveness have no bag or queue
         case _:
-            return True
+            assert_never(type_)
     return any(_has_last(domains, order, *each) for each in parts)
