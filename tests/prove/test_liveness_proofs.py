@@ -89,7 +89,7 @@ proof GoesOn
 
 def test_assumptions_that_are_never_true_prove_nothing() -> None:
     text = LAMP + "liveness GoesOn\n    assuming on and not on\n    eventually on\n" + PROVED
-    assert "no small state satisfies its assumptions" in why(text, "GoesOn")
+    assert "no run was found that satisfies `assuming`" in why(text, "GoesOn")
 
 
 def test_infinite_sets_of_sets_are_refused() -> None:
