@@ -42,12 +42,11 @@ _SORTS = (ty.Bool, ty.Int, ty.Sort, ty.Order, ty.Quorum, ty.Enum)
 
 def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int]) -> bool:
     """Whether the solver shows that an instance with at `least` so many elements of some sorts satisfies the facts."""
-    facts = _needed(plan, facts)
+    facts = _needed(plan, (*facts, *_definedness(plan, facts)))
     parts = {x for fact in facts for x in t.subterms(fact.formula)}
     counted = {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
     used = {each.sort for x in parts for each in (x, *x.bound)} - plan.vocabulary.enums.keys()
-    is_total = not any(fact.basis is Basis.ASSUMED or fact.source == DEFINEDNESS for fact in facts)
-    is_whole = is_total and is_start_known(plan.spec) and not plan.refused
+    is_whole = is_start_known(plan.spec) and not plan.refused
     if not (is_whole and all(map(_is_exact, parts)) and counted.isdisjoint(used) and not _reads_transit(plan, parts)):
         return False
     large = (_at_least(s, least[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in least)
@@ -56,6 +55,13 @@ def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int
     with closing(SolverProcess()) as child:
         request = ENCODINGS["default solver"].request(script, limit, fresh=True)
         return child.ask(request, patience(limit))["answer"] == "sat"
+
+
+def _definedness(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
+    """The conditions that the assumptions and initial conditions have a value. The solver's operations are total."""
+    partial = {fact.source for fact in facts if fact.basis is Basis.ASSUMED or fact.source == DEFINEDNESS}
+    found = (o for o in plan.obligations if o.kind == "defined" and o.about in partial)
+    return [Assumption(o.name, o.goal) for o in found if o.initial or o.about != DEFINEDNESS]
 
 
 def _needed(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
