@@ -279,8 +279,13 @@ instance two
 
 
 def test_the_verdict_line_shows_a_vacuous_property() -> None:
-    for verdict in (verdict_of(VACUOUS), proving.verdict(f"spec Vacuous{VACUOUS}")):
-        assert "L: vacuous: no fair run satisfies the assumptions" in answer(verdict)[0]
+    assert "L: vacuous: no fair run satisfies the assumptions" in answer(verdict_of(VACUOUS))[0]
+
+
+def test_a_vacuous_property_is_not_proved() -> None:
+    found = proving.verdict(f"spec Vacuous{VACUOUS}")
+    assert answer(found)[0] == "not proved: no proof of L"
+    assert ["no fair run satisfies" in p.message for p in found.properties if p.vacuous] == [True]
 
 
 def test_the_verdict_says_what_a_fair_handler_assumes() -> None:
