@@ -16,4 +16,4 @@ action vote(n in asked)
 invariant OnlyAsked
     yes subset asked
 constant Some: Set[Node]
-assume (sum g in {Some}: size(g)) < 0
+assume (sum g in {Some}: size(g)) > 0
