@@ -65,7 +65,7 @@ class LoggingExecutor(Executor):
 class LoggingInterpreter(Interpreter):
     def _compiled(self, domains):
         evaluator = LoggingEvaluator(domains, reads(self.instance))
-        return Machine(self.spec, evaluator, LoggingExecutor(evaluator, self.spec.variables))
+        return Machine(self.spec, evaluator, LoggingExecutor(evaluator, self.spec))
 
     def outcomes(self, states):
         found = set()

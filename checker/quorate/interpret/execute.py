@@ -46,12 +46,12 @@ CompiledBody: TypeAlias = Straight | Branching
 class Executor:
     """Compiles the statements of one spec."""
 
-    def __init__(self, evaluator: Evaluator, variables: Sequence[ir.VariableDecl]) -> None:
-        self._evaluator = evaluator
+    def __init__(self, evaluator: Evaluator, spec: ir.Spec) -> None:
+        self._evaluator, variables = evaluator, spec.variables
         self._index = {variable.name: i for i, variable in enumerate(variables)}
         self._types = {variable.name: variable.type for variable in variables}
         self._ghosts = {variable.name for variable in variables if variable.kind == "ghost"}
-        self._procedures = {p.name: p for p in evaluator.spec.procedures}
+        self._procedures = {p.name: p for p in spec.procedures}
         self._bodies: dict[str, CompiledBody] = {}
 
     def step(self, action: ir.ActionDecl) -> CompiledBody:

@@ -91,7 +91,7 @@ class Interpreter:
     def _compiled(self, domains: Domains) -> Machine:
         """The spec compiled for these domains."""
         evaluator = Evaluator(domains, reads(self.instance))
-        return Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
+        return Machine(self.spec, evaluator, Executor(evaluator, self.spec))
 
     @cached_property
     def beyond(self) -> Interpreter | None:

@@ -38,7 +38,7 @@ class MeteredInterpreter(Interpreter):
 
     def _compiled(self, domains: Domains) -> Machine:
         evaluator = _MeteredEvaluator(domains, reads(self.instance), self.meter)
-        return Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
+        return Machine(self.spec, evaluator, Executor(evaluator, self.spec))
 
     def expand_action(self, action: int, state: State) -> Expansion:
         """The steps of one action, without the bounds that disable others."""

@@ -21,7 +21,7 @@ class BranchRecorder:
     def __init__(self, interpreter: Interpreter, marks: Marked) -> None:
         self.taken: set[int] = set()
         spec = replace(marks.spec, actions=tuple(filter(marks.flags, marks.spec.actions)))
-        instance = instantiate(marks.spec, interpreter.instance.decl)  # its domains have the marked procedures
+        instance = instantiate(marks.spec, interpreter.instance.decl)
         self._real, self._marked = interpreter, Interpreter(replace(instance, spec=spec))
         self._cleared = (False,) * len(marks.branches)
 

@@ -38,7 +38,7 @@ class Reference:
         self.instance, self.spec, self.domains = instance, instance.spec, instance.worlds[0].domains
         self._meter = sampler.meter
         self._evaluator = _Metered(instance, sampler)
-        self._executor = Executor(self._evaluator, self.spec.variables)
+        self._executor = Executor(self._evaluator, self.spec)
         self._expressions: dict[int, tuple[ir.Expr, Eval]] = {}
         self._domains: dict[int, tuple[ir.Binder, Eval]] = {}
         self._actions: dict[int, tuple[Sequence[Eval], CompiledBody]] = {}
