@@ -139,6 +139,28 @@ def test_the_form_of_a_guard_shows_whether_it_observes_the_end(guard):
 
 
 @pytest.mark.parametrize(
+    ("lines", "observes"),
+    [
+        ("state m: Map[T, T] = any\ninitially forall t in T: m[t] == zero", False),
+        ("state m: Map[T, T] = any\ninitially m == [t in T -> zero]", False),
+        ("state m: Map[T, T] = any\ninitially forall t in T where t < last: m[t] == zero", True),
+        ("state m: Map[T, T] = any\ninitially forall t in T: m[t] == t", True),
+        ("state m: Map[T, T] = any\ninitially m == m", True),
+        ("state m: Map[T, T] = any", True),
+    ],
+)
+def test_initially_can_fix_the_entries_that_no_step_has_written(lines, observes):
+    look = "action look\n    require forall t in T: m[t] != zero => t < x\n    done := true\n"
+    assert bool(Ends(spec(f"{CLOCK}{lines}\n{look}")).observed) is observes
+
+
+@pytest.mark.slow
+def test_a_deep_premise_has_a_witness_under_a_uniform_assumption():
+    lines = f"assume forall s, t in T: s <= t => wait[s] <= wait[t]\n{COUNTER.format(10**5)}"
+    assert is_proved(replaced(CLOCK, ("eventually done", "n == 100000 leads to done")) + lines)
+
+
+@pytest.mark.parametrize(
     ("assumed", "is_endless"),
     [
         ("forall t in T: wait[t] > 0", True),

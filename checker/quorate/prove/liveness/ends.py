@@ -112,7 +112,8 @@ class Ends:
             ([*spec.initially], chosen),
             ([each for p in proved for each in (*p.assumed, *map(premise_of, p.clauses))], constants),
         ]
-        yield from ((part, True, names) for group, names in groups for x in group for part in conjuncts(inlined(x)))
+        for group, names in groups:
+            yield from ((_by_entries(part), True, names) for x in group for part in conjuncts(inlined(x)))
         values = (v.initial for v in spec.variables if v.initial is not None and v.kind != "ghost")
         yield from ((inlined(value), None, constants) for value in values)
 
@@ -190,6 +191,16 @@ class Ends:
                     return isinstance(x, ir.Lift) or not any(map(is_name, children(x)))
 
         return all(allows(*part) for part in parts)
+
+
+def _by_entries(formula: ir.Expr) -> ir.Expr:
+    """An equation `table == [k in K -> value]` as one for each key. Other formulas stay as they are."""
+    match formula:
+        case ir.Binary("==", ir.Read() | ir.At() as table, ir.MapOf(key, value)):
+            entry = ir.At(table, build.use(key), type=value.type, span=formula.span)
+            return build.quantified("forall", (key,), _by_entries(build.compare(entry, "==", value)))
+        case _:
+            return formula
 
 
 def _claims_one(x: ir.Expr, wanted: _Wanted) -> bool:

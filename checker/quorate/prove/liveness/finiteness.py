@@ -13,7 +13,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.ir import build
 from quorate.language.traverse import everything, free
 
@@ -39,7 +39,9 @@ class Finiteness:
         found = list(everything(spec))
         self._lets = {part.binder.uid: part.value for part in found if isinstance(part, ir.Let)}
         self._assigned = [part for part in found if isinstance(part, ir.Assign)]
-        self._initial = {variable.name: variable.initial for variable in spec.variables}
+        fixed = (each for x in spec.initially for each in _fixed_by(self.analysis.inlined(x)))
+        self._initial = {name: value for name, value in fixed if not self.analysis.reads(value)}
+        self._initial |= {v.name: v.initial for v in spec.variables if v.initial is not None}
 
     def endless_in(self, type_: ty.Type) -> list[str]:
         """The orders without an end that occur in the values of a type."""
@@ -155,9 +157,9 @@ class Finiteness:
             return expr
         value = _entries(self._initial.get(root.name), len(keys))
         updates = (assign.value for assign in self._assigned if assign.variable == root.name)
-        if value is None or free(value) or not all(self._few(each, root.name, len(keys), value) for each in updates):
+        if value is None or free(value) or self.analysis.reads(value):
             return expr
-        return value
+        return value if all(self._few(each, root.name, len(keys), value) for each in updates) else expr
 
     def _few(self, value: ir.Expr, variable: str, depth: int, default: ir.Expr) -> bool:
         """Whether all but finitely many entries of a new value of nested maps are the default. Those of the
@@ -225,6 +227,30 @@ class Finiteness:
         """Whether the sets in a variable are finite at first, and no assignment makes one infinite."""
         values = [self._initial.get(name), *(assign.value for assign in self._assigned if assign.variable == name)]
         return all(x is not None and self._finite(self.analysis.inlined(x), frozenset(), known) for x in values)
+
+
+def _fixed_by(formula: ir.Expr, names: tuple[ir.Binder, ...] = ()) -> Iterator[tuple[str, ir.Expr]]:
+    """The variables to which a formula, for all values of the names, gives one value or the same entry for each key."""
+    for part in conjuncts(formula):
+        match part:
+            case ir.Quantified("forall", inner, None, body) if all(each.domain is None for each in inner):
+                yield from _fixed_by(body, (*names, *inner))
+                continue
+            case ir.Binary("==", place, value):
+                pass
+            case ir.Not(place):
+                value = build.truth(False, part.span)
+            case _:
+                place, value = part, build.truth(True, part.span)
+        keys = {each.uid: each for each in names}
+        while isinstance(place, ir.At) and isinstance(place.key, ir.Local) and place.key.uid in keys:
+            key, place = keys.pop(place.key.uid), place.operand
+            if not isinstance(place.type, ty.Map) or key.type != place.type.key:
+                break
+            value = ir.MapOf(key, value, type=place.type, span=part.span)
+        else:
+            if isinstance(place, ir.Read) and not keys:
+                yield place.name, value
 
 
 def _memberships(binders: Sequence[ir.Binder]) -> Iterator[_Fact]:
