@@ -10,6 +10,7 @@ from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
 from quorate.support.budget import Stopped
+from quorate.verdict import Outcome
 from quorate.verdict.check import checklist
 
 COUNTER = """spec Counter
@@ -133,7 +134,9 @@ def test_errors_are_open_if_a_limit_cuts_a_clause_behind_the_expected_violation(
     graphs = []
     monkeypatch.setattr("quorate.explore.interpreted.reference.ReferenceRuns", second_is_late)
     text = COUNTER.format("liveness P\n    eventually x < 0\n    initially x == 0: eventually 1 / x == 1", EXPECTED)
-    assert check_instance(*loaded(text), Options(), engine="interpreter").unchecked == ("no errors",)
+    verdict = check_instance(*loaded(text), Options(), engine="interpreter")
+    assert [each.item.name for each in checklist(verdict) if each.is_open] == ["no errors"]
+    assert verdict.outcome is Outcome.BUDGET
 
 
 @pytest.mark.slow
