@@ -182,6 +182,10 @@ def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
     return explore(problem, options, progress)
 
 
+def _automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    return Automatic().explore(problem, options, progress)
+
+
 def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool) -> Answer:
     from quorate.native.disk.engine import explore
 
@@ -239,8 +243,8 @@ def _has_few_states(steps: FairSteps) -> bool:
 
 
 _TRIAL = replace(INTERPRETER, explore=_trial)
-_NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs)
-_REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY)
+_NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs, _automatic)
+_REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY, explore_variant=_reduced)
 _BRIEF = replace(_NATIVE, explore=partial(_evaluated, brief=True))
 
 EVALUATOR: Engine = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_runs)

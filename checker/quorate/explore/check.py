@@ -84,7 +84,7 @@ def check(
         verdict = to_verdict(question, answer, extent(answer, options), found)
         replay_declared(spec, verdict.properties)
         has_no_deadlock = any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties)
-        if has_no_deadlock and (doubt := deadlock_doubt(question, answer, options)):
+        if has_no_deadlock and (doubt := deadlock_doubt(question, answer, engine, options, progress)):
             verdict = with_doubtful_deadlock(verdict, doubt)
         advice = tuple(terminal_advice(question.interpreter, answer, verdict))
         if question.marked is not None:

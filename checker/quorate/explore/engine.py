@@ -52,7 +52,8 @@ class Engine:
     """An engine. `explore` solves a problem within the limits of the options, and reports progress from time to time.
 
     It always `preserves` these things, and an answer can have more. An engine that preserves fairness also has
-    `fair_runs`, whose last argument is the answer of `explore`.
+    `fair_runs`, whose last argument is the answer of `explore`. `explore_variant` searches a changed spec afterwards,
+    and leaves the stored states of the first search alone.
     """
 
     name: str
@@ -60,6 +61,7 @@ class Engine:
     preserves: Preserves
     accepts: Accepts = Accepts.NOTHING
     fair_runs: Callable[[FairSteps, Options, OnProgress, Answer], FairRuns] | None = None
+    explore_variant: Callable[[Problem, Options, OnProgress], Answer] | None = None
 
     def suits(self, problem: Problem, options: Options) -> bool:
         """Whether the engine gives everything that was asked for. Without hash compaction, no result is lost."""

@@ -1,7 +1,8 @@
-"""Deadlocks behind a choice from an unbounded type.
+"""Deadlocks that the bound of an unbounded type hides.
 
-If a guard fails for a choice at the bound, a search counts the step as cut, because a greater value may pass it. Here
-the interpreter searches again without these cuts. In each state that then has no step, it looks for such a value.
+A search counts a step as cut, and so as enabled, if a guard fails for a choice at the bound, or if it stores too great
+a value before a guard. A greater bound may disable it all the same. So a second search does not count these cuts. If it
+finds a state without a step, the interpreter tries greater bounds in each such state.
 """
 
 from __future__ import annotations
@@ -12,9 +13,12 @@ from dataclasses import replace
 from functools import cache
 
 from quorate.explore.answer import DEADLOCK, Answer, End
+from quorate.explore.capabilities import Preserves
+from quorate.explore.engine import Engine, Unavailable
 from quorate.explore.interpreted.reference import GivenModel
 from quorate.explore.interpreted.search import Limits, search
 from quorate.explore.problem import Options, Problem
+from quorate.explore.progress import OnProgress
 from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analyses.unbounded import given_bounds
@@ -25,30 +29,42 @@ _MORE = (1, 4, 16, 128)
 """What is added to the bounds, in turn."""
 
 
-def deadlock_doubt(problem: Problem, answer: Answer, options: Options) -> str | None:
-    """The reason why there may be a deadlock that the search has not found, or None."""
+def deadlock_doubt(
+    problem: Problem, answer: Answer, engine: Engine, options: Options, progress: OnProgress
+) -> str | None:
+    """Why the search may have missed a deadlock. None if it has not."""
     instance = problem.interpreter.instance
     limits = [each for each in given_bounds(instance.spec, instance.decl) if answer.bounds.get(each)]
     if not limits or (spec := without_guessed_cuts(instance.spec)) == instance.spec:
         return None
     instance = replace(instance, spec=spec)
     strict, larger = Interpreter(instance), cache(lambda more: _larger(instance, more))
+    if engine.explore_variant is not None:
+        variant = Problem(strict, deadlock=True, stop_on=frozenset({DEADLOCK}))
+        plain = replace(options, keep_states=None, coverage=False, hash_compact=False)
+        with suppress(Unavailable):
+            if _excludes_deadlocks(engine.explore_variant(variant, plain, progress)):
+                return None
 
     def may_stop(state: State) -> bool:
         return strict.may_stop(state) or any(_goes_on(instance, larger(more), state) for more in _MORE)
 
     model = GivenModel(problem.initial, strict.expand, may_stop)
     ends = Limits(options.depth, options.budget, frozenset({DEADLOCK}))
-    found = search(model, len(spec.actions), (), ends)
-    if found.end is End.INTERRUPTED:
-        raise KeyboardInterrupt
-    if found.end in (End.COMPLETE, End.DEPTH) and not found.found:
+    found = search(model, len(spec.actions), (), ends, progress)
+    if _excludes_deadlocks(replace(found, preserves=Preserves.DEADLOCKS)):
         return None
     where = f"at depth {len(found.found[0].run) - 1}" if found.found else "in some state"
     return (
         f"there may be a deadlock {where}: no value beyond {', '.join(map(str, limits))} is known to enable a step; "
-        "limit the choice with a guard such as `x <= …`, raise the bound, or add `allow deadlock`"
+        "write guards first, limit a choice with a guard such as `x <= …`, raise the bound, or add `allow deadlock`"
     )
+
+
+def _excludes_deadlocks(answer: Answer) -> bool:
+    if answer.end is End.INTERRUPTED:
+        raise KeyboardInterrupt
+    return answer.end in (End.COMPLETE, End.DEPTH) and not answer.found and Preserves.DEADLOCKS in answer.preserves
 
 
 def _larger(instance: Instance, more: int) -> Interpreter | None:

@@ -34,7 +34,7 @@ class Origin(enum.Enum):
     NO_OLD_CONNECTIONS = enum.auto()
     BYZANTINE = enum.auto()
     NEW_LIE = enum.auto()
-    GUESSED_CUT = enum.auto()  # a choice at the bound fails a guard, and a greater one may or may not pass all guards
+    GUESSED_CUT = enum.auto()  # the bound of a type stops a step that may or may not pass all guards beyond it
     EVALUATION = enum.auto()  # a bound that is always true, and only evaluates its condition
 
     # actions

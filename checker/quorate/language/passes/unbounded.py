@@ -54,10 +54,12 @@ def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 
 def without_guessed_cuts(spec: ir.Spec) -> ir.Spec:
-    """A result of `with_bounds` without the cuts for which it is open whether a greater choice has a step."""
+    """A result of `with_bounds` in which a cut disables its step, unless a greater bound is sure to have it."""
 
     def kept(statement: ir.Statement) -> Body:
-        return () if isinstance(statement, ir.Within) and statement.origin is ir.Origin.GUESSED_CUT else (statement,)
+        if isinstance(statement, ir.Within) and statement.origin is ir.Origin.GUESSED_CUT:
+            return (ir.Require(statement.condition, statement.span),)
+        return (statement,)
 
     actions = tuple(replace(a, body=map_body(a.body, kept)) for a in spec.actions)
     procedures = tuple(replace(p, body=map_body(p.body, kept)) for p in spec.procedures)
@@ -253,16 +255,37 @@ def _assigned(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
     return expr if isinstance(expr, ir.Old) else rebuild(expr, [_assigned(x, variable, value) for x in children(expr)])
 
 
+def _before_guards(spec: ir.Spec, body: Body) -> Iterator[ir.Statement]:
+    """The statements of a block, and of the blocks in it, after which one of the same block may disable the step."""
+    for i, statement in enumerate(body):
+        if can_disable(spec, body[i + 1 :]):
+            yield statement
+        elif isinstance(statement, ir.Choice):
+            for block in (*(block for _, block in statement.branches), statement.otherwise):
+                yield from _before_guards(spec, block)
+
+
 class _Cuts:
     """Adds the tests for one type. Without a `limit`, they are guards."""
 
     def __init__(self, spec: ir.Spec, name: str, limit: Limit | None) -> None:
         self.spec, self.limit, self.room = spec, limit, _Room(spec, name)
+        self.guarded = {
+            part.procedure
+            for each in (*spec.actions, *spec.procedures)
+            for statement in _before_guards(spec, each.body)
+            for part in reached(spec, (statement,))
+            if isinstance(part, ir.Invoke)
+        }
+        """The procedures after which a guard may still disable the step."""
 
     def applied(self) -> ir.Spec:
-        procedures = tuple(replace(p, body=self._block(p.body)) for p in self.spec.procedures)
+        procedures = tuple(replace(p, body=self._called(p)) for p in self.spec.procedures)
         actions = tuple(map(self._action, self.spec.actions))
         return replace(self.spec, actions=actions, procedures=procedures)
+
+    def _called(self, procedure: ir.ProcedureDecl) -> Body:
+        return self._block(procedure.body, is_guarded=procedure.name in self.guarded)
 
     def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         body = self._block(action.body)
@@ -277,9 +300,11 @@ class _Cuts:
             span = test.span
             yield ir.Require(test, span) if self.limit is None else ir.Within(test, self.limit, span, origin=origin)
 
-    def _block(self, body: Body) -> Body:
+    def _block(self, body: Body, *, is_guarded: bool = False) -> Body:
+        """`is_guarded`: a guard after the block may disable the step, so it is open whether a cut step is enabled."""
         done: Body = ()
         for statement in reversed(body):
+            origin = ir.Origin.GUESSED_CUT if is_guarded else None
             match statement:
                 case ir.Pick(binder, where, span):
                     if where is not None and self._is_whole(binder):
@@ -287,8 +312,9 @@ class _Cuts:
                         statement = replace(statement, where=None)
                     done = self._after_choice(binder, done)
                 case ir.Choice():
-                    statement = map_branches(statement, self._block)
-            done = (*self._tests(self.room.to_run(statement)), statement, *done)
+                    statement = map_branches(statement, partial(self._block, is_guarded=is_guarded))
+            done = (*self._tests(self.room.to_run(statement), origin), statement, *done)
+            is_guarded = is_guarded or can_disable(self.spec, (statement,))
         return done
 
     def _is_whole(self, binder: ir.Binder) -> bool:
@@ -378,4 +404,4 @@ class _Cuts:
         called = next(each for each in self.spec.procedures if each.name == call.procedure)
         self.room.analysis.expansion.require(called)
         given = map(partial(ir.Let, span=call.span), called.parameters, call.arguments)
-        return renamed_body((*given, *self._block(called.body)), {})
+        return renamed_body((*given, *self._called(called)), {})
