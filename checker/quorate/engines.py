@@ -149,9 +149,9 @@ def _is_whole(problem: Problem, options: Options) -> bool:
 
 
 def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    from quorate.reduction.engine import explore_repeatably
+    from quorate.reduction.engine import explore
 
-    return explore_repeatably(problem, replace(options, keep_states=None), progress)
+    return explore(problem, replace(options, keep_states=None), progress)
 
 
 def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool = False) -> Answer:

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from unittest.mock import patch
 
+from quorate.explore.answer import End
 from quorate.explore.engine import Unavailable
 from quorate.explore.progress import Progress
 from quorate.hunt.hunt import hunt
@@ -12,7 +13,7 @@ from quorate.portfolio.members import HUNT
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
 from quorate.source import SpecError
-from quorate.support.budget import Stopped
+from quorate.support.budget import STOPS
 
 EAGER = Policy(moment=0.0, fraction=1e15, most=1e15)
 """The members run until they are done, as soon as the plain search reports its progress."""
@@ -30,12 +31,9 @@ class AtOnce:
 
     def run(self, seconds):
         try:
-            return self.question.answer(None, self._count)
+            return self.question.answer(None)
         except (SpecError, Unavailable):
             return NoVerdict()
-
-    def _count(self, work):
-        self.pulse = Pulse(work=max(work, self.pulse.work))
 
     def close(self):
         pass
@@ -46,9 +44,10 @@ def late(engine):
 
     def explore(problem, options, progress):
         try:
-            progress(Progress(1, 0, 0, 0, 0.0))
-        except Stopped:
-            options = replace(options, states=1)
+            for _ in range(2):  # its time runs from the first report
+                progress(Progress(1, 0, 0, 0, 0.0))
+        except STOPS as stop:
+            return replace(engine.answer(problem, replace(options, states=1), None), end=End.by(stop))
         return engine.answer(problem, options, None)
 
     return replace(engine, explore=explore)

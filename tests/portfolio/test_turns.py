@@ -17,7 +17,7 @@ from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.portfolio import team
 from quorate.portfolio.attempt import NoVerdict, Pulse
-from quorate.portfolio.members import HUNT, REDUCED, SERIAL
+from quorate.portfolio.members import HUNT, REDUCED
 from quorate.portfolio.merge import Contradiction, Results, harmless, wanted
 from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.report.formats.cache import is_answer
@@ -225,25 +225,6 @@ def test_a_search_that_grows_tenfold_in_its_first_levels_is_far_from_its_end():
     assert Policy().share(Progress(1_000_000, 0, 3, 900_000, 0.0)) == Policy().most
 
 
-def test_a_plain_search_that_is_far_from_its_end_optimises_late():
-    policy, near, far = Policy(), Progress(900, 0, 20, 10, 0.0), Progress(900, 0, 20, 600, 0.0)
-    assert policy.may_optimise(1, near) and not policy.may_optimise(1, far)
-    assert policy.may_optimise(policy.unoptimised, far)
-
-
-def test_the_plain_search_may_optimise_when_the_members_have_given_up():
-    allowed, now = [], Progress(1, 0, 0, 0, 0.0)
-
-    def explore(problem, options, progress):
-        allowed.append(options.may_optimise(now))
-        progress(now)
-        allowed.append(options.may_optimise(now))
-        return INTERPRETER.answer(problem, options, None)
-
-    verdict(members=(FINDS,), plain=replace(INTERPRETER, explore=explore))
-    assert allowed == [False, True]
-
-
 def test_a_member_has_worked_only_while_it_had_a_processor():
     attempt = AtOnce(None)
     attempt.pulse = Pulse(processor_seconds=2.0)
@@ -381,10 +362,10 @@ def test_only_exhaustive_engines_take_turns_if_a_violation_is_expected():
     (plain,), (expecting,) = (
         quorate.loads(COUNTER.format(LOW, x)).typed.instances for x in ("", "expect violated Low")
     )
-    assert Policy().for_instance(plain, Options()).members == (REDUCED, HUNT, SERIAL)
+    assert Policy().for_instance(plain, Options()).members == (REDUCED, HUNT)
     for decl, known in ((expecting, ()), (plain, ["Low"])):
         members = Policy().for_instance(decl, Options(known=frozenset(known))).members
-        assert [each.is_exhaustive and "lemma" in stage for each in members for stage in each.stages] == [True, True]
+        assert [each.is_exhaustive and "lemma" in stage for each in members for stage in each.stages] == [True]
 
 
 def test_the_expected_run_of_a_member_does_not_hide_an_earlier_error():

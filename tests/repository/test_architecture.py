@@ -63,6 +63,7 @@ OUTSIDE = {
     "cvc5": {"prove"},
     "click": {"cli"},
     "rich": {"cli"},
+    "greenlet": {"portfolio"},
     "jinja2": {"report"},
     "markdown": {"playground"},
     "pygments": {"highlighting"},

@@ -31,6 +31,7 @@ class End(Enum):
     DISK = "disk"
     TIME = "time"
     INTERRUPTED = "interrupted"
+    SUPERSEDED = "superseded"
 
     @staticmethod
     def by(stop: BaseException) -> End:

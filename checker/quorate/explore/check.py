@@ -7,10 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from quorate.explore.agenda import instance_agenda
 from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.explore.capabilities import Preserves
+from quorate.explore.early_results import EarlyResults
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.interpreted.declared import replay_declared, sample_declared
 from quorate.explore.interpreted.greater_choices import deadlock_doubt
@@ -45,6 +47,7 @@ from quorate.language.passes.views import applied_view, hidden_variables
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict, cut_text
+from quorate.verdict.agenda import Item
 
 
 def check(
@@ -62,42 +65,85 @@ def check(
     """
     options = options or Options()
     with shallow(spec):
-        agenda = instance_agenda(spec, decl, deadlock=options.deadlock)
-        check_ghost_start(spec, decl)
-        (interpreter, remarks), whole = (
-            interpreter_of(without_liveness(spec), decl, options),
-            bool(checked_liveness(spec, decl)),
-        )
-        question = wanted = problem(interpreter, options, whole=whole)
-        if Preserves.DEADLOCKS not in engine.preserves:
-            # It may still show that there is none, but does not go on for this.
-            question = problem(interpreter, replace(options, deadlock=False), whole=whole)
-            question = replace(question, deadlock=wanted.deadlock)
-        question = replace(question, view=applied_view(interpreter.spec, decl))
-        question = replace(question, marked=marked(interpreter.spec) if options.coverage else None)
-        answer = with_left_out(question, options, lambda: engine.answer(question, options, progress))
+        task = _prepared(spec, decl, options, engine)
+        question, early = task.problem, EarlyResults(task.problem, progress)
+        answer = with_left_out(question, options, partial(engine.answer, question, options, early.in_search))
         answer = with_hidden_findings(question, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
-            question = replace(question, deadlock=False)
-        sample_declared(spec, question, answer, agenda, has_all_errors=not remarks)
-        found = _liveness_results(spec, decl, engine, answer, options, progress)
-        verdict = to_verdict(question, answer, extent(answer, options), found)
-        replay_declared(spec, verdict.properties)
-        has_no_deadlock = any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties)
-        if has_no_deadlock and (doubt := deadlock_doubt(question, answer, engine, options, progress)):
-            verdict = with_doubtful_deadlock(verdict, doubt)
-        advice = tuple(terminal_advice(question.interpreter, answer, verdict))
-        if question.marked is not None:
-            verdict = replace(verdict, coverage=coverage_of(spec, question.marked, answer))
-    if wanted.deadlock and not question.deadlock and decl.names_deadlock:
+            task = replace(task, problem=replace(question, deadlock=False))
+        sample_declared(spec, task.problem, answer, task.agenda, has_all_errors=not task.omissions)
+        liveness = _liveness_results(spec, decl, engine, answer, options, early.after(answer))
+        return _with_notes(task, answer, _confirmed(task, answer, liveness, progress), liveness)
+
+
+@frozen
+class _Task:
+    """The check of one instance. `problem` is the part that the engine's search for safety decides."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    options: Options
+    engine: Engine
+    agenda: tuple[Item, ...]
+    problem: Problem
+    wants_deadlock: bool
+    """Whether deadlocks are on the agenda. Not every engine looks for them."""
+    omissions: tuple[str, ...]
+    """Notes on the errors that the search cannot see, because it omits ghost state."""
+
+
+def _prepared(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, engine: Engine) -> _Task:
+    agenda = instance_agenda(spec, decl, deadlock=options.deadlock)
+    check_ghost_start(spec, decl)
+    interpreter, omissions = interpreter_of(without_liveness(spec), decl, options)
+    whole = bool(checked_liveness(spec, decl))
+    question = wanted = problem(interpreter, options, whole=whole)
+    if Preserves.DEADLOCKS not in engine.preserves:
+        # It may still show that there is none, but does not go on for this.
+        question = problem(interpreter, replace(options, deadlock=False), whole=whole)
+        question = replace(question, deadlock=wanted.deadlock)
+    question = replace(question, view=applied_view(interpreter.spec, decl))
+    question = replace(question, marked=marked(interpreter.spec) if options.coverage else None)
+    return _Task(spec, decl, options, engine, agenda, question, wanted.deadlock, omissions)
+
+
+def _confirmed(task: _Task, answer: Answer, liveness: LivenessResults, progress: OnProgress) -> Verdict:
+    """The verdict, with its runs replayed, and without a claim that the search does not support."""
+    question, options = task.problem, task.options
+    verdict = to_verdict(question, answer, extent(answer, options), liveness)
+    replay_declared(task.spec, verdict.properties)
+    has_no_deadlock = any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties)
+    if has_no_deadlock and (doubt := deadlock_doubt(question, answer, task.engine, options, progress)):
+        verdict = with_doubtful_deadlock(verdict, doubt)
+    lacks_deadlock = task.wants_deadlock and not question.deadlock
+    if lacks_deadlock and task.decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
-    remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
-    if remarks or (wanted.deadlock and not question.deadlock and _has_partial_terminal(spec)):
+    if _omissions(task, answer) or (lacks_deadlock and _has_partial_terminal(task.spec)):
         verdict = replace(verdict, error_free=None)
-    remarks = (*bound_notes(spec, decl, verdict), *remarks, *_without_symmetry(spec, question), *advice)
-    remarks += tuple(clock_notes(spec)) if answer.end is End.COMPLETE else ()
-    remarks = (*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes)
-    return replace(verdict, agenda=agenda, notes=remarks)
+    return replace(verdict, agenda=task.agenda)
+
+
+def _omissions(task: _Task, answer: Answer) -> tuple[str, ...]:
+    """They only restrict a "holds"."""
+    return task.omissions if answer.end in (End.COMPLETE, End.DEPTH) else ()
+
+
+def _with_notes(task: _Task, answer: Answer, verdict: Verdict, liveness: LivenessResults) -> Verdict:
+    """The verdict with its notes, and its coverage of branches."""
+    spec, decl, question = task.spec, task.decl, task.problem
+    remarks = (
+        *notes(spec, decl),
+        *delivery_notes(spec),
+        *answer.notes,
+        *bound_notes(spec, decl, verdict),
+        *_omissions(task, answer),
+        *_without_symmetry(spec, question),
+        *terminal_advice(question.interpreter, answer, verdict),
+        *(clock_notes(spec) if answer.end is End.COMPLETE else ()),
+        *liveness.notes,
+    )
+    coverage = None if question.marked is None else coverage_of(spec, question.marked, answer)
+    return replace(verdict, notes=remarks, coverage=coverage)
 
 
 def _has_partial_terminal(spec: ir.Spec) -> bool:
@@ -192,6 +238,8 @@ def extent(answer: Answer, options: Options) -> Extent:
             return Extent(Assurance.INCONCLUSIVE, "out of disk space", cut="disk")
         case End.INTERRUPTED:
             return Extent(Assurance.INCONCLUSIVE, "interrupted", cut="interrupted")
+        case End.SUPERSEDED:
+            return Extent(Assurance.INCONCLUSIVE, cut_text("superseded"), cut="superseded")
 
 
 # --- verdicts ---------------------------------------------------------------------------------------

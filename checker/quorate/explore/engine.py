@@ -19,8 +19,6 @@ class Unavailable(Exception):
     """An engine cannot solve a problem. The message gives the reason in one clause."""
 
 
-UNREPEATABLE = "a limit ended the search for the first violation, so another run may report a different one"
-
 GOALS = named(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
 """The group of constructs for the goals of a problem."""
 

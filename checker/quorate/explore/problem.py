@@ -10,7 +10,6 @@ from typing import Literal
 from quorate.explore.agenda import checked_claims
 from quorate.explore.answer import DEADLOCK, ERROR
 from quorate.explore.capabilities import Preserves
-from quorate.explore.progress import Progress
 from quorate.explore.reporting.vacuity import probes
 from quorate.explore.visited import Visited
 from quorate.interpret.domains import Value
@@ -202,8 +201,8 @@ class Options:
     states: int | None = None
     interpreted_fair_states: float = inf
     """A further limit for a search for fair runs that the much slower interpreter has to do."""
-    may_optimise: Callable[[Progress], bool] | None = None
-    """Whether a long search that has come this far may start to compile faster code. With None, it always may."""
+    reduced_work: float = inf
+    """The most passes through the loops of a reduced search. With more, it raises TooCostly."""
     keep_states: Callable[[Visited], None] | None = None
     """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
     coverage: bool = False
@@ -211,9 +210,6 @@ class Options:
     """How to treat ghost state that no checked property reads, if an error can depend on it; see `history_errors`."""
     ends_early: bool = True
     """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
-    count_work: Callable[[int], None] | None = None
-    """Gets the work of each compiled search so far, and at its end. A unit takes very roughly a nanosecond. Unless a
-    limit ends the search, the greatest number is the same in each run; for a reduced search, only with one thread."""
 
     @property
     def inspects_states(self) -> bool:

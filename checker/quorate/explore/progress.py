@@ -65,6 +65,8 @@ class Progress:
     found: tuple[int, ...] = ()
     decided: tuple[Decision, ...] = ()
     open: tuple[str, ...] = ()
+    results: tuple[Decision, ...] = ()
+    """The results of this one check that are known before its verdict."""
     is_brief: bool = False
     """The search will end or hand over before another engine could have compiled the spec."""
     is_confirming: bool = False

@@ -32,7 +32,6 @@ from quorate.hunt.rounds import (
     SAMPLED_STARTS,
     STEPS_PER_DROPPED,
     WAIT_FACTOR,
-    WALK_FACTOR,
     Hunt,
 )
 from quorate.hunt.strategies import draw_strategy, of_each_field, usual_strategy
@@ -44,7 +43,7 @@ from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.ir import build
-from quorate.native.engine import EVERY, step_work
+from quorate.native.engine import EVERY
 from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MOST_CAPACITY, compiling
 from quorate.native.library import SearchEnd
@@ -87,7 +86,6 @@ class _Graph:
         self.confirmation, self.interpreter = confirmation, interpreter
         self._walker: FairWalker | None = None
         self._starts: dict[str, list[State]] = {}
-        self.step_work = 0
         self._capacity, self._rounds, self._may_grow_from = capacity, 0, TURN
 
     @cached_property
@@ -127,7 +125,6 @@ class _Graph:
         if self._walker is None or self._walker.program.capacity < self._capacity:
             problem = Problem(self.interpreter, tuple(self.goals.goals))
             self._walker = FairWalker.compiled(problem, self._capacity, self._all_starts or starts)
-            self.step_work = step_work(self._walker.program)
         return self._walker
 
     def count(self, result: WalkResult) -> None:
@@ -326,8 +323,6 @@ class LivenessHunt:
             raise MemoryError
         self.rounds += 1
         self.states, self.steps = max(self.states, result.states), self.steps + result.steps
-        if self.options.count_work is not None:
-            self.options.count_work(WALK_FACTOR * self.steps * hunted.graph.step_work)
         self.depth = max(self.depth, result.depth)
         for action, taken in zip(hunted.graph.interpreter.spec.actions, result.taken, strict=True):
             self.taken[action.qualified] += taken

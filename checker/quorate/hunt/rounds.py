@@ -26,7 +26,7 @@ from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.build import Optimiser, compiler_notes
-from quorate.native.engine import EVERY, SECONDS_PER_CHARACTER, step_work
+from quorate.native.engine import EVERY, SECONDS_PER_CHARACTER
 from quorate.native.kernels import MOST_CAPACITY
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_capacity
@@ -53,9 +53,6 @@ ROUND_MEMORY = 128 << 20
 """The bytes that a round may use, unless the options have a limit. A round ends when its archive is full.
 
 If a round would get fewer, fewer threads are used, so that their number does not change where it ends."""
-
-WALK_FACTOR = 3
-"""The work of a step of a walk, in steps of the plain search."""
 
 LEAST_SHORTENING = 1.0
 """The seconds for making runs shorter, if the budget has fewer left."""
@@ -224,8 +221,6 @@ class _Hunter:
         result = done.future.result()
         self.number += 1
         self.steps += result.steps
-        if self.options.count_work is not None:
-            self.options.count_work(WALK_FACTOR * self.steps * step_work(done.walker.program))
         self.dropped += result.dropped
         self.depth = max(self.depth, result.depth)
         self.taken = tuple(map(add, self.taken, result.taken))

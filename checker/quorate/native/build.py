@@ -15,7 +15,7 @@ import shutil
 import tempfile
 import threading
 from collections.abc import Callable
-from contextlib import closing, suppress
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -197,6 +197,10 @@ class Compilation:
         except OSError as error:
             raise BuildError(f"the compiled library cannot be loaded: {error}") from None
 
+    def suspended(self) -> AbstractContextManager[None]:
+        """A block in which the compiler waits."""
+        return processes.suspended(self._process)
+
     def close(self) -> None:
         """End the compiler if it is still running, and delete its files."""
         processes.end(self._process)
@@ -223,6 +227,10 @@ class Optimiser:
                 with closing(self):
                     return self._compilation.result()
         return None
+
+    def suspended(self) -> AbstractContextManager[None]:
+        """A block in which the compiler waits, if it runs."""
+        return nullcontext() if self._compilation is None else self._compilation.suspended()
 
     def close(self) -> None:
         if self._compilation is not None:

@@ -101,7 +101,7 @@ def explore(
                 library, better = libraries(work, options.budget)
         except STOPS as stop:
             return replace(nothing(problem, End.by(stop)), seconds=clock.seconds)
-        watch = SearchWatch(progress, clock, Optimiser(better), options.may_optimise)
+        watch = SearchWatch(progress, clock, Optimiser(better))
         answer = (searcher or _search)(problem, options, program, library, watch)
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
@@ -122,13 +122,12 @@ def libraries(work: Work, budget: Budget = UNLIMITED) -> tuple[Library, Work | N
 class SearchWatch:
     """Periodic work during a search: reports progress, and replaces the code of a long search by optimised code.
 
-    The compiler runs while the search continues. `clock` runs since the engine started.
+    The compiler runs while the search continues, and waits with it. `clock` runs since the engine started.
     """
 
     progress: Callable[[Progress], None] | None
     clock: Stopwatch
     optimiser: Optimiser
-    may_optimise: Callable[[Progress], bool] | None = None
     paused: float = 0.0
     """The seconds in which the search has waited for `progress`."""
     used_bits: int = 0
@@ -145,7 +144,8 @@ class SearchWatch:
             pause = Stopwatch()
             try:
                 search.pause(True)  # the callback may give the processors to another engine
-                self.progress(self._now(search))
+                with self.optimiser.suspended():
+                    self.progress(self._now(search))
             finally:
                 search.pause(False)
                 self.paused += pause.seconds
@@ -159,23 +159,11 @@ class SearchWatch:
                 search.stopped = cause_of(stop)
 
     def _is_due(self, search: Search, better: Work) -> bool:
-        has_waited = search.counts().seconds - self.paused > _patience(len(better.source))
-        return has_waited and (self.may_optimise is None or self.may_optimise(self._now(search)))
+        return search.counts().seconds - self.paused > _patience(len(better.source))
 
-    def run(self, search: Search, program: Program, options: Options) -> SearchEnd:
-        """Run a search to its end, and count its work."""
-
-        def count() -> None:
-            if options.count_work is not None:
-                options.count_work(search.counts().transitions * step_work(program))
-
-        def poll() -> None:
-            count()
-            self.poll(search)
-
-        outcome = search.run(poll, EVERY)
-        count()
-        return outcome
+    def run(self, search: Search) -> SearchEnd:
+        """Run a search to its end."""
+        return search.run(partial(self.poll, search), EVERY)
 
     def poll(self, search: Search) -> None:
         """Report progress, and switch to optimised code when it is ready."""
@@ -185,11 +173,6 @@ class SearchWatch:
 
     def close(self) -> None:
         self.optimiser.close()
-
-
-def step_work(program: Program) -> int:
-    """The work of one step of a plain search, for `Options.count_work`. It grows with the lines of the program."""
-    return program.text.count("\n")
 
 
 def _patience(characters: int) -> float:
@@ -214,7 +197,7 @@ def _search(
 
     keep, is_kept = None if options.hash_compact else options.keep_states, False
     try:
-        outcome = watch.run(search, program, options)
+        outcome = watch.run(search)
         watch.report_limit(search, outcome)
         if outcome is SearchEnd.CAPACITY:
             watch.used_bits = search.used_bits()

@@ -158,8 +158,7 @@ def native_runs(
             program = generate(problem, capacity, options.symmetry is not False, fairness=True)
             library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK, FAIR_RUNS)))
         model, watch = GeneratedModel(program, interpreter.instance), SearchWatch(progress, clock, Optimiser(None))
-        run = partial(watch.run, program=program, options=options)
-        found = explored(goals, problem, model, library, options, observed_bits(interpreter, program), run)
+        found = explored(goals, problem, model, library, options, observed_bits(interpreter, program), watch.run)
         if found is not None:
             return found
     raise TooManyItems

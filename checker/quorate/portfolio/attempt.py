@@ -29,8 +29,6 @@ class Pulse:
     progress: Progress | None = None
     processor_seconds: float = 0.0
     """The time that it and its finished compilers have had."""
-    work: int = 0
-    """The greatest count of its work. The last pulse has all of it."""
 
 
 @frozen
@@ -58,10 +56,10 @@ class Attempt:
     def run(self, seconds: float) -> Verdict | NoVerdict | None:
         """Give it a turn of at most these seconds. The result is None if it needs more."""
         try:
-            self._signal(signal.SIGCONT)
+            processes.signal_group(self._process, signal.SIGCONT)
             self._ended.wait(seconds)
         finally:
-            self._signal(signal.SIGSTOP)
+            processes.signal_group(self._process, signal.SIGSTOP)
         return self._end
 
     def interrupt(self) -> None:
@@ -71,16 +69,11 @@ class Attempt:
 
     def close(self) -> None:
         """End the process, and free its memory and its files."""
-        self._signal(signal.SIGKILL)
+        processes.signal_group(self._process, signal.SIGKILL)
         self._process.wait()
         assert self._process.stdin is not None
         self._process.stdin.close()
         self._scratch.cleanup()
-
-    def _signal(self, number: signal.Signals) -> None:
-        if self._process.returncode is None:  # afterwards, another process may have its number
-            with suppress(OSError):
-                os.killpg(self._process.pid, number)
 
     def _listen(self) -> None:
         assert self._process.stdout is not None

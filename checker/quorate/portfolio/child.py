@@ -33,13 +33,12 @@ class _Work:
     def __init__(self, file: Path) -> None:
         self.file = file
         self.progress: Progress | None = None
-        self.work = 0
         self.end: Verdict | NoVerdict | None = None
 
     def answer(self) -> Verdict | NoVerdict:
         try:
             signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs
-            verdict: Verdict = pickle.loads(self.file.read_bytes()).answer(self._note, self._count)
+            verdict: Verdict = pickle.loads(self.file.read_bytes()).answer(self._note)
         except (SpecError, Unavailable) as error:  # the plain search reports the errors of the spec
             return NoVerdict(_build_failure(error))
         except STOPS:
@@ -53,11 +52,8 @@ class _Work:
     def _note(self, now: Progress) -> None:
         self.progress = now
 
-    def _count(self, work: int) -> None:
-        self.work = max(self.work, work)
-
     def _pulse(self) -> Pulse:
-        return Pulse(memory_used(), self.progress, sum(os.times()[:4]), self.work)
+        return Pulse(memory_used(), self.progress, sum(os.times()[:4]))
 
     def talk(self) -> None:
         """Send pulses and then the end. Afterwards, or if the parent is gone, end the whole group."""

@@ -38,8 +38,8 @@ MOST_REPEATED_STATES = 10_000_000
 MOST_INTERPRETED_STATES = 20_000
 MOST_ROUNDS = 4
 
-MOST_REDUCED_WORK = 5_000_000_000
-"""In the unit of `Options.count_work`. A few reduced states can stand for any number of states of the nodes."""
+MOST_REDUCED_WORK = 1_250_000
+"""About five seconds. A few reduced states can stand for any number of states of the nodes."""
 
 MOST_DEPTH = 1_000
 """A view often hides a counter without a bound, so a deeper search would only find the end of its declared range. And
@@ -148,11 +148,7 @@ def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnPr
 
 
 def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    def limit(work: int) -> None:
-        if work > MOST_REDUCED_WORK:
-            raise TooCostly
-
-    return REDUCED.solve(spec, decl, replace(options, count_work=limit, unread_ghosts="stored"), progress)
+    return REDUCED.solve(spec, decl, replace(options, reduced_work=MOST_REDUCED_WORK, unread_ghosts="stored"), progress)
 
 
 def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:

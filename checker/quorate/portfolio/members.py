@@ -11,7 +11,6 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
 from quorate.language import ir
-from quorate.portfolio.race import Handicap
 from quorate.support.frozen import frozen
 from quorate.verdict import Status, Verdict
 
@@ -22,9 +21,6 @@ class Member:
 
     Each of the `stages` has the kinds of properties for one question. A stage begins when those before it are decided.
     Each question also has the open properties of the kinds that are `incidental`.
-
-    A member with a `handicap` is in the race, so its questions do not depend on other engines. One that `is_reserve`
-    runs only after some engine has found a violation.
     """
 
     name: str
@@ -32,8 +28,6 @@ class Member:
     stages: tuple[frozenset[str], ...]
     statuses: frozenset[Status]
     incidental: frozenset[str] = frozenset()
-    handicap: Handicap | None = None
-    is_reserve: bool = False
 
     @property
     def is_exhaustive(self) -> bool:
@@ -51,11 +45,11 @@ class Question:
     names: tuple[str, ...]
     options: Options
 
-    def answer(self, progress: OnProgress, count_work: Callable[[int], None] | None = None) -> Verdict:
+    def answer(self, progress: OnProgress) -> Verdict:
         """Raises SpecError or Unavailable if the member cannot work on this instance."""
         decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=len(self.names) > 1)
         # A trial with fewer properties goes deeper than that of the plain search, so time would decide what is found.
-        options = replace(self.options, stop_at_first=True, count_work=count_work, unread_ghosts="omitted")
+        options = replace(self.options, stop_at_first=True, unread_ghosts="omitted")
         return self.member.solve(self.spec, decl, options, progress)
 
 
@@ -63,10 +57,6 @@ def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: On
     from quorate.reduction.engine import explore
 
     return check(spec, decl, options, progress, engine=replace(engine("reduced"), explore=explore))
-
-
-def _reduce_serially(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    return _reduce(spec, decl, replace(options, threads=1), progress)
 
 
 def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
@@ -92,14 +82,4 @@ REDUCED = Member(
 """Witnesses and lemmas come late, because they often read the sent messages, which prevents the reduction of those. So
 does the deadlock check, unless an earlier search decides it."""
 
-HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS, handicap=Handicap(5e9, 0.5))
-
-SERIAL = Member(
-    "reduced",
-    _reduce_serially,
-    (_SAFETY, _CLAIMS, _CLAIMS | {"lemma"}),
-    REDUCED.statuses,
-    handicap=Handicap(7e9, 2),
-    is_reserve=True,
-)
-"""It stands in for `REDUCED` in the race, whose first violation depends on its threads and on the other engines."""
+HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)

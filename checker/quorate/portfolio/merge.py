@@ -61,18 +61,15 @@ class Results:
         """The result of each property that is decided, with the verdict that it is from."""
         return _decided(self.parts)
 
-    def require_agreement(self) -> None:
-        """Raise Contradiction if two verdicts differ on a property."""
-        _decided(self.parts)
-
     @property
     def has_failed(self) -> bool:
         """Whether there is a violation that ends the check."""
         return self.options.stop_at_first and self._is_unexpected
 
-    def failures(self, part: Verdict) -> tuple[PropertyResult, ...]:
-        """The results of a verdict that end the check."""
-        return self._unexpected(part) if self.options.stop_at_first else ()
+    @property
+    def doubts(self) -> tuple[str, ...]:
+        """The properties with a run that may violate them, if this ends the check. It cannot pass any more."""
+        return tuple(p.name for part in self.parts for p in part.doubts if self.options.stop_at_first)
 
     @property
     def unevaluated(self) -> frozenset[str]:

@@ -10,9 +10,8 @@
    the plain search has ended.
 5. If the plain search runs out of memory, the members continue. A hunt does not end by itself, so if it is the last
    one, it stops when it has had half of all time.
-6. All engines stop when every property is decided and errors are excluded.
-7. After an unexpected violation, or a run that may be one, the engine with the least counted work has the turn, until
-   the `race` is decided.
+6. All engines stop when every property is decided and errors are excluded, or at the first unexpected violation or
+   run that may be one.
 """
 
 from __future__ import annotations
@@ -24,21 +23,19 @@ from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.explore.reporting.forecast import states_ahead
 from quorate.language import ir
-from quorate.portfolio.members import HUNT, REDUCED, SERIAL, Member
+from quorate.portfolio.members import HUNT, REDUCED, Member
 from quorate.support.frozen import frozen
 from quorate.verdict.check import ERROR_NAMES
 
 
 @frozen
 class Policy:
-    members: tuple[Member, ...] = (REDUCED, HUNT, SERIAL)
+    members: tuple[Member, ...] = (REDUCED, HUNT)
     moment: float = 2.0
     """The seconds of the plain search before the first turn. They count only as far as it has had a processor."""
     fraction: float = 0.2
     most: float = 9.0
     """The members together never get more than this multiple of the time of the plain search."""
-    unoptimised: float = 10.0
-    """The most processor seconds for which the plain search goes without faster code; see `may_optimise`."""
     bias: float = 8.0
     """The most factor by which the weight of a member differs from 1. So none is ever left without time."""
     trial: float = 4.0
@@ -71,13 +68,6 @@ class Policy:
         ahead = 0.0 if now.growth is None else states_ahead(now.growth.levels, now.depth, Options())
         factor = max(exp(min(log(growth) * max(now.depth / 4, 2), 10)), ahead / max(1, now.states))
         return min(self.most, self.fraction * factor)
-
-    def may_optimise(self, seconds: float, now: Progress) -> bool:
-        """Whether a plain search that has come this far in these processor seconds may compile faster code.
-
-        The compiler takes several seconds. They seldom pay while the members get more time than the search itself.
-        """
-        return self.share(now) <= 1 or seconds >= self.unoptimised
 
     def weight(self, member: Member, seconds: float, now: Progress | None) -> float:
         """The weight of a member that has come this far in these seconds.

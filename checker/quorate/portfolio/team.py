@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field, replace
-from math import inf
 
 from quorate.language import ir
 from quorate.portfolio.attempt import Attempt, NoVerdict, Pulse
 from quorate.portfolio.members import Member, Question
 from quorate.portfolio.merge import Results
 from quorate.portfolio.policy import Policy
-from quorate.portfolio.race import Race
 from quorate.support.budget import Budget, Stopwatch
 from quorate.verdict import Status, Verdict
 
@@ -21,14 +19,13 @@ class Seat:
     """A member with the `seconds` that it has had, and its current attempt on some `names`.
 
     `charged` has the seconds of each turn, divided by the weight of the member. The one with the least is next.
-    `processor_seconds` are those of the attempts that have ended, and `work` is that of the ones with a verdict.
+    `processor_seconds` are those of the attempts that have ended.
     """
 
     member: Member
     seconds: float = 0.0
     processor_seconds: float = 0.0
     charged: float = 0.0
-    work: int = 0
     attempt: Attempt | None = None
     names: tuple[str, ...] = ()
     decided: frozenset[str] = frozenset()
@@ -43,11 +40,6 @@ class Seat:
     @property
     def memory(self) -> int:
         return self.pulse.memory
-
-    @property
-    def position(self) -> float:
-        """Its position in the race. A member that takes no part comes last."""
-        return inf if self.member.handicap is None else self.member.handicap.position(self.work + self.pulse.work)
 
     @property
     def worked(self) -> float:
@@ -69,7 +61,6 @@ class Team:
     results: Results
     policy: Policy
     notes: list[str] = field(default_factory=list)
-    race: Race = field(default_factory=Race)
 
     def __post_init__(self) -> None:
         self.seats = [Seat(member) for member in self.policy.members]
@@ -83,15 +74,11 @@ class Team:
         return any(seat.pulse.progress and seat.pulse.progress.is_confirming for seat in self.seats)
 
     def ready(self, open_: Collection[str]) -> list[Seat]:
-        """The members that can work on these properties, with the next one first. Other attempts are ended.
-
-        After a violation, they are those that can still win the race.
-        """
+        """The members that can work on these properties, with the next one first. Other attempts are ended."""
         free = self.results.options.budget.memory_left
         for seat in sorted(self.seats, key=lambda each: (each.attempt is None, each.memory)):
             if not self._is_needed(seat, open_):
                 seat.close()
-                seat.has_given_up |= bool(self.race.names)
                 continue
             if self._open_for(seat, open_).isdisjoint(seat.names):
                 seat.close()
@@ -103,28 +90,22 @@ class Team:
                 seat.lacks_memory = True
             free -= seat.memory
         able = (seat for seat in self.seats if self._is_needed(seat, open_) and not seat.lacks_memory)
-        return sorted(able, key=lambda seat: seat.position if self.race.names else seat.charged)
+        return sorted(able, key=lambda seat: seat.charged)
 
     def _holds_back_witnesses(self, seat: Seat, open_: Collection[str]) -> bool:
         """Whether a hunt has a witness for all that is open, and only goes on for violations that are excluded."""
         now, results = seat.pulse.progress, self.results
-        if seat.is_recalled or now is None or not results.excludes_errors or self.race.names:
+        if seat.is_recalled or now is None or not results.excludes_errors:
             return False
         return bool(open_) and now.witnessed.issuperset(open_)
 
     def _is_needed(self, seat: Seat, open_: Collection[str]) -> bool:
-        if self.race.names:
-            may_run = seat.member.handicap is not None and seat.position <= self.race.position
-        else:
-            may_run = not seat.member.is_reserve and bool(open_ or not self.results.excludes_errors)
-        return may_run and not seat.has_given_up and bool(self._question(seat, open_))
+        is_open = bool(open_) or not self.results.excludes_errors
+        return is_open and not seat.has_given_up and bool(self._question(seat, open_))
 
     def _open_for(self, seat: Seat, open_: Collection[str]) -> frozenset[str]:
         """The properties that a member still has to work on."""
-        if seat.member.handicap is None:
-            return (self.results.unevaluated - seat.decided).union(open_)
-        needless = self.results.harmless if seat.member.is_reserve else frozenset()
-        return frozenset(p.name for p in self.results.wanted) - seat.decided - needless
+        return (self.results.unevaluated - seat.decided).union(open_)
 
     def give_turn(self, seat: Seat, open_: Collection[str], seconds: float) -> None:
         """Let a member that is `ready` run for at most these seconds."""
@@ -133,7 +114,6 @@ class Team:
             if seat.attempt is None:
                 seat.names, options = self._question(seat, open_), self.results.options
                 known = frozenset(name for name, (p, _) in self.results.decided.items() if p.status is Status.VIOLATED)
-                known = known if seat.member.handicap is None else known & seat.decided
                 options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known)
                 seat.attempt = Attempt(Question(seat.member, self.spec, self.results.decl, seat.names, options))
             end = seat.attempt.run(seconds)
@@ -178,11 +158,7 @@ class Team:
             seat.lacks_memory = end.cut == "memory"
             seat.has_given_up = not seat.lacks_memory and decided.intersection(seat.names) <= seat.decided
             seat.decided |= decided
-            failures = self.results.failures(self.results.parts[-1])
-            self.race.enter(seat.position, failures)
-            self.race.enter_doubts(seat.position, end.doubts if self.results.options.stop_at_first else ())
-            seat.has_given_up |= bool(end.doubts) or any(p.status is Status.VIOLATED for p in failures)
-            seat.work += seat.pulse.work
+            seat.has_given_up |= bool(end.doubts)
         seat.close()
 
     def _question(self, seat: Seat, open_: Collection[str]) -> tuple[str, ...]:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.answer import ERROR, Answer, End, Found
-from quorate.explore.engine import UNREPEATABLE, ReducedAnswer, Unavailable
+from quorate.explore.engine import ReducedAnswer, Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.interpret.runs import Run
@@ -27,7 +27,6 @@ from quorate.reduction.runs import as_declared, sliced
 from quorate.reduction.split import obstacles, split
 from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import differences, widened, with_repeated_lies, with_smaller_ghosts
-from quorate.support import machine
 from quorate.support.budget import Stopwatch
 
 MOST_PLAIN = 5_000_000
@@ -39,23 +38,6 @@ MOST_ROUNDS = 20
 _DECIDED_PLAINLY = (
     "the reduced search found a run that does not fit the declared network and limits, so a plain search decided"
 )
-
-
-def explore_repeatably(problem: Problem, options: Options, progress: OnProgress = None) -> Answer:
-    """Like `explore`. With several threads, chance decides which finding ends a search, so one thread repeats it."""
-
-    def is_stopped(answer: Answer) -> bool:
-        return any(each.subject in problem.stop_on for each in answer.found)
-
-    first = explore(problem, options, progress)
-    ends = (End.COMPLETE, End.FOUND)
-    if (options.threads or machine.cores()) == 1 or first.end not in ends or not is_stopped(first):
-        return first
-    again = explore(problem, replace(options, threads=1, budget=options.budget.extra(first.seconds)), progress)
-    if is_stopped(again):
-        return replace(again, seconds=first.seconds + again.seconds)
-    end = End.INTERRUPTED if again.end is End.INTERRUPTED else first.end
-    return replace(first, end=end, seconds=first.seconds + again.seconds, notes=(*first.notes, UNREPEATABLE))
 
 
 def explore(

@@ -16,7 +16,9 @@ from quorate.support import machine
 from quorate.support.frozen import frozen
 from quorate.support.machine import memory_used
 
-Limit: TypeAlias = Literal["time", "memory"]
+Limit: TypeAlias = Literal["time", "memory", "superseded"]
+"""Work is *superseded* if other work has given the answer."""
+
 Cause: TypeAlias = Literal[Limit, "interrupted"]
 
 

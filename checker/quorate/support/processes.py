@@ -79,6 +79,23 @@ def end(process: Process) -> None:
         process.wait()
 
 
+def signal_group(process: Process, number: signal.Signals) -> None:
+    """Send a signal to a program and all processes that it has started, if it has a group of its own."""
+    if process.returncode is None:  # afterwards, another process may have its number
+        with suppress(OSError):
+            os.killpg(process.pid, number)
+
+
+@contextmanager
+def suspended(process: Process) -> Iterator[None]:
+    """A block in which a program does not run."""
+    try:
+        signal_group(process, signal.SIGSTOP)
+        yield
+    finally:
+        signal_group(process, signal.SIGCONT)
+
+
 def keep_children_in_group() -> None:
     """Start all further programs in the group of this process, whose parent suspends and ends the whole group."""
     global _group

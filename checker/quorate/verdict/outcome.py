@@ -51,9 +51,10 @@ class Outcome(Enum):
     SKIPPED = "skipped"
 
 
-Cut: TypeAlias = Literal["", "time", "memory", "disk", "states", "interrupted"]
+Cut: TypeAlias = Literal["", "time", "memory", "disk", "states", "interrupted", "superseded"]
+"""Only a part of a check is `superseded`, by another engine. No reported verdict has this cut."""
 
 
 def cut_text(cut: Cut) -> str:
     """The words for a cut in the reason of a verdict. They are only for readers: programs look at the cut."""
-    return cut if cut == "interrupted" else f"out of {cut}"
+    return {"interrupted": "interrupted", "superseded": "another engine has ended the check"}.get(cut, f"out of {cut}")

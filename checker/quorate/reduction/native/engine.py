@@ -24,10 +24,9 @@ from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import Reductions, Searched, Split
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
+from quorate.support.work import TooCostly
 
 ALLOWED = Allowlist("the reduced search", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
-
-_WORK = 4_000  # for each pass through a loop of the kernel
 
 
 def search(
@@ -42,7 +41,7 @@ def search(
 ) -> Searched:
     """Search a problem on the set network, without a deadlock check. The reported time is that of `clock`.
 
-    Of the options, only the threads, the budget and the limit on states count. With `census`, the result has
+    Of the options, only the threads, the budget and the limits on states and work count. With `census`, the result has
     the `combinations`. Raises Unavailable if there is no compiler or the engine does not support something, and
     SpecError if an initial value is undefined. Without `census`, a sample tests a complete search.
     """
@@ -78,12 +77,12 @@ def search(
 
 
 def _run(running: ReducedSearch, options: Options, clock: Stopwatch, progress: OnProgress) -> SearchEnd:
-    def count() -> None:
-        if options.count_work is not None:
-            options.count_work(_WORK * running.counts().work)
+    def check_work() -> None:
+        if running.counts().work > options.reduced_work:
+            raise TooCostly
 
     def watch() -> None:
-        count()
+        check_work()
         counts = running.counts()
         if options.budget.is_late:
             running.stop("time")
@@ -91,7 +90,7 @@ def _run(running: ReducedSearch, options: Options, clock: Stopwatch, progress: O
             progress(ReducedProgress(counts.stored, counts.transitions, 0, counts.waiting, clock.seconds))
 
     ending = running.run(watch)
-    count()
+    check_work()
     return ending
 
 

@@ -1,0 +1,54 @@
+"""The plain search as a coroutine, which runs only when it is resumed.
+
+Unlike a child process, it costs a short check nothing. Unlike a thread, it gets signals, so Ctrl-C stops it anywhere.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextvars import copy_context
+
+from greenlet import getcurrent, greenlet
+
+from quorate.explore.progress import OnProgress, Progress
+from quorate.support.budget import Stopwatch
+from quorate.verdict import Verdict
+
+
+class PlainSearch:
+    """A check that waits at each report of its `progress`, and ends with a `verdict`. Call `close` at the end.
+
+    Its `seconds` and `processor_seconds` count from its first report that is not brief, so without the compiler.
+    """
+
+    def __init__(self, check: Callable[[OnProgress], Verdict]) -> None:
+        caller = getcurrent()
+        self._coroutine = greenlet(lambda: check(caller.switch))
+        self._coroutine.gr_context = copy_context()
+        self.progress: Progress | None = None
+        self.verdict: Verdict | None = None
+        self.is_timed = False
+        self.seconds = self.processor_seconds = 0.0
+
+    def resume(self) -> None:
+        """Let it run until its next report, or to its end. Raises what the check raises."""
+        clock = Stopwatch()
+        reached = self._coroutine.switch()
+        if self.is_timed:
+            self.seconds += clock.seconds
+            self.processor_seconds += clock.processor_seconds
+        if isinstance(reached, Verdict):
+            self.verdict = reached
+        else:
+            self.progress, self.is_timed = reached, self.is_timed or not reached.is_brief
+
+    def stop(self, reason: BaseException) -> None:
+        """Raise an exception where it waits, until it has ended. For one of `STOPS`, it may still give a verdict."""
+        while self._coroutine:
+            if isinstance(reached := self._coroutine.throw(reason), Verdict):
+                self.verdict = reached
+
+    def close(self) -> None:
+        """End its threads and compilers, and free its states."""
+        while self._coroutine:
+            self._coroutine.throw()
