@@ -229,6 +229,16 @@ def test_the_api_gives_the_same_lemmas_for_the_same_seed() -> None:
 
 
 @pytest.mark.slow
+def test_a_property_that_only_holds_in_the_instance_is_neither_proved_nor_inductive(shell: Shell) -> None:
+    shell.path.write_text(
+        "spec I\nsort Node\nstate lit: Set[Node] = {}\naction up(n in Node)\n    lit := lit union {n}\n"
+        "invariant Empty\n    lit == {}\ninvariant AtMostOne\n    size(lit) <= 1\ninstance one\n    Node = 1\n"
+    )
+    assert shell("infer", "--json") == 1 and shell.document["repairs"][0]["proved_properties"] == []
+    assert "inductive" not in quorate.as_text(quorate.load(shell.path).infer(jobs=1))
+
+
+@pytest.mark.slow
 def test_json_names_the_properties_that_a_partial_repair_proves(shell: Shell) -> None:
     shell.path.write_text(replaced(LIGHTS, ("reachable", "liveness Red\n    eventually red\n\nreachable")))
     assert shell("infer", "--json", "--no-hunt") == 4

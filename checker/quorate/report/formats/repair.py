@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from quorate.report.formats.json import JsonObject, encode
-from quorate.verdict import Status
+from quorate.verdict import Assurance, Status
+from quorate.verdict.check import scope_of_holding
 from quorate.verdict.repair import ProofRepair
 
 _AS_THEY_ARE = ("lemmas", "proofs", "dropped", "edits", "candidates", "stuck", "counterexamples", "seconds")
@@ -11,7 +12,8 @@ _AS_THEY_ARE = ("lemmas", "proofs", "dropped", "edits", "candidates", "stuck", "
 
 def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
     """An item of `repairs`. The verdict about the file is among the verdicts of the document."""
-    properties = (found.repaired or found.verdict).properties
+    verdict = found.repaired or found.verdict
+    properties = verdict.properties if scope_of_holding(verdict) is Assurance.PROVED else ()
     return {
         "file": file,
         "written": written,

@@ -364,8 +364,10 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
             return "proved for the sizes that the assumptions allow", "good"
         case Status.HOLDS if verdict.engine == "prover":
             return "proved for every size", "good"
-        case Status.HOLDS:
+        case Status.HOLDS if verdict.obligations:
             return "inductive for this instance", "good"
+        case Status.HOLDS:
+            return "not proved, but holds in this instance", "warn"
         case Status.VIOLATED:
             return "violated", "bad"
         case _:
