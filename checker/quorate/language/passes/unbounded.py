@@ -17,6 +17,7 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
+from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.failures import Ranges
 from quorate.language.analyses.order_bounds import false_past_the_end
@@ -255,10 +256,33 @@ def _assigned(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
     return expr if isinstance(expr, ir.Old) else rebuild(expr, [_assigned(x, variable, value) for x in children(expr)])
 
 
+def _may_pass_last_node(spec: ir.Spec, root: object) -> bool:
+    """Whether a part of a step may need a node after the last one. Unlike other ends, this really disables it."""
+    moves = (x for x in reached(spec, root) if isinstance(x, ir.Next | ir.Append | ir.Concat | ir.SeqLiteral))
+    orders = (x.type.index if isinstance(x.type, t.Seq) else x.type for x in moves)
+    return any(isinstance(each, t.Order) and each.name in node_orders(spec) for each in orders)
+
+
+def _may_be_disabled(spec: ir.Spec, body: Body) -> bool:
+    return can_disable(spec, body) or _may_pass_last_node(spec, body)
+
+
+def _evaluated_first(statement: ir.Statement) -> list[ir.Expr]:
+    """The expressions that a statement evaluates before it chooses a value or runs a block."""
+    values = [*expressions(statement)]
+    match statement:
+        case ir.Choice() if values:
+            return [build.any_of(values)]
+        case ir.Pick(binder):
+            return [] if binder.domain is None else [binder.domain]
+        case _:
+            return values
+
+
 def _before_guards(spec: ir.Spec, body: Body) -> Iterator[ir.Statement]:
     """The statements of a block, and of the blocks in it, after which one of the same block may disable the step."""
     for i, statement in enumerate(body):
-        if can_disable(spec, body[i + 1 :]):
+        if _may_be_disabled(spec, body[i + 1 :]):
             yield statement
         elif isinstance(statement, ir.Choice):
             for block in (*(block for _, block in statement.branches), statement.otherwise):
@@ -272,8 +296,8 @@ class _Cuts:
         self.spec, self.limit, self.room = spec, limit, _Room(spec, name)
         self.guarded = {
             part.procedure
-            for each in (*spec.actions, *spec.procedures)
-            for statement in _before_guards(spec, each.body)
+            for body in (*(each.body for each in spec.actions), *(each.body for each in spec.procedures))
+            for statement in _before_guards(spec, body)
             for part in reached(spec, (statement,))
             if isinstance(part, ir.Invoke)
         }
@@ -304,7 +328,7 @@ class _Cuts:
         """`is_guarded`: a guard after the block may disable the step, so it is open whether a cut step is enabled."""
         done: Body = ()
         for statement in reversed(body):
-            origin = ir.Origin.GUESSED_CUT if is_guarded else None
+            origin = ir.Origin.GUESSED_CUT if is_guarded or _may_pass_last_node(self.spec, statement) else None
             match statement:
                 case ir.Pick(binder, where, span):
                     if where is not None and self._is_whole(binder):
@@ -314,7 +338,7 @@ class _Cuts:
                 case ir.Choice():
                     statement = map_branches(statement, partial(self._block, is_guarded=is_guarded))
             done = (*self._tests(self.room.to_run(statement), origin), statement, *done)
-            is_guarded = is_guarded or can_disable(self.spec, (statement,))
+            is_guarded = is_guarded or _may_be_disabled(self.spec, (statement,))
         return done
 
     def _is_whole(self, binder: ir.Binder) -> bool:
@@ -368,6 +392,7 @@ class _Cuts:
         guards = (guard for statement in first for x in expressions(statement) for guard in conjuncts(x))
         is_passed = all(map(becomes_true, dropwhile(lambda guard: not depends(guard), guards)))
         is_certain = is_passed and not can_disable(self.spec, body[len(first) :])
+        is_certain = is_certain and not _may_pass_last_node(self.spec, body)
         origin = None if is_certain else ir.Origin.GUESSED_CUT
 
         def cut(block: Body, *, avoidable: bool) -> Body:
@@ -375,6 +400,10 @@ class _Cuts:
             done: list[ir.Statement] = []
             for statement in block:
                 varies = avoidable or depends([*expressions(statement)])
+                for value in _evaluated_first(statement) if varies else ():
+                    if _may_pass_last_node(self.spec, value):
+                        exists = false_past_the_end(build.compare(value, "==", freshened(value)), self.room.analysis)
+                        done += self._tests([build.any_of([is_away, exists])], origin)
                 match statement:
                     case ir.Require(condition):
                         parts = [*conjuncts(condition)]
@@ -398,7 +427,7 @@ class _Cuts:
                         done.append(statement)
             return tuple(done)
 
-        return cut(body, avoidable=False) if can_disable(self.spec, body) else body
+        return cut(body, avoidable=False) if _may_be_disabled(self.spec, body) else body
 
     def _inlined(self, call: ir.Invoke) -> Body:
         called = next(each for each in self.spec.procedures if each.name == call.procedure)

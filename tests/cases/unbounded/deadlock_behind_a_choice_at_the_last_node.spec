@@ -1,0 +1,20 @@
+# A greater choice passes the guard, but the last node has no next one.
+#
+# command: check
+# assurance: inconclusive
+# status Deadlock: unknown
+spec Unbounded
+type Count = 0..
+order Node from zero
+role Node
+    durable seen: Bool = false
+state leader: Node = zero
+state n: Count = 0
+action pass(x in Count)
+    require x > 5
+    leader := leader.next
+invariant I
+    leader >= zero and n >= 0
+instance i
+    Node = 1
+    Count <= 2

@@ -1,0 +1,19 @@
+# A greater choice takes the branch without `.next`.
+#
+# command: check
+# status Deadlock: holds
+spec Unbounded
+type Count = 0..
+order Node from zero
+role Node
+    durable seen: Bool = false
+state leader: Node = zero
+state n: Count = 0
+action pass(x in Count)
+    if x <= 5
+        leader := leader.next
+invariant I
+    leader >= zero and n >= 0
+instance i
+    Node = 1
+    Count <= 2
