@@ -57,11 +57,15 @@ def random_invariants(random: Random) -> str:
     return "".join(lines)
 
 
+def test_random_invariants_have_footprints() -> None:
+    spec = spec_of(SYSTEM + random_invariants(Random(0)))
+    assert "FOOTPRINTS" in generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, False).text
+
+
 @pytest.mark.parametrize("seed", one_in(6, range(6)))
 @pytest.mark.rotating
 def test_each_violation_is_found_at_the_same_depth(seed: int) -> None:
     spec = spec_of(SYSTEM + random_invariants(Random(seed)))
-    assert "FOOTPRINTS" in generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, False).text
     interpreted, compiled = both(spec, first(spec), stop_at_first=False)
     assert compiled == interpreted and len(compiled.runs) > 10
 

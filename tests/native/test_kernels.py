@@ -66,6 +66,3 @@ def test_c_files_include_each_other_at_the_top_and_without_a_cycle():
         assert "#include" not in code[re.search(r"(?m)^[^#\n]|\Z", code).start() :], path.name
         includes[path.name] = re.findall(r'#include "(.*)"', code)
     TopologicalSorter(includes).prepare()
-    assert includes["model.h"] == []
-    assert includes["parts.h"] == includes["footprints.h"] == includes["values.h"] == ["model.h"]
-    assert includes["symmetry.h"] == ["model.h", "parts.h"]

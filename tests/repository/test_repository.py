@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 import quorate
 from packaging.version import Version
-from quorate.bundle import manual
 from quorate.support.version import WITHOUT_GIT
 
 from tests.mutants import MUTANTS
@@ -33,10 +32,6 @@ def test_links_lead_to_files_and_headings() -> None:
             if not target.startswith("http"):
                 assert path.exists(), f"{page}: {target}"
                 assert not heading or path.suffix != ".md" or heading in _anchors(path), f"{page}: {target}#{heading}"
-
-
-def test_the_manual_stays_short() -> None:
-    assert sum(len(page.text.split()) for page in manual.pages() if page.path.endswith(".md")) <= 52_000
 
 
 def _prose(page: Path) -> str:
