@@ -85,6 +85,7 @@ def test_expected_violations(
 
 
 @pytest.mark.parametrize("name", MUTANTS)
+@pytest.mark.rotating
 def test_mutants(name: str, output: Output, golden: Golden, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     mutant = load_mutant(ROOT / "tests" / "mutants" / f"{name}.mutant")
     (tmp_path / f"{name}.spec").write_text(mutant.source.text)

@@ -82,6 +82,7 @@ LARGE = [
 @pytest.mark.parametrize(
     ("name", "of", "sizes"), [*SMALL, *(pytest.param(*case, marks=pytest.mark.slow) for case in LARGE)]
 )
+@pytest.mark.rotating
 def test_a_module_has_the_states_and_violations_of_its_instance(name: str, of: str, sizes: dict[str, str]) -> None:
     declared = loaded(BY_NAME[name]).spec
     decl = with_overrides(declared, instance(declared, of), sizes)

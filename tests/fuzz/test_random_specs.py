@@ -51,6 +51,7 @@ def test_engines_agree_on_many_specs(seed: int, first: int) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_proved_rankings_hold() -> None:
     campaign = Campaign(1, ["rankings_hold", "export_agrees"])
     for number in range(30):
@@ -95,6 +96,7 @@ def test_names_change_no_proof() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["counting", "counters", "sums"])
+@pytest.mark.rotating
 def test_proofs_about_sizes_hold(kind: str) -> None:
     campaign = compare(seed=1, specs=4, kind=kind)
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.unsupported.total()
@@ -104,6 +106,7 @@ def test_proofs_about_sizes_hold(kind: str) -> None:
 @pytest.mark.parametrize(
     ("kind", "numbers"), [("extremes", (5, 11, 13)), ("arguments", (2, 12, 19, 30)), ("mappings", (1, 24, 44))]
 )
+@pytest.mark.rotating
 def test_proofs_with_partial_operations_and_mappings_hold(kind: str, numbers: tuple[int, ...]) -> None:
     """Most of these specs have a false claim that a wrong translation would prove."""
     campaign = Campaign(0, ["easy_proofs_hold", "mappings_agree"] if kind == "mappings" else ["proofs_hold"])

@@ -311,6 +311,7 @@ RUNS = [80, pytest.param(2000, marks=pytest.mark.slow)]
 
 @pytest.mark.parametrize("runs", RUNS)
 @pytest.mark.parametrize("model", ["mutex", "list", "kv-list", "kv-string"])
+@pytest.mark.rotating
 def test_locks_lists_and_strings_agree_with_all_orders(model: str, runs: int) -> None:
     answers = set()
     for seed in range(runs):

@@ -62,6 +62,7 @@ def index(request: pytest.FixtureRequest) -> Index:
     return Workspace().index(str(request.param))
 
 
+@pytest.mark.rotating
 def test_each_identifier_has_a_declaration(index: Index) -> None:
     assert identifiers(index)
     for span in identifiers(index):
@@ -73,6 +74,7 @@ def test_each_identifier_has_a_declaration(index: Index) -> None:
             assert declaration.text == span.text or (span.text == "m" and found[1].binder), span.place
 
 
+@pytest.mark.rotating
 def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index) -> None:
     """All names change at once. A use that is missed, or assigned to another declaration, changes the result.
 

@@ -81,6 +81,7 @@ def actions(protocol: str, features: Features | None = None, runs: int = 40) -> 
         ("zab", {"look": 250, "tell_again": 150, "on Notification": 2000, "join": 40}),
     ],
 )
+@pytest.mark.rotating
 def test_all_faults_occur(protocol: str, least: dict[str, int]) -> None:
     taken = actions(protocol)
     assert {name: taken[name] for name in least if taken[name] < least[name]} == {}

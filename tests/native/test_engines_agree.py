@@ -133,6 +133,7 @@ def test_examples_of_the_documentation(source: Source, name: str) -> None:
     ],
 )
 @pytest.mark.parametrize("symmetry", [True, False])
+@pytest.mark.rotating
 def test_threads_change_nothing(source: Source, name: str, symmetry: bool) -> None:
     """The number of threads does not even change which of several shortest counterexamples is shown."""
     spec = spec_of(source)

@@ -137,11 +137,13 @@ def page(offline: Visitor) -> Visitor:
     return offline
 
 
+@pytest.mark.rotating
 def test_paxos_without_a_guard_violates_a_lemma(page: Visitor) -> None:
     page.open(WITHOUT_GUARD)
     assert page.result("#check").startswith("violated: PromiseMeansPromised after 4 steps")
 
 
+@pytest.mark.rotating
 def test_paxos_without_a_guard_and_lemmas_violates_agreement(page: Visitor) -> None:
     page.open(without_lemmas(WITHOUT_GUARD))
     assert page.result("#check") == "violated: Agreement after 12 steps"

@@ -176,6 +176,7 @@ def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(100))
+@pytest.mark.rotating
 def test_random_false_property_has_an_obligation_that_fails(seed: int) -> None:
     of = spec(Generator(seed).spec(claims=10))
     runs = Runs(of)

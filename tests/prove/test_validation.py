@@ -203,6 +203,7 @@ USUAL = ("paxos", "fast_paxos", "sharded_store", "ring_election", "multi_paxos_l
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [p for p in PROOFS if THOROUGH or p.stem in USUAL], ids=lambda path: path.stem)
+@pytest.mark.rotating
 def test_gallery_is_validated_at_length(path):
     plan = planned(loaded(path).spec)
     found = validate(plan, seed=1, work=(4 if THOROUGH else 2) * usual_work(plan) + WITH_TEXT, text=True)
@@ -211,6 +212,7 @@ def test_gallery_is_validated_at_length(path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["safety", "values", "formulas", "hints", "counting", "transit"])
+@pytest.mark.rotating
 def test_random_specs_are_validated(kind):
     campaign = Campaign(4, ["formulas_agree"])
     for number in seeds(range(60), 4):

@@ -42,6 +42,7 @@ NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.k
 
 
 @pytest.mark.parametrize("number", range(40) if THOROUGH else NUMBERS)
+@pytest.mark.rotating
 def test_random_protocols_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "protocols") is None
@@ -67,6 +68,7 @@ GUARDS = [REDUCTION_FAULTS[name].number for name in ("each_guard_closes", "one_w
 
 
 @pytest.mark.parametrize("number", range(40) if THOROUGH else GUARDS)
+@pytest.mark.rotating
 def test_random_guards_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "guards") is None
