@@ -117,7 +117,7 @@ SHARED = "state n: 0..999999999 = 0\naction tick\n    n := (n + 1) % 999999999\n
 
 @pytest.mark.parametrize(("system", "counter"), [(NODE, "S.n"), (SHARED, "n")], ids=["node", "shared"])
 def test_the_follow_up_ends_if_a_counter_has_very_many_states(system, counter, few_states, monkeypatch):
-    monkeypatch.setattr(follow_up, "MOST_REDUCED_WORK", 10**8)
+    monkeypatch.setattr(follow_up, "MOST_REDUCED_WORK", 25_000)
     text = f"spec A\n{system}invariant P\n    {counter} < 2\ninstance i\n    check P\n    expect violated P\n"
     verdict = quorate.loads(text).check(memory=4 << 30)
     assert (verdict.unchecked, verdict.cut) == (("no errors",), "")
