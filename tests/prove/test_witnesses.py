@@ -154,6 +154,11 @@ def test_initially_can_fix_the_entries_that_no_step_has_written(lines, observes)
     assert bool(Ends(spec(f"{CLOCK}{lines}\n{look}")).observed) is observes
 
 
+def test_initially_does_not_make_a_constant_finite():
+    lines = "constant jobs: Set[T]\ninitially jobs == jobs minus {zero}\naction look\n    require jobs != {}\n"
+    assert Ends(spec(f"{CLOCK}{lines}    done := true\n")).observed
+
+
 @pytest.mark.slow
 def test_a_deep_premise_has_a_witness_under_a_uniform_assumption():
     lines = f"assume forall s, t in T: s <= t => wait[s] <= wait[t]\n{COUNTER.format(10**5)}"

@@ -40,7 +40,8 @@ class Finiteness:
         self._lets = {part.binder.uid: part.value for part in found if isinstance(part, ir.Let)}
         self._assigned = [part for part in found if isinstance(part, ir.Assign)]
         fixed = (each for x in spec.initially for each in _fixed_by(self.analysis.inlined(x)))
-        self._initial = {name: value for name, value in fixed if not self.analysis.reads(value)}
+        variables = {v.name for v in spec.variables}
+        self._initial = {name: value for name, value in fixed if name in variables and not self.analysis.reads(value)}
         self._initial |= {v.name: v.initial for v in spec.variables if v.initial is not None}
 
     def endless_in(self, type_: ty.Type) -> list[str]:
