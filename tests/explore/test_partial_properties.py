@@ -152,3 +152,13 @@ def test_errors_are_open_as_long_as_liveness_is():
 def test_a_fair_run_does_not_hide_an_undefined_clause(clauses):
     text = COUNTER.format(f"liveness P\n    {clauses}", EXPECTED)
     assert failures(check_instance(*loaded(text), Options())) == ["undefined"]
+
+
+def test_a_limit_in_the_search_for_hidden_deadlocks_is_reported_as_such(monkeypatch):
+    def late(*_):
+        raise Stopped("time")
+
+    monkeypatch.setattr("quorate.explore.interpreted.greater_choices._goes_on", late)
+    text = "spec T\ntype Count = 0..\nstate n: Count = 0\naction up\n    n := n + 1\n    require n > 0\n"
+    verdict = check_instance(*loaded(f"{text}instance i\n    Count <= 2\n"), Options(), engine="interpreter")
+    assert (verdict.outcome, verdict.cut) == (Outcome.BUDGET, "time")

@@ -112,9 +112,13 @@ def _confirmed(task: _Task, answer: Answer, liveness: LivenessResults, progress:
     question, options = task.problem, task.options
     verdict = to_verdict(question, answer, extent(answer, options), liveness)
     replay_declared(task.spec, verdict.properties)
-    has_no_deadlock = any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties)
-    if has_no_deadlock and (doubt := deadlock_doubt(question, answer, task.engine, options, progress)):
-        verdict = with_doubtful_deadlock(verdict, doubt)
+    if any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties):
+        try:
+            doubt = deadlock_doubt(question, answer, task.engine, options, progress)
+        except STOPS as stop:
+            verdict = replace(verdict, cut=cause_of(stop))
+            doubt = f"{cut_text(verdict.cut)} in the search for deadlocks that a bound hides"
+        verdict = verdict if doubt is None else with_doubtful_deadlock(verdict, doubt)
     lacks_deadlock = task.wants_deadlock and not question.deadlock
     if lacks_deadlock and task.decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)

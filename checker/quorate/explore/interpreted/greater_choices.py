@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
+from typing import cast, get_args
 
 from quorate.explore.answer import DEADLOCK, Answer, End
 from quorate.explore.capabilities import Preserves
@@ -24,6 +25,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.passes.unbounded import without_guessed_cuts
 from quorate.source import SpecError
+from quorate.support.budget import Cause, stop_for
 
 _MORE = (1, 4, 16, 128)
 """What is added to the bounds, in turn."""
@@ -32,7 +34,7 @@ _MORE = (1, 4, 16, 128)
 def deadlock_doubt(
     problem: Problem, answer: Answer, engine: Engine, options: Options, progress: OnProgress
 ) -> str | None:
-    """Why the search may have missed a deadlock. None if it has not."""
+    """Why the search may have missed a deadlock. None if it has not. Raises one of `STOPS`."""
     instance = problem.interpreter.instance
     limits = [each for each in given_bounds(instance.spec, instance.decl) if answer.bounds.get(each)]
     if not limits or (spec := without_guessed_cuts(instance.spec)) == instance.spec:
@@ -62,8 +64,8 @@ def deadlock_doubt(
 
 
 def _excludes_deadlocks(answer: Answer) -> bool:
-    if answer.end is End.INTERRUPTED:
-        raise KeyboardInterrupt
+    if (cause := answer.end.value) in get_args(Cause):
+        raise stop_for(cast(Cause, cause))
     return answer.end in (End.COMPLETE, End.DEPTH) and not answer.found and Preserves.DEADLOCKS in answer.preserves
 
 

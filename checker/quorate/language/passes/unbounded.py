@@ -267,6 +267,10 @@ def _may_be_disabled(spec: ir.Spec, body: Body) -> bool:
     return can_disable(spec, body) or _may_pass_last_node(spec, body)
 
 
+def _followed_by(rest: Body, block: Body) -> Body:
+    return *block, *renamed_body(rest, {})
+
+
 def _evaluated_first(statement: ir.Statement) -> list[ir.Expr]:
     """The expressions that a statement evaluates before it chooses a value or runs a block."""
     values = [*expressions(statement)]
@@ -327,7 +331,7 @@ class _Cuts:
     def _block(self, body: Body, *, is_guarded: bool = False) -> Body:
         """`is_guarded`: a guard after the block may disable the step, so it is open whether a cut step is enabled."""
         done: Body = ()
-        for statement in reversed(body):
+        for statement in reversed(self._with_rest_inside(body)):
             origin = ir.Origin.GUESSED_CUT if is_guarded or _may_pass_last_node(self.spec, statement) else None
             match statement:
                 case ir.Pick(binder, where, span):
@@ -340,6 +344,17 @@ class _Cuts:
             done = (*self._tests(self.room.to_run(statement), origin), statement, *done)
             is_guarded = is_guarded or _may_be_disabled(self.spec, (statement,))
         return done
+
+    def _with_rest_inside(self, body: Body) -> Body:
+        """An equivalent block in which a step past the last node is in the block of each `pick` before it."""
+        for i, statement in enumerate(body if self.limit is not None else ()):
+            picks = (x for x in reached(self.spec, statement) if isinstance(x, ir.Pick) and self._is_whole(x.binder))
+            rest = body[i + 1 :]
+            if isinstance(statement, ir.Choice | ir.Invoke) and any(picks) and _may_pass_last_node(self.spec, rest):
+                if isinstance(statement, ir.Invoke):
+                    return self._with_rest_inside((*body[:i], *self._inlined(statement, with_tests=False), *rest))
+                return *body[:i], map_branches(statement, partial(_followed_by, rest))
+        return body
 
     def _is_whole(self, binder: ir.Binder) -> bool:
         return binder.domain is None and self.room.name in unbounded_in(binder.type, self.spec)
@@ -429,8 +444,8 @@ class _Cuts:
 
         return cut(body, avoidable=False) if _may_be_disabled(self.spec, body) else body
 
-    def _inlined(self, call: ir.Invoke) -> Body:
+    def _inlined(self, call: ir.Invoke, *, with_tests: bool = True) -> Body:
         called = next(each for each in self.spec.procedures if each.name == call.procedure)
         self.room.analysis.expansion.require(called)
         given = map(partial(ir.Let, span=call.span), called.parameters, call.arguments)
-        return renamed_body((*given, *self._called(called)), {})
+        return renamed_body((*given, *(self._called(called) if with_tests else called.body)), {})
