@@ -162,3 +162,11 @@ def test_a_limit_in_the_search_for_hidden_deadlocks_is_reported_as_such(monkeypa
     text = "spec T\ntype Count = 0..\nstate n: Count = 0\naction up\n    n := n + 1\n    require n > 0\n"
     verdict = check_instance(*loaded(f"{text}instance i\n    Count <= 2\n"), Options(), engine="interpreter")
     assert (verdict.outcome, verdict.cut) == (Outcome.BUDGET, "time")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("guard", "outcome"), [("c > 0", Outcome.PASSED), ("c < 3", Outcome.UNKNOWN)])
+def test_the_search_for_hidden_deadlocks_uses_symmetry(guard, outcome):
+    role = f"role Node\n    durable c: Count = 0\n    action up\n        c := c + 1\n        require {guard}\n"
+    text = f"spec T\ntype Count = 0..\nsort Node\n{role}instance i\n    Node = 14\n    Count <= 2\n"
+    assert check_instance(*loaded(text), Options(symmetry=True), engine="native").outcome is outcome

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from typing import cast, get_args
 
 from quorate.explore.answer import DEADLOCK, Answer, End
@@ -20,6 +20,8 @@ from quorate.explore.interpreted.reference import GivenModel
 from quorate.explore.interpreted.search import Limits, search
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
+from quorate.explore.visited import Visited
+from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analyses.unbounded import given_bounds
@@ -41,9 +43,11 @@ def deadlock_doubt(
         return None
     instance = replace(instance, spec=spec)
     strict, larger = Interpreter(instance), cache(lambda more: _larger(instance, more))
+    kept: list[Visited] = []
     if engine.explore_variant is not None:
-        variant = Problem(strict, deadlock=True, stop_on=frozenset({DEADLOCK}))
-        plain = replace(options, keep_states=None, coverage=False, hash_compact=False)
+        keep = kept.append if answer.symmetry and options.depth is None else None  # the interpreter has no symmetry
+        variant = Problem(strict, deadlock=True, stop_on=frozenset(() if keep else {DEADLOCK}))
+        plain = replace(options, keep_states=keep, coverage=False, hash_compact=False)
         with suppress(Unavailable):
             if _excludes_deadlocks(engine.explore_variant(variant, plain, progress)):
                 return None
@@ -52,15 +56,23 @@ def deadlock_doubt(
         return strict.may_stop(state) or any(_goes_on(instance, larger(more), state) for more in _MORE)
 
     model = GivenModel(problem.initial, strict.expand, may_stop)
+    if kept and kept[-1].answer.end is End.COMPLETE and all(each.subject == DEADLOCK for each in kept[-1].answer.found):
+        model = GivenModel(lambda: kept[-1], partial(_as_loops, strict), may_stop)
     ends = Limits(options.depth, options.budget, frozenset({DEADLOCK}))
     found = search(model, len(spec.actions), (), ends, progress)
     if _excludes_deadlocks(replace(found, preserves=Preserves.DEADLOCKS)):
         return None
-    where = f"at depth {len(found.found[0].run) - 1}" if found.found else "in some state"
     return (
-        f"there may be a deadlock {where}: no value beyond {', '.join(map(str, limits))} is known to enable a step; "
-        "write guards first, limit a choice with a guard such as `x <= …`, raise the bound, or add `allow deadlock`"
+        f"there may be a deadlock: in some state, no value beyond {', '.join(map(str, limits))} is known to enable a "
+        "step; write guards first, limit a choice with a guard such as `x <= …`, raise the bound, or add "
+        "`allow deadlock`"
     )
+
+
+def _as_loops(interpreter: Interpreter, state: State) -> Expansion:
+    """The steps of a state as loops, for a search that is given all of its states."""
+    expansion = interpreter.expand(state)
+    return replace(expansion, steps=[(action, state) for action, _ in expansion.steps])
 
 
 def _excludes_deadlocks(answer: Answer) -> bool:
