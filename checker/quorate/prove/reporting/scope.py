@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.ranges import inhabited
 from quorate.language.traverse import reached
 from quorate.verdict import ProofScope
 
@@ -60,6 +61,9 @@ def _assumptions(spec: ir.Spec) -> Iterator[str]:
     yield from (text(clause.span) for p in written for clause in p.clauses)
     conditions = {where for role in spec.roles for _, where in role.faults}  # only evaluated at the start
     yield from dict.fromkeys(f"initially {text(x.span)}" for x in spec.initially if x.span not in conditions)
+    for v in spec.variables:
+        if v.initial is None and _can_be_empty(spec, v.type):
+            yield f"{v.name} has a possible value in {ty.show(v.type)}"
     for action in spec.actions:
         if action.kind == "crash" and not action.interrupts and _can_block(spec, action):
             yield f"{action.role} crashes only if each `pick` of its restart has a choice"
@@ -68,4 +72,17 @@ def _assumptions(spec: ir.Spec) -> Iterator[str]:
 def _can_block(spec: ir.Spec, crash: ir.ActionDecl) -> bool:
     """Whether a `pick` can be empty. Only those in the text of the spec can."""
     picks = (x for x in reached(spec, crash.body) if isinstance(x, ir.Pick) and x.span.text.startswith("pick "))
-    return any(each.where is not None or each.binder.domain is not None for each in picks)
+    return any(x.where is not None or x.binder.domain is not None or _can_be_empty(spec, x.binder.type) for x in picks)
+
+
+def _can_be_empty(spec: ir.Spec, type_: ty.Type) -> bool:
+    """Whether the type needs a range that may be empty. A range without an upper bound never is."""
+    open_ = {c.name for c in spec.constants if c.origin is ir.Origin.BOUND}
+    return not all(
+        isinstance(x, ir.Binary) and isinstance(x.right, ir.Read) and x.right.name in open_
+        for x in map(_for_one_key, inhabited(type_, spec, spec.span))
+    )
+
+
+def _for_one_key(formula: ir.Expr) -> ir.Expr:
+    return _for_one_key(formula.body) if isinstance(formula, ir.Quantified) else formula
