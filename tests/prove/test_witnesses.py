@@ -3,6 +3,7 @@
 import pytest
 from quorate.prove.liveness.ends import Ends
 from quorate.prove.prove import prove
+from quorate.prove.reporting.scope import scope_of
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.witness import start
@@ -79,6 +80,21 @@ def test_the_scope_has_only_the_assumptions_of_the_user():
     assert verdict(f"{text}assume first > 0\n").scope.assumptions == ("first > 0",)
 
 
+@pytest.mark.parametrize(
+    ("lines", "assumed"),
+    [
+        ("constant N: Int\nstate y: 5..N = any", ("y has a possible value in 5..N",)),
+        ("type Count = 0..\nstate y: Map[Bool, Count] = any\nstate z: 1..3 = any", ()),
+        (
+            "constant N: Int\nsingle role S\n    fault crash\n    on restart\n        pick x in 1..N",
+            ("S crashes only if each `pick` of its restart has a choice",),
+        ),
+    ],
+)
+def test_the_scope_has_the_ranges_that_must_not_be_empty(lines, assumed):
+    assert scope_of(spec(f"{SAFE}{lines}\n")).assumptions == assumed
+
+
 COUNTER = "state n: 0..{0} = 0\naction count\n    require n < {0}\n    n := n + 1\n"
 
 
@@ -129,6 +145,7 @@ OBSERVING = [
     *("forall t in T: t <= x", "not exists t in T: t > x", "{t in T | t > x} == {}", "forall t in T: marked[t]"),
     *("forall t in T: t in seen", "seen == {t in T | true}", "marked == [t in T -> true]"),
     *("forall t in T where t != zero: t.prev != x", "(exists t in T: t > x) == done"),
+    "not exists t in T: exists u in T: u == t and u != zero and u.prev == x",
 ]
 
 
@@ -178,3 +195,40 @@ def test_a_step_that_needs_ever_more_elements_helps_only_in_an_endless_order(ass
     found = verdict(f"{CLOCK}assume {assumed}\n")
     assert (found.assurance is Assurance.PROVED) is is_endless
     assert ("liveness is proved for T without an end" in found.notes) is is_endless
+
+
+TICKS = f"""{FLAG}order T from zero
+constant top: T
+state x: T = zero
+state late: Bool = false
+state up: Bool = true
+action fail
+    up := false
+action tick
+    fair
+    x := x.next
+"""
+JUMP = "state y: T = zero\naction jump"
+NOTICE = "action notice\n    fair\n    require x > top\n    late := true\n"
+
+
+@pytest.mark.parametrize(
+    ("lines", "assumed", "possible"),
+    [
+        ("", "up", True),
+        ("", "no fail", True),
+        ("", "x >= top", True),
+        (NOTICE, "up", True),
+        (NOTICE, "late", True),
+        (NOTICE, "not late", False),
+        (replaced(NOTICE, ("true", "not late")), "no notice", False),
+        ("    late := x > top\n", "not late", False),
+        (f"{JUMP}(t in T)\n    fair\n    require t > y\n    y := t\n", "y <= top", False),
+        (f"{JUMP}\n    fair\n    pick t in T where t > y\n    y := t\n", "y <= top", False),
+        (f"{JUMP}\n    fair\n    require exists t in T: t > y\n    y := y.next\n", "y <= top", False),
+        (f"{JUMP}(t in T)\n    fair\n    require t > y and t <= top\n    y := t\n", "y <= top", True),
+        (f"{JUMP}(t in T)\n    fair\n    require t > y and up\n    y := t\n", "y <= top", True),
+    ],
+)
+def test_a_fair_run_stops_at_the_end_only_if_the_assumptions_cannot_tell(lines, assumed, possible):
+    assert is_proved(f"{TICKS}{lines}liveness Done\n    assuming {assumed}\n    eventually done\n{RANKING}") is possible

@@ -16,12 +16,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
+from dataclasses import replace
 from functools import cached_property
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders, node_orders
-from quorate.language.analyses.expressions import conjuncts
+from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, computed_names, expressions, free, reached, subterms
 from quorate.prove.liveness.finiteness import Finiteness
@@ -40,12 +41,21 @@ _PRESERVED = {"<": True, ">": True, "!=": True, "<=": False, ">=": False, "==": 
 """For each comparison, the truth value that stays if later elements take the place of the last one."""
 
 
-def premise_of(clause: ir.LeadsTo, spared: AbstractSet[str] = frozenset()) -> ir.Expr:
+def conditions_of(spec: ir.Spec, clause: ir.LeadsTo) -> list[ir.Expr]:
+    """The formulas under which the clause demands its goal. A plain `eventually` has its `where` in the goal."""
+    found = [each for each in (clause.initially, clause.premise) if each is not None]
+    if clause.binders and clause.premise is None:
+        options = clause.goal.items if isinstance(clause.goal, ir.Or) else (clause.goal,)
+        found += (build.negated(each) for each in options if not Analysis(spec).reads(each))
+    return found
+
+
+def premise_of(spec: ir.Spec, clause: ir.LeadsTo, spared: AbstractSet[str] = frozenset()) -> ir.Expr:
     """The formula that is true in a state from which the clause demands its goal for some of its names.
 
     No name is the last element of a `spared` order.
     """
-    parts = [each for each in (clause.initially, clause.premise) if each is not None]
+    parts = conditions_of(spec, clause)
     for name in (b for b in clause.binders if isinstance(b.type, ty.Order) and b.type.name in spared):
         later = ir.Binder("later", name.type, None, name.span)
         parts.append(build.quantified("exists", (later,), build.compare(build.use(name), "<", build.use(later))))
@@ -83,6 +93,21 @@ class Ends:
         """Whether an action of this or of a derived spec can observe an end."""
         return bool(self.observed) and any(self._in_step(action, spec))
 
+    def chosen_in(self, action: ir.ActionDecl, spec: ir.Spec) -> set[str]:
+        """The orders of which more elements may enable an action, because it chooses one without a bound."""
+        guards = [action.fairness.where] if action.fairness and action.fairness.where else []
+        for statement in action.body:
+            if not isinstance(statement, ir.Require):
+                break
+            guards.append(statement.condition)
+        loose = self._finiteness.unbounded(action.parameters, build.all_of(guards) if guards else None)
+        for part in reached(spec, action):
+            if isinstance(part, ir.Pick):
+                loose += self._finiteness.unbounded((part.binder,), part.where)
+            elif isinstance(part, ir.Quantified):
+                loose += self._finiteness.unbounded(part.binders, _matters(part))
+        return {order for binder in loose for order in self._finiteness.endless_in(binder.type)}
+
     @cached_property
     def _finiteness(self) -> Finiteness:
         return Finiteness(self.spec, self.endless)
@@ -110,7 +135,7 @@ class Ends:
         groups = [
             ([clause for p in spec.properties if p.kind == "assume" for clause in p.clauses], constants),
             ([*spec.initially], chosen),
-            ([each for p in proved for each in (*p.assumed, *map(premise_of, p.clauses))], constants),
+            ([each for p in proved for each in (*p.assumed, premise_of(spec, p.clauses[0]))], constants),
         ]
         for group, names in groups:
             yield from ((_by_entries(part), True, names) for x in group for part in conjuncts(inlined(x)))
@@ -133,9 +158,9 @@ class Ends:
             return []
         if _claims_one(x, wanted):
             return []
-        # `t.prev <= e` bounds t, but by an element that an instance may lack.
-        earlier = {uid for part in subterms(x) if isinstance(part, ir.Previous) for uid in free(part)}
-        if beyond := [binder for binder in names if binder.uid in earlier and not self._has_limit(x, binder)]:
+        # `t.prev <= e` bounds t, but by an element that an instance may lack. An inner name can pass this bound on.
+        looks_back = any(isinstance(part, ir.Previous) and free(part) - free(x) for part in subterms(x))
+        if looks_back and (beyond := [binder for binder in names if not self._has_limit(x, binder)]):
             return beyond
         match x:
             case ir.SetOf((only,), _, ir.Local(uid=uid)) if uid == only.uid:
@@ -148,8 +173,10 @@ class Ends:
     def _has_limit(self, x: ir.Expr, binder: ir.Binder) -> bool:
         """Whether the conditions without `.prev` bound the name."""
         parts = [] if (condition := _matters(x)) is None else conjuncts(condition)
-        plain = [part for part in parts if not any(isinstance(each, ir.Previous) for each in subterms(part))]
-        return binder not in self._finiteness.unbounded(binders(x), build.all_of(plain) if plain else None)
+        plain = [part for part in parts if not _has_previous(part)]
+        names = [replace(b, domain=None) if b.domain and _has_previous(b.domain) else b for b in binders(x)]
+        loose = self._finiteness.unbounded(names, build.all_of(plain) if plain else None)
+        return all(each.uid != binder.uid for each in loose)
 
     # --- uniform assumptions
 
@@ -211,6 +238,10 @@ def _claims_one(x: ir.Expr, wanted: _Wanted) -> bool:
 def _wanted_in(statement: ir.Statement, x: ir.Expr) -> _Wanted:
     is_guard = isinstance(statement, ir.Require) or (isinstance(statement, ir.Pick) and x is statement.where)
     return True if is_guard else None
+
+
+def _has_previous(x: ir.Expr) -> bool:
+    return any(isinstance(part, ir.Previous) for part in subterms(x))
 
 
 def _is_read(x: ir.Expr, names: AbstractSet[str]) -> bool:

@@ -1,5 +1,7 @@
 """The witness of a proof of liveness: a run in which the premise is true, and then or later all of `assuming`.
 
+If the states are few, one fair run must have both (`fairness`).
+
 The interpreter searches some instances breadth first. If their states are too many, it is enough to have a state in
 which the premise, `assuming` and all invariants are true. For endless orders, see `liveness.ends`.
 """
@@ -7,6 +9,7 @@ which the premise, `assuming` and all invariants are true. For endless orders, s
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
 from contextlib import suppress
 from dataclasses import replace
 from enum import Enum, auto
@@ -15,10 +18,7 @@ from itertools import chain
 from typing import assert_never
 
 from quorate.explore.answer import TooManyStates
-from quorate.explore.liveness.check import vacuity
-from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import Undefined
-from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
@@ -27,21 +27,20 @@ from quorate.language.analyses.ranges import inhabited
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.prove.kernel import Lack
-from quorate.prove.liveness.ends import Ends, premise_of
+from quorate.prove.liveness.ends import Ends, conditions_of, premise_of
 from quorate.prove.logic.evaluate import Environment
 from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import stated
 from quorate.prove.witness.existence import exists
+from quorate.prove.witness.fairness import has_fair_run, reads
 from quorate.prove.witness.proposals import UNCONFIRMED, Proposal, declared, from_scopes, small
 from quorate.prove.witness.start import Starts
-from quorate.support.budget import UNLIMITED
 from quorate.support.work import PER_SECOND, Meter
 
 _WORK = PER_SECOND // 2  # for each instance
 _PER_STATE = 20
 _WORLDS = 64
-_FAIR_STATES = 300  # the most in which fair runs are looked for
 
 
 class _Found(Enum):
@@ -52,26 +51,26 @@ class _Found(Enum):
     NO_FAIR_RUN = auto()
     NO_RUN = auto()
     UNDECIDED = auto()
+    REJECTED = auto()  # the interpreter found no values of the constants
 
 
 def lack_of_run(starts: Starts, property_: ir.Liveness) -> Lack | None:
     """What is missing from a witness for the property, in a spec that has an initial state; None if there is one."""
     search, spec = _RunSearch(starts, property_), starts.plan.spec
     instances, guessed = declared(spec), small(spec, {})
-    first = instances or guessed[:1]
-    results: list[_Found] = []
-    for each in first:
-        results.append(search.result(each))
-        if results[-1] in (_Found.FAIR_RUN, _Found.RUN):
-            return None
-    is_unfair = _Found.NO_FAIR_RUN in results  # then only a fair run is better evidence
-    enough = {_Found.FAIR_RUN} if is_unfair else {_Found.FAIR_RUN, _Found.RUN}
-    others = chain((each for each in (*guessed, *starts.found) if each not in first), search.states())
-    if any(search.result(each) in enough for each in others):
+    if any(search.result(each) in (_Found.FAIR_RUN, _Found.RUN) for each in instances):
         return None
+    is_unfair = False  # if so, only a fair run is better evidence
+    for each in chain(instances, guessed, [*starts.found], search.states()):
+        found = search.result(each)
+        if found is _Found.FAIR_RUN or (found is _Found.RUN and not is_unfair):
+            return None
+        is_unfair |= found is _Found.NO_FAIR_RUN
     if is_unfair:
         return Lack.FAIR_RUN
-    return None if _Found.UNDECIDED in results and search.has_state() else Lack.RUN
+    first = instances or [each for each in guessed if search.result(each) is not _Found.REJECTED][:1]
+    is_open = not first or any(search.result(each) is not _Found.NO_RUN for each in first)
+    return None if is_open and search.has_state() else Lack.RUN
 
 
 class _RunSearch:
@@ -86,21 +85,22 @@ class _RunSearch:
         return self.results[id(proposal)][1]
 
     def _searched(self, proposal: Proposal) -> _Found:
-        meter = Meter(_WORK)
+        meter, failure = Meter(_WORK), _Found.REJECTED
         with suppress(*UNCONFIRMED):
             spec = for_fair_graphs(self.plan.spec, proposal.decl)
             interpreter = proposal.interpreter(spec, meter, _WORLDS)
+            failure = _Found.UNDECIDED
             is_assumed = interpreter.predicate(self.property_.assumed)
             for state, has_begun in self._states(interpreter, meter):
                 if has_begun and is_assumed(state):
                     return self._fairness(Interpreter(interpreter.instance))
             return _Found.NO_RUN if len(interpreter.instance.worlds) < _WORLDS else _Found.UNDECIDED
-        return _Found.UNDECIDED
+        return failure
 
     def _states(self, interpreter: Interpreter, meter: Meter) -> Iterator[tuple[State, bool]]:
         """The states of the runs that are also runs without an end, each with whether the premise has been true."""
-        spec, is_spare = interpreter.spec, self._spare(interpreter)
-        begins = interpreter.predicate((premise_of(self.clause, self.ends.spared),))
+        spec, is_spare = interpreter.spec, _spare(interpreter, self.ends.spared)
+        begins = interpreter.predicate((premise_of(self.plan.spec, self.clause, self.ends.spared),))
         blind = {n for n, action in enumerate(spec.actions) if not self.ends.is_observed_in(action, spec)}
         found: list[tuple[State, bool]] = []
         seen: set[tuple[State, bool]] = set()
@@ -120,27 +120,15 @@ class _RunSearch:
                     is_begun = has_begun or (self.clause.premise is not None and begins(step.state))
                     yield from entered(step.state, is_begun)
 
-    def _spare(self, interpreter: Interpreter) -> Callable[[State], bool]:
-        """The test that a state and its world leave the last elements of some orders unused."""
-        spec, orders = interpreter.spec, self.ends.spared
-
-        def is_spare(state: State) -> bool:
-            world = interpreter.instance.worlds[state[-1]]
-            values = [(c.type, world.constants[c.name]) for c in spec.constants]
-            values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False)]
-            return all(
-                world.domains.sizes[name] > 1 and not any(_has_last(world.domains, name, *each) for each in values)
-                for name in orders
-            )
-
-        return is_spare if orders else lambda _: True
-
     def _fairness(self, interpreter: Interpreter) -> _Found:
         if not self.property_.assumed and not self.property_.excluded:
             return _Found.FAIR_RUN
         with suppress(TooManyStates, Undefined, *UNCONFIRMED):
-            runs = ReferenceRuns(FairSteps(interpreter), UNLIMITED, most=_FAIR_STATES)
-            return _Found.NO_FAIR_RUN if vacuity(runs, self.property_) else _Found.FAIR_RUN
+            begun = (state for state, has_begun in self._states(interpreter, Meter(_WORK)) if has_begun)
+            spec = interpreter.spec
+            fair = ((n, action) for n, action in enumerate(spec.actions) if action.fairness and self.ends.endless)
+            room = {n: _spare(interpreter, self.ends.chosen_in(action, spec), action) for n, action in fair}
+            return _Found.FAIR_RUN if has_fair_run(interpreter, self.property_, begun, room) else _Found.NO_FAIR_RUN
         return _Found.RUN
 
     # --- single states
@@ -151,12 +139,12 @@ class _RunSearch:
         if self.ends.observed:
             return False  # the state may need an end
         has_names = not any(b.domain is not None or inhabited(b.type, spec, b.span) for b in clause.binders)
-        is_trivial = has_names and all(map(_is_true, (clause.initially, clause.premise, *self.property_.assumed)))
+        is_trivial = has_names and all(map(_is_true, (*conditions_of(spec, clause), *self.property_.assumed)))
         if is_trivial and not self.ends.spared:
             return True  # each initial state is one
         if self._state is None:
             return not self.ends.spared and exists(self.plan, (*self._facts, *self.plan.initial), {})
-        return self.result(self._state) is _Found.UNDECIDED and self.starts.confirm(self._state)
+        return self.result(self._state) in (_Found.UNDECIDED, _Found.REJECTED) and self.starts.confirm(self._state)
 
     def states(self) -> Iterator[Proposal]:
         """A confirmed state from a finite scope, if there is one. Its instance has the sizes that the formulas need."""
@@ -174,7 +162,7 @@ class _RunSearch:
 
     @cached_property
     def _facts(self) -> tuple[Assumption, ...]:
-        plan, formula = self.plan, build.all_of((premise_of(self.clause), *self.property_.assumed))
+        plan, formula = self.plan, build.all_of((premise_of(self.plan.spec, self.clause), *self.property_.assumed))
         wanted = Assumption("wanted", plan.evaluator.truth(formula, Environment({}, self._symbolic.__getitem__)))
         state = (*plan.ranges, *plan.invariants) if self.clause.initially is None else plan.initial
         return (*plan.axioms, *state, wanted)
@@ -182,17 +170,43 @@ class _RunSearch:
     def _is_state(self, proposal: Proposal) -> bool:
         spec, is_first = self.plan.spec, self.clause.initially is not None
         invariants = (clause for p in stated(spec) if p.name not in self.plan.refused for clause in p.clauses)
-        premise = premise_of(self.clause, self.ends.spared)
+        premise = premise_of(self.plan.spec, self.clause, self.ends.spared)
         formulas = (*(spec.initially if is_first else invariants), premise, *self.property_.assumed)
         with suppress(*UNCONFIRMED):
             interpreter = proposal.interpreter(replace(spec, actions=()), Meter(4 * _WORK))
             state = proposal.state(interpreter, initial=is_first)
-            return state is not None and self._spare(interpreter)(state) and interpreter.holds(formulas, state)
+            return (
+                state is not None
+                and _spare(interpreter, self.ends.spared)(state)
+                and interpreter.holds(formulas, state)
+            )
         return False
 
 
-def _is_true(formula: ir.Expr | None) -> bool:
-    return formula is None or (isinstance(formula, ir.Const) and formula.value is True)
+def _is_true(formula: ir.Expr) -> bool:
+    return isinstance(formula, ir.Const) and formula.value is True
+
+
+def _spare(
+    interpreter: Interpreter, orders: AbstractSet[str], action: ir.ActionDecl | None = None
+) -> Callable[[State], bool]:
+    """The test that a state and its world leave the last elements of some orders unused.
+
+    With an `action`, only the variables that it reads matter.
+    """
+    spec = interpreter.spec
+    names = {v.name for v in spec.variables} if action is None else reads(spec, action)
+
+    def is_spare(state: State) -> bool:
+        world = interpreter.instance.worlds[state[-1]]
+        values = [(c.type, world.constants[c.name]) for c in spec.constants]
+        values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False) if v.name in names]
+        return all(
+            world.domains.sizes[name] > 1 and not any(_has_last(world.domains, name, *each) for each in values)
+            for name in orders
+        )
+
+    return is_spare if orders else lambda _: True
 
 
 def _has_last(domains: Domains, order: str, type_: ty.Type, value: Value) -> bool:
