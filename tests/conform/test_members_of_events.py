@@ -66,6 +66,15 @@ def test_each_member_is_compared(name, network, tmp_path):
     assert check(tmp_path, spec_of(PINGS.format(network)), lines).answer is expected
 
 
+@pytest.mark.parametrize("network", ["fifo", "reordering", "fifo, breaking"])
+@pytest.mark.parametrize("before", [[], [CRASH]])
+def test_a_restart_without_sent_sends_nothing_if_the_header_says_so(before, network, tmp_path):
+    spec = spec_of(PINGS.format(network) + "    on restart\n        send Done(1)\n")
+    assert check(tmp_path, spec, [ALL, *before, RESTART]).answer is NO
+    assert check(tmp_path, spec, [HEAD, *before, RESTART]).answer is YES
+    assert check(tmp_path, spec, [ALL, *before, {**RESTART, "sent": done(1)}]).answer is YES
+
+
 @pytest.mark.parametrize(
     ("event", "message"),
     [

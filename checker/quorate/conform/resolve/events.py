@@ -277,7 +277,7 @@ class EventResolver:
             restored=restart,
             set=restored,
             present=(*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
-            sent=self.patterns.sent(event, node) if restart and event.sent is not None else None,
+            sent=self.patterns.sent(event, node) if restart else None,
             complete=frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
             nth=nth,
             killed=restart and not already,
