@@ -20,12 +20,13 @@ from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.action_bodies import later_assertions
 from quorate.conform.stepping.foldable import Foldable
+from quorate.conform.stepping.undecided_guards import undecided_guards
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.language.analyses.first_elements import ordered_sorts
 from quorate.language.passes.peeks import peeked
 from quorate.language.passes.pipelines import for_traces
-from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts
@@ -73,13 +74,14 @@ def conform(
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
-    _check_undecided(spec, renaming)
+    guards = undecided_guards(spec, renaming.undecided)
     written, spec = spec, for_traces(spec)
     _check_ordered(spec, trace.header)
     job = PieceJob(
         spec,
         trace,
         renaming,
+        guards,
         Foldable(spec, trace.header.nodes, trace.header.constants, options.overrides),
         options.overrides,
         options.most_states,
@@ -109,14 +111,6 @@ def _unchecked(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
     )
     for span in dict.fromkeys(span for action, span in before if (action, span) not in kept):
         yield f"the assertion at {span.source.name}:{span.line} was not checked: it needs ghost state or `sent`"
-
-
-def _check_undecided(spec: ir.Spec, renaming: Renaming) -> None:
-    """Raise SpecError (Q1004) if `undecided` of the map file names something else than a definition."""
-    names = [each.name.rpartition(".")[2] for each in spec.definitions]
-    for name in sorted(renaming.undecided.keys() - names):
-        message = f"`undecided` in the map file names `{name}`, which is not a definition of the spec"
-        raise SpecError([Diagnostic("Q1004", message, hint=did_you_mean(name, names) or "remove it")])
 
 
 def _check_ordered(spec: ir.Spec, header: Header) -> None:

@@ -184,6 +184,7 @@ class BehaviourSearch:
             ordered, runs, tried = self._tried(point, place)
             if not runs and place != known.place:
                 found.append(Rejection(point, place, ordered, [point.run], tried))
+        found.sort(key=lambda each: bool(self.steps.guards.excuse(result for _, result in each.tried)))
         return sorted(((each, self._at_fault(each)) for each in found), key=lambda each: self._may_wait(*each))
 
     def _at_fault(self, rejection: Rejection) -> set[Cell]:
@@ -217,8 +218,9 @@ class BehaviourSearch:
     def confirms(self, rejection: Rejection, first: Iterable[Hypothesis], cells: Cells) -> bool:
         """Whether a slice without unknown cells confirms the rejection of another search. This one must be unused."""
         writers, last = self._writers_of(cells), self.survey.events if self.survey.open_order else rejection.place
-        slicer = Slicer(self.steps, writers, [run.state for run in first], lambda place: place <= last)
-        return slicer.refutes(rejection.place, {c for c in self._at_fault(rejection) if c[0] not in writers.unknown})
+        slicer = Slicer(self.steps, writers, [run.state for run in first], lambda place: place <= last, lenient=True)
+        known = {cell for cell in self._at_fault(rejection) if cell[0] not in writers.unknown}
+        return slicer.refutes(rejection.place, known) or slicer.refutes(rejection.place, known, wide=True)
 
     # --- what comes next ------------------------------------------------------------------------------
 
@@ -279,6 +281,11 @@ class BehaviourSearch:
         ordered, runs, tried = self._tried(point, place)
         if not runs:
             self._note(point, place, ordered, tried)
+        if not self.steps.excuse and (excuse := self.steps.guards.excuse(result for _, result in tried)):
+            # A later guard is false too. Events of other nodes can still show that this is a fault.
+            others = self.tape.heads(point.next, point.ahead) if self.survey.open_order else ()
+            if runs or not any(self._tried(point, other)[1] for other in others if other != place):
+                self.steps.excuse = excuse
         return self._points(point, place, ordered, self._likely_first(distinct(runs)))
 
     def _tried(self, point: SearchPoint, place: int) -> tuple[OrderedEvent, list[Hypothesis], list[Attempt]]:

@@ -83,11 +83,20 @@ def _is_plain(resolved: ResolvedEvent) -> bool:
 
 
 class Slicer:
-    """Slices of the events that are `pending` in the `first` states. They share `most_states` alternatives."""
+    """Slices of the events that are `pending` in the `first` states. They share `most_states` alternatives.
+
+    If it is `lenient`, undecided guards refute nothing, and neither does an order that cannot continue after one.
+    """
 
     def __init__(
-        self, steps: Successors, writers: Writers, first: Sequence[State], pending: Callable[[int], bool]
+        self,
+        steps: Successors,
+        writers: Writers,
+        first: Sequence[State],
+        pending: Callable[[int], bool],
+        lenient: bool = False,
     ) -> None:
+        self._lenient = lenient
         self._steps, self._writers, self._first, self._pending = steps, writers, first, pending
         self._left = steps.most_states
 
@@ -139,21 +148,33 @@ class Slicer:
             self._left -= bool(todo)
             if self._left < 0:
                 raise _NoSlice
+            stuck, excused = True, list[tuple[int, set[Cell]]]()
             for place in sorted(heads.keys() - shared)[:1] or sorted(heads, reverse=True):
                 following = tuple(n + (i == heads[place]) for i, n in enumerate(taken))
                 unwatched: set[Cell] = set()
-                for after in list(self._after(state, self._writers.events[place], watched[place], unwatched)):
+                states, is_excused = self._after(state, self._writers.events[place], watched[place], unwatched)
+                if is_excused and states:
+                    raise _NoSlice
+                stuck = stuck and not states
+                excused += [(place, unwatched)] * is_excused
+                for after in states:
                     if (following, after) not in known:
                         known.add((following, after))
                         new = ((place, unwatched),) if unwatched and (wide or place in shared) else ()
                         todo.append((following, after, suspicions + new))
+            if stuck and excused:
+                return (*suspicions, *(each for each in excused if each[1]))
         return None
 
     def _after(
         self, state: State, resolved: ResolvedEvent, watched: set[Cell], unwatched: set[Cell]
-    ) -> Iterator[State]:
-        """The states after an event. Cells that refute it, but are not watched, are added to `unwatched`."""
-        steps = self._steps
+    ) -> tuple[list[State], bool]:
+        """The states after an event, and whether an attempt has failed after an undecided guard that may be false.
+
+        Cells that refute the event or decide such a guard, but are not watched, are added to `unwatched`.
+        """
+        steps, failed = self._steps, False
+        waived: list[tuple[ir.Expr, State, Env]] = []
 
         def counts(cells: set[Cell]) -> bool:
             if not any(cell[0] in self._writers.unknown for cell in cells):
@@ -161,16 +182,25 @@ class Slicer:
             return cells <= watched
 
         def passes(guard: ir.Expr, here: State, names: Env) -> bool:
+            if self._lenient and steps.guards.reason(guard):
+                waived.append((guard, here, dict(names)))
+                return True
             with suppress(EvaluationError):
                 if not steps.driver.evaluate(guard, here, names, names[OLD]):
                     return not counts(self._writers.cells.deciding(guard, False, here, names))
             return True
+
+        def surely_holds(guard: ir.Expr, here: State, names: Env) -> bool:
+            holds = bool(steps.driver.evaluate(guard, here, names, names[OLD]))
+            return counts(self._writers.cells.deciding(guard, holds, here, names)) and holds
 
         found = [state] if resolved.idle else []
         for candidate in resolved.candidates:
             for result in steps.attempt(state, candidate, candidate.given, passes):
                 if steps.driver.folded_choice(result) if isinstance(result, Done) else result.stop:
                     raise _NoSlice
+                failed = failed or not isinstance(result, Done)
                 if isinstance(result, Done) and not steps.matcher.other_picks(resolved, result):
                     found.append(result.taken.state)
-        return (s for s in found if not any(counts({cell}) for cell in contradicted(steps.cells, resolved, s)))
+        states = [s for s in found if not any(counts({cell}) for cell in contradicted(steps.cells, resolved, s))]
+        return states, (failed or not states) and not all(surely_holds(*each) for each in waived)

@@ -18,7 +18,10 @@ from quorate.conform.stepping.cells import Cells
 from quorate.conform.stepping.folding import Undecided, same
 from quorate.conform.stepping.single_step import Blocked, Done, Passes
 from quorate.conform.stepping.trace_values import sorts_in
+from quorate.conform.stepping.undecided_guards import UndecidedGuards
+from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
+from quorate.interpret.evaluate import OLD
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
@@ -50,11 +53,20 @@ class Successors:
     Afterwards `short` has the orders whose bound disabled a step, and `free` the sorts and orders from which a step
     chose an element that the trace does not give. `undecided` has the reasons why steps could not be evaluated, by the
     order that was folded too much. `assumed` has the events that were not checked, since their message is unknown.
-    `at_bound` has the unbounded types of which a greater bound may allow more steps.
+    `at_bound` has the unbounded types of which a greater bound may allow more steps. `excuse` is the reason of one of
+    the undecided `guards`, if a run has ended only because of it.
     """
 
-    def __init__(self, messages: MessageMatcher, slack: Mapping[str, int], most_states: int, budget: Budget) -> None:
-        self.messages, self.most_states, self.budget = messages, most_states, budget
+    def __init__(
+        self,
+        messages: MessageMatcher,
+        guards: UndecidedGuards,
+        slack: Mapping[str, int],
+        most_states: int,
+        budget: Budget,
+    ) -> None:
+        self.messages, self.guards, self.most_states, self.budget = messages, guards, most_states, budget
+        self.excuse = ""
         self.matcher, self.survey, self.driver = messages.matcher, messages.survey, messages.driver
         self.short: set[str] = set()
         self.free: set[str] = set()
@@ -187,7 +199,13 @@ class Successors:
                 self.doubt(result.stop)
             elif isinstance(result, Blocked) and result.stop is not None:
                 self.at_bound.update(unbounded_types(self.driver.spec))
+            elif self.guards.reasons and not self.excuse and (excuse := self.guards.excuse([result])):
+                others = self.driver.attempt(state, candidate.action, given, self._passes_if_undecided)
+                self.excuse = excuse if any(isinstance(each, Done) or each.stop for each in others) else ""
             yield result
+
+    def _passes_if_undecided(self, guard: ir.Expr, state: State, names: Env) -> bool:
+        return bool(self.guards.reason(guard) or self.driver.evaluate(guard, state, names, names[OLD]))
 
     def _exact_attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done]:
         return (s for s in self.attempt(state, candidate, given) if isinstance(s, Done) and self._is_exact(s))

@@ -23,6 +23,8 @@ UNCHECKED = "an earlier event could not be checked, and the trace does not deter
 
 HIDDEN = "the answer depends on the number of hidden steps before an event; give `most_hidden` in the map file"
 
+UNDECIDED = "another order of the events may stop only at a guard that the map file lists under `undecided`"
+
 
 def of_size(name: str) -> str:
     """The doubt if another number of elements that the trace does not name can help."""

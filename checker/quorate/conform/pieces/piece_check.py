@@ -29,7 +29,7 @@ from quorate.conform.match.trace_instance import (
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
-from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, Doubts, of_bound, of_division, of_size
+from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, UNDECIDED, Doubts, of_bound, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
@@ -40,6 +40,7 @@ from quorate.conform.stepping.folding import Axis, Undecided, same
 from quorate.conform.stepping.single_step import Driver
 from quorate.conform.stepping.sizeless_cells import SizelessCells, in_bounds
 from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sorts_in
+from quorate.conform.stepping.undecided_guards import UndecidedGuards
 from quorate.explore.problem import first_state
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
@@ -66,6 +67,7 @@ class PieceJob:
     spec: ir.Spec
     trace: TraceFiles
     renaming: Renaming
+    guards: UndecidedGuards
     foldable: Foldable
     overrides: Mapping[str, str]
     most_states: int
@@ -235,7 +237,7 @@ class _Task:
         self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)
         most = job.renaming.most_hidden
         hidden = Unseen(self.hidden, 1 if most is None else most, most is not None)
-        self.steps = Successors(self.messages, slack, job.most_states, job.budget)
+        self.steps = Successors(self.messages, job.guards, slack, job.most_states, job.budget)
         self.search = BehaviourSearch(self.steps, self._tape(events), commuting, hidden, self._progress)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}
         doubt = of_division(survey, before.end, commuting, unseen) if survey.is_piece else ""
@@ -338,8 +340,11 @@ class _Task:
                     return None
                 if not self.found.deviates and not self.doubts.earlier:
                     self.doubts.earlier = self._doubt_about_limits(first, rejection)
+                excuse = self.job.guards.excuse(result for _, result in rejection.tried)
+                if not (excuse or self.found.deviates or self.doubts.earlier):
+                    self.doubts.earlier = self._doubt_about_guards(first, rejection)
                 self.has_rejected = True
-                self._reject(rejection)
+                self._reject(rejection, excuse)
                 if not self.job.all_deviations:
                     return self._with(rejection.point.run, rejection.accepted + 1)
                 if len(rejection.runs) > 1 or rejection.is_refuted or self.steps.undecided_since < rejection.accepted:
@@ -358,6 +363,15 @@ class _Task:
             other = _Task(self.job, self.before, self.survey, self.events, self.slack)
             cells = SizelessCells(other.driver, other.matcher.domains, self.slack.keys() | self.bounded, self.given)
             if other.search.confirms(rejection, other._first_runs(first), cells) and not other.doubts.unwritable():
+                return ""
+        return doubt
+
+    def _doubt_about_guards(self, first: Arrival | None, rejection: Rejection) -> str:
+        """A rejection counts if no undecided guard has ended a run, or if a slice confirms it without such guards."""
+        doubt = self.steps.excuse or (UNDECIDED if rejection.is_refuted and self.job.guards.reasons else "")
+        if doubt:
+            other = _Task(self.job, self.before, self.survey, self.events, self.slack)
+            if other.search.confirms(rejection, other._first_runs(first), other.steps.cells):
                 return ""
         return doubt
 
@@ -430,7 +444,7 @@ class _Task:
         unnamed = any(last >= len(sorts[sort]) for sort, last in exporter.greatest.items())
         doubt = self.doubts.standing() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
         limit = HIDDEN if self.search.hides_more else self._doubt_about_bounds()
-        return replace(end, doubt=doubt or self.doubts.standing() or limit)
+        return replace(end, doubt=doubt or self.doubts.standing() or limit or self.steps.excuse)
 
     def _is_only(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
         """Whether the rest of the search finds no other state after the last event."""
@@ -441,11 +455,11 @@ class _Task:
 
     # --- rejected events ------------------------------------------------------------------------------
 
-    def _reject(self, rejection: Rejection) -> None:
+    def _reject(self, rejection: Rejection, excuse: str) -> None:
         event, found = rejected_event(self.steps, rejection), self.found
         closest, code = event.obstacles[0], () if event.code is None else (event.code,)
         action = event.action or "event without a name"
-        doubt = self.job.renaming.doubt(event.obstacles) or self.doubts.about(rejection, found.deviates)
+        doubt = excuse or self.doubts.about(rejection, found.deviates)
         new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, doubt)
         if found.shown is None or not (new.doubt or found.deviates):
             found = replace(found, shown=self._shown(rejection, event))

@@ -20,7 +20,7 @@ from quorate.conform.stepping.trace_values import InvalidValue, parts
 from quorate.files import read_toml
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
-from quorate.verdict import Hexadecimal, Obstacle
+from quorate.verdict import Hexadecimal
 
 _TABLES = {
     "actions": dict,
@@ -86,11 +86,6 @@ class Renaming:
                 yield f"nothing in the trace matches {', '.join(keys)} in `{name}` of the map file"
         if self.most_hidden is not None and not self.hidden:
             yield "`most_hidden` in the map file has no effect without `hidden`"
-
-    def doubt(self, obstacles: Iterable[Obstacle]) -> str:
-        """The reason why the trace cannot decide one of the false guards; empty if it decides all."""
-        calls = (each.clause.text.partition("(")[0].strip() for each in obstacles if each.clause is not None)
-        return next((self.undecided[name] for name in calls if name in self.undecided), "")
 
     def _applies(self, table: str, key: str) -> bool:
         if found := key in getattr(self, table):

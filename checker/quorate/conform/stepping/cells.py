@@ -123,6 +123,9 @@ class Cells:
                     if (where is None or holds(where, chosen)) and holds(body, chosen) == verdict:
                         members = [build.compare(build.use(b), "in", b.domain) for b in binders if b.domain]
                         return self.reads(members, chosen) | of((where, True), (body, verdict), names=chosen)
+            case ir.Quantified(binders=(ir.Binder(domain=ir.Read(type=ty.Set()) as domain), *_)):
+                if not self._driver.evaluate(domain, state, names, old):
+                    return self.reads([domain], names)
         return self.reads([formula], names)
 
     def at(self, variable: int, places: Iterable[int]) -> Cell:
