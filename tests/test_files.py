@@ -225,6 +225,12 @@ def test_encodings_cannot_be_mixed(wide):
             joined(*parts)
 
 
+@pytest.mark.parametrize(("other", "cut"), [("utf-16-be", 0), ("utf-32-le", 0), ("utf-16-le", 1)])
+def test_wide_encodings_cannot_be_mixed(other, cut):
+    with pytest.raises(SpecError, match="another form of UTF-16"):
+        joined("one line\n".encode("utf-16-le"), b"x" * cut, "a second line\n".encode(other))
+
+
 @pytest.mark.parametrize("command", ["ci", "fmt"])
 def test_hooks_skip_the_files_of_other_tools(command, quorate):
     write("rpm.spec", "Name: demo\nVersion: 1\n\n%description\nA demo.\n")

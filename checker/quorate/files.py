@@ -32,11 +32,13 @@ _PACKED = {
     "bzip2 data": re.compile(rb"BZh[1-9]1AY&SY.{4}[\0-\x07]", re.DOTALL),
     "xz data": re.compile(rb"\xfd7zXZ\0"),
     "zstd data": re.compile(rb"\x28\xb5\x2f\xfd"),
+    "lzma data": re.compile(rb"\]\0\0..\xff{8}", re.DOTALL),
     "lz4 data": re.compile(rb"\x04\x22\x4d\x18"),
     "zip data": re.compile(rb"PK\x03\x04"),
 }
 _NOT_IN_UTF8 = {**_PACKED, "text in UTF-16 or UTF-32": re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")}
 _NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"\n(?<=[\r -~]{24}\n)")}
+_WIDE_LINE_END = re.compile(rb"(?:[\r -~](\0|\0\0\0))(?:[\r -~]\1){3}\n")
 _OVERLAP = 32  # more bytes than any of these patterns needs
 _JOIN_HINT = "unpack each part and save it as UTF-8, and then join them; or compress each part before you join them"
 # Without a byte order mark, the zero bytes of the first character show the encoding, as in RFC 4627.
@@ -190,16 +192,27 @@ def _decompressor(method: str) -> tuple[Any, type[Exception]]:
 
 def unmixed(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
     """The parts of a text. Raises SpecError (Q1020) if it contains compressed data, or lines in another encoding."""
-    start, recent, line = b"", b"", 1
+    start, recent, line, size = b"", b"", 1, 0
     for part in parts:
         if part is not None:
             start, recent = start + part[: 4 - len(start)], recent[-_OVERLAP:] + part
-            line += part.count(b"\n")
+            line, size = line + part.count(b"\n"), size + len(part)
+            if _has_other_wide_line(encoding_of(start), recent, size - len(recent)):
+                raise refused("Q1020", name, "it continues with text in another form of UTF-16 or UTF-32", _JOIN_HINT)
             for what, pattern in (_NOT_IN_UTF8 if encoding_of(start) == "utf-8" else _NOT_IN_WIDE).items():
                 if found := pattern.search(recent):
                     line -= recent.count(b"\n", found.start())
                     raise refused("Q1020", name, f"it continues with {what} in line {line}", _JOIN_HINT)
         yield part
+
+
+def _has_other_wide_line(encoding: str, data: bytes, offset: int) -> bool:
+    """Whether a line in this part of UTF-16 or UTF-32 text has another width, byte order or alignment."""
+    end = "\n".encode(encoding)
+    return len(end) > 1 and any(
+        (len(each[1]) + 1, (offset + each.end() - 1) % len(end)) != (len(end), end.index(b"\n"))
+        for each in _WIDE_LINE_END.finditer(data)
+    )
 
 
 # --- encodings and lines ----------------------------------------------------------------------------
