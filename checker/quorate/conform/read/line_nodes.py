@@ -54,9 +54,13 @@ class NodePatterns:
 
 
 class LineNodes:
-    """The nodes of the events of one file. `in_paths` are the nodes in the paths of all logs."""
+    """The nodes of the events of one file. `in_paths` are the nodes in the paths of all logs.
 
-    def __init__(self, patterns: NodePatterns, file: str, in_paths: Collection[str]) -> None:
+    All logs share `owners`, which has the node of each id so far.
+    """
+
+    def __init__(self, patterns: NodePatterns, file: str, in_paths: Collection[str], owners: dict[str, str]) -> None:
+        self._owners = owners
         self._patterns, self._node = patterns, patterns.of_path(file)
         self._unclear = patterns.file is None and _may_be_rotated(self._node, in_paths)
         self._has_prefix: dict[bool, int] = {}  # each of these has the first line with such a value
@@ -98,6 +102,9 @@ class LineNodes:
                 message = f"`{node}` has the id {found['node']} here, but {first} in line {line}"
                 hint = "give each node a file of its own, or set `prefix` in the map file to a pattern for its name"
                 raise where.error("Q1004", message, hint)
+            if (owner := self._owners.setdefault(first, node)) != node:
+                hint = "if they are one node, join their logs, and let `prefix` in the map file find the same name"
+                raise where.error("Q1004", f"`{node}` and `{owner}` both have the id {first}", hint)
 
 
 def _may_be_rotated(name: str, names: Collection[str]) -> bool:

@@ -27,7 +27,8 @@ _SHORT = 512  # characters
 _WORDS = re.compile(r"\\.|\(\?P<\w+>|\[(?:\\.|[^]])*\]|([A-Za-z][A-Za-z ]{7,})(?![?*{])")
 """In a regular expression, the group finds fixed words."""
 
-_MORE_DIGITS = re.compile(r"(?<=\d)(\d|[.,'_]\d|[xXeE]\+?\d)")
+_MORE_DIGITS = re.compile(r"(?<=\d)(\d|[.,'_]\d|[xXeE]\+?\d|[-/]\d\d[-/]\d\d)")
+"""The rest of a number, or of the date of a line that was joined to one without a line end."""
 
 
 @frozen
@@ -51,8 +52,12 @@ class LinePattern:
     def uses_node(self) -> bool:
         return any(each[1] == "node" for text in _texts(dict(self.event)) for each in _REFERENCE.finditer(text))
 
+    def stands_for(self, other: LinePattern) -> bool:
+        """Whether a match of this pattern explains the `like` of the other one."""
+        return not other.is_strict or self.kind == other.kind or self.like == other.like
+
     def misses(self, line: str, matches: Sequence[re.Match[str]]) -> bool:
-        """Whether a line has `like` outside the matches of all patterns, or this pattern reads a part of a number."""
+        """Whether a line has `like` outside these matches, or this pattern reads a part of a number."""
         start = line.find(self.like) if self.like else -1
         while start >= 0:
             end = start + len(self.like)

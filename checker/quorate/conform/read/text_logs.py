@@ -84,7 +84,7 @@ class _TextLog:
     def _of_line(self, text: str) -> Iterator[Event]:
         _, rest = self._split(text)
         found = self._despite_damage(rest) if _BROKEN in rest else self._found(rest)
-        self._count_unread(found[0][1].string if found else rest.replace(_BROKEN, ""), [match for _, match in found])
+        self._count_unread(found[0][1].string if found else rest.replace(_BROKEN, ""), found)
         for i, match in found:
             where, groups = TraceLine(self._log.name, self._lines, text), match.groupdict()
             if not groups.get("node") and self._patterns[i].uses_node:
@@ -97,10 +97,12 @@ class _TextLog:
             self._nodes.add(str(data["node"]))
             yield event_of(where, data)
 
-    def _count_unread(self, text: str, matches: Sequence[re.Match[str]]) -> None:
+    def _count_unread(self, text: str, found: Sequence[tuple[int, re.Match[str]]]) -> None:
         text = text.replace("\xa0", " ")  # as in lines that were copied from a web page
         for i, pattern in enumerate(self._patterns):
-            if (matches or (pattern.like and pattern.like in text)) and pattern.misses(text, matches):
+            if not found and not (pattern.like and pattern.like in text):
+                continue
+            if pattern.misses(text, [match for j, match in found if self._patterns[j].stands_for(pattern)]):
                 first = UnreadLines(pattern.regex.pattern, self._lines, 0, pattern.is_strict)
                 known = self._unread.get(i, first)
                 self._unread[i] = replace(known, count=known.count + 1)
@@ -156,5 +158,6 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
     if format_.header.ordered and len(logs) > 1:
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
     nodes = [format_.nodes.of_path(file) for file in logs]
-    texts = {file: _TextLog(log, format_, LineNodes(format_.nodes, file, nodes)) for file, log in logs.items()}
+    owners: dict[str, str] = {}
+    texts = {file: _TextLog(log, format_, LineNodes(format_.nodes, file, nodes, owners)) for file, log in logs.items()}
     return TextTrace(tuple(logs), format_.header, dict.fromkeys(logs, format_.header), logs, follow, texts=texts)

@@ -74,6 +74,9 @@ class PatternResolver:
         given = dict(message.get("fields") or {})
         for end in ("from", "to"):
             if message.get(end) is not None:
+                if str(given.get(end, message[end])) != str(message[end]) and end in self.messages[kind]:
+                    reason = f"`{end}` occurs twice, with different values"
+                    raise event.where.error("Q1001", reason, "remove one of them")
                 given[end] = message[end]
         layout = self.messages[kind]
         places = {}
