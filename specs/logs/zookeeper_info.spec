@@ -14,7 +14,9 @@ spec ZookeeperInfo
 sort  Server
 order Epoch from zero
 order Zxid from zero
-order Id from zero      # a server's `myid`; zero if it is unknown
+
+# A server's `myid`, or zero if it is unknown. With this type, an instance needs no size for it.
+type Id = Epoch
 
 # A server is `voting` until it follows or leads, and `killed` if it restarts while `joining`.
 enum Stage = unknown, voting, joining, killed, serving
@@ -163,8 +165,7 @@ instance small
     Server = 1
     Epoch = 2
     Zxid = 2
-    Id = 1
-    expect states 51264
+    expect states 183072
 
 private proof
 

@@ -430,6 +430,7 @@ LONG = {
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize(("name", "apart"), [("raft", True), *((name, False) for name in LONG)])
 def test_each_of_ten_thousand_events_is_tried_once(
     name: str, apart: bool, follow: Callable[..., Conformance], monkeypatch: pytest.MonkeyPatch

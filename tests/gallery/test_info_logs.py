@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from itertools import permutations
 from pathlib import Path
 
@@ -20,9 +21,11 @@ from tests.edits import replaced
 NODES = "abcde"
 
 
-def check(system: str, logs: Iterable[Path]) -> Conformance:
+def check(system: str, logs: Iterable[Path], gaps: bool = True) -> Conformance:
     path = ROOT / "specs" / "logs" / f"{system}_info.spec"
     renaming, options = read_map(str(path.with_suffix(".toml"))), ConformanceOptions(all_deviations=True)
+    if not gaps:
+        renaming = replace(renaming, undecided={k: v for k, v in renaming.undecided.items() if "gap" not in v})
     return conform(loaded(path).spec, sorted(map(str, logs)), renaming, options)
 
 
@@ -39,7 +42,7 @@ def etcd(node: str, term: int) -> Iterator[str]:
 
 
 def zookeeper(node: str, epoch: int) -> Iterator[str]:
-    yield f"New election. My id = 1, proposed zxid=0x{epoch - 1:x}00000009"
+    yield f"New election. My id = {NODES.index(node) + 1}, proposed zxid=0x{epoch - 1:x}00000009"
     if node == NODES[epoch % 5]:
         yield f"starting up and setting last processed zxid: 0x{epoch:x}00000000"
         yield from (f"Synchronizing with Learner sid: 2 maxCommittedLog=0x{epoch:x}0000000{i}" for i in range(1, 5))
@@ -49,9 +52,9 @@ def zookeeper(node: str, epoch: int) -> Iterator[str]:
 
 
 FAULTS = [
-    ("etcd", "a became follower at term 7", "a became candidate at term 7", "voted[t][n]"),
+    ("etcd", "a became follower at term 7", "a became candidate at term 7", "shows_vote_kept"),
     ("etcd", "a became follower at term 8", "a became leader at term 7", "leader[t] == none"),
-    ("etcd", "for c [logterm: 6", "for d [logterm: 6", "has_majority"),
+    ("etcd", "for c [logterm: 6", "for d [logterm: 6", "shows_result"),
     ("etcd", "index: 70]", "index: 68]", "lacks"),
     ("zookeeper", "zxid: 0x8", "zxid: 0x7", "leader[e] == none"),
     ("zookeeper", "0x700000009", "0x700000003", "commit"),
@@ -74,7 +77,7 @@ def test_good_logs_of_five_nodes_conform(tmp_path: Path, system: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize(("system", "old", "new", "guard"), FAULTS)
 def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: str, new: str, guard: str) -> None:
-    found = check(system, five_logs(tmp_path, system, (old, new)))
+    found = check(system, five_logs(tmp_path, system, (old, new)), gaps=False)
     assert found.answer is Conforms.NO and guard in found.deviations[0].cause
 
 
@@ -136,7 +139,7 @@ COMMITS, HAS_COMMITS = [*LEADS, report("100000009")], [vote("0"), *diff("1000000
 RESENDS = [*LEADS, report("100000003", peer="100000005"), report("100000009")]
 SHORTENS = truncate("100000005", "100000003", 2)
 START, SERVES = "Starting quorum peer", "Learner received UPTODATE message"
-PROPOSAL = "WARN  [QuorumPeer[myid=1]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
+PROPOSAL = "WARN  [QuorumPeer[myid=4]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
 
 ZOOKEEPER = {
     "own commits truncated": ([*COMMITS, *truncate("100000009", "100000003")], JOINS, "rejected: `forall d in Epoch"),
@@ -170,6 +173,9 @@ ZOOKEEPER = {
     "history lost": (COMMITS, [*HAS_COMMITS, SERVES, START, vote("0")], "rejected: `accepted <= last"),
     "killed while joining": (COMMITS, [*HAS_COMMITS, START, START, vote("0")], "inconclusive: the server may have"),
     "no commits": (LEADS, JOINS, "inconclusive: not checked: leaders have all commits (no line for `report`)"),
+    "unknown wording of a vote": ([*COMMITS, vote("1").replace("zxid=", "zxid ")], JOINS, "s1.log was not understood"),
+    "unknown wording of TRUNC": ([*COMMITS, SHORTENS[1].replace("0x", "")], JOINS, "s1.log was not understood"),
+    "joined without a line end": ([*COMMITS, vote("1") + "2024-01-31 INFO"], JOINS, "s1.log was not understood"),
     "unknown wording": ([*COMMITS, report("1", who="Peer")], JOINS, "s1.log was not understood"),
 }
 
@@ -177,6 +183,7 @@ ZOOKEEPER = {
 @pytest.mark.parametrize("name", ZOOKEEPER)
 def test_a_situation_of_zookeeper_has_its_answer(tmp_path: Path, name: str) -> None:
     one, other, expected = ZOOKEEPER[name]
+    other = [line.replace("My id = 1,", "My id = 4,") for line in other]
     assert expected in answer(tmp_path, "zookeeper", {"s1": one, "s2": other})
     assert expected.replace("s1", "s2") in answer(tmp_path, "zookeeper", {"s1": other, "s2": one})
 
@@ -187,6 +194,12 @@ def test_servers_in_one_file_are_told_apart(tmp_path: Path, prefix: str) -> None
     assert "rejected" in answer(tmp_path, "zookeeper", {"all": [prefix.format(n) + line for n, line in lines]})
     with pytest.raises(SpecError, match="`all` has the id 2 here, but 1 in line 1"):
         answer(tmp_path, "zookeeper", {"all": [line for _, line in lines]})
+
+
+def test_a_server_with_two_names_is_refused(tmp_path: Path) -> None:
+    for logs in ({"all": [f"zk.1.aa | {vote('1')}", f"zk.1.bb | {vote('0')}"]}, {"all": COMMITS, "new": JOINS}):
+        with pytest.raises(SpecError, match="both have the id 1"):
+            answer(tmp_path, "zookeeper", logs)
 
 
 def start(node: str, members: str, term: int = 1) -> list[str]:
@@ -214,6 +227,10 @@ def casts(node: str, candidate: str, term: int) -> str:
 ALL = "a1 b2 33"
 A, B, WINS = start("a1", ALL), start("b2", ALL), wins("a1", 2, "b2 33", "b2")
 
+NO_MAJORITY = "inconclusive: the logs show no majority"
+RIVAL = [*start("33", ALL), *wins("33", 2, "a1 b2", "b2")[:-1]]
+ALONE = [*start("a1", "a1"), *wins("a1", 2, "", "")]
+
 ETCD = {
     "grown": (
         [*start("a1", "a1"), *wins("a1", 2, "", ""), *start("a1", ALL, 2), *wins("a1", 3, "b2", "b2")],
@@ -223,19 +240,32 @@ ETCD = {
     "missing logs": ([*A, *wins("a1", 2, "b2 33", "33")], "conforms"),
     "voter's log begins later": ([*A, *WINS, *start("b2", ALL, 5)], "conforms"),
     "no configuration": ([*WINS, *B, *start("d4", ALL), *start("e5", ALL)], "conforms"),
-    "no votes": ([*A, *wins("a1", 2, "b2 33", "")], "rejected: `has_majority"),
-    "no votes and no configuration": ([*wins("a1", 2, "b2 33", ""), *B], "rejected: `has_majority"),
-    "half of the votes": ([*start("a1", f"{ALL} d4"), *wins("a1", 2, "b2 33 d4", "b2")], "rejected: `has_majority"),
-    "vote of a stranger": ([*A, *wins("a1", 2, "b2 33", "d4")], "rejected: `has_majority"),
+    "gap hides the votes": ([*A, *wins("a1", 2, "b2 33", "")], NO_MAJORITY),
+    "gap hides a request and the votes": ([*A, *wins("a1", 2, "b2", ""), *RIVAL], NO_MAJORITY),
+    "votes went to a rival": ([*A, *wins("a1", 2, "b2 33", ""), *RIVAL], "rejected: `has_majority"),
+    "no votes and no configuration": ([*wins("a1", 2, "b2 33", ""), *B], NO_MAJORITY),
+    "half of the votes": ([*start("a1", f"{ALL} d4"), *wins("a1", 2, "b2 33 d4", "b2")], NO_MAJORITY),
+    "vote of a stranger": ([*A, *wins("a1", 2, "b2 33", "d4")], NO_MAJORITY),
     "two leaders": ([*A, *WINS, *start("33", "33"), *wins("33", 2, "", "")], "rejected: `leader[t] == none"),
-    "vote for another": ([*A, *WINS, *B, casts("b2", "33", 2)], "rejected: `agrees"),
+    "vote for another": ([*A, *WINS, *B, casts("b2", "33", 2)], "inconclusive: the voter's log has another"),
     "gap hides a candidate": ([*A, *WINS[1:]], "or has a gap there"),
-    "gap hides a removal": ([*start("a1", f"{ALL} d4 e5"), *WINS], "conforms"),
+    "gap hides a removal": ([*start("a1", f"{ALL} d4 e5"), *WINS], "inconclusive: the leader lacks a majority"),
+    "gap hides a request": ([*A, *wins("a1", 2, "b2", "b2")], "conforms"),
+    "unknown wording of a request": ([*A, *WINS, WINS[1].partition(" at term")[0]], "was not understood"),
     "gap hides the last removal": ([*A, *wins("a1", 2, "", ""), *B], "inconclusive: the leader's log does not show"),
-    "gap hides an addition": ([*start("a1", "a1"), *wins("a1", 2, "b2 33", "")], "rejected: `has_majority"),
+    "gap hides an addition": ([*start("a1", "a1"), *wins("a1", 2, "b2 33", "")], NO_MAJORITY),
     "log begins in the election": ([*WINS[2:], *B], "inconclusive: the leader's log begins"),
     "nothing about members": ([*wins("a1", 2, "", ""), *B], "inconclusive: the leader's log does not show"),
     "killed candidate": ([*A, WINS[0], *A], "inconclusive: the member may have been killed"),
+    "killed candidate wins": ([*A, WINS[0], *A, *WINS, *B, casts("b2", "a1", 2)], "inconclusive: the member may"),
+    "killed only member": ([*ALONE, *ALONE], "inconclusive: the member may have been killed"),
+    "gap hides a restart": ([*A, WINS[0], *A[2:]], "inconclusive: a gap in the log may hide a restart"),
+    "gap hides a start": ([*A, *wins("a1", 3, "", "")[:1], *WINS], "inconclusive: a gap in the log may hide"),
+    "killed candidate and two leaders": (
+        [*B, "b2 became candidate at term 5", *B, *ALONE, *start("33", "33"), *wins("33", 2, "", "")],
+        "rejected: `leader[t] == none",
+    ),
+    "term of a leader lost": ([*A, *WINS, *A], "rejected: `t >= term[n]"),
     "killed voter": (
         [*B, casts("b2", "33", 2), *start("b2", ALL, 2), casts("b2", "a1", 2)],
         "inconclusive: the member",
@@ -263,19 +293,22 @@ VOTERS = {
     "own vote not stored": ([*wins("b2", 2, "a1 33", "b2")[:-1], *B, SECOND], ASKS, KILLED),
     "both counted": ([FIRST, *AGAIN, SECOND], COUNTS, "rejected"),
     "both counted and term lost": ([FIRST, *B, SECOND], COUNTS, "rejected"),
-    "no restart": ([FIRST, SECOND], ASKS, "rejected"),
-    "restart in a later term": ([FIRST, "b2 became follower at term 3", *start("b2", ALL, 3)], ASKS, "rejected"),
+    "gap hides the restart": ([FIRST, SECOND], ASKS, "inconclusive"),
+    "both counted without a restart": ([FIRST, SECOND], COUNTS, "rejected"),
+    "restart in a later term": ([FIRST, "b2 became follower at term 3", *start("b2", ALL, 3)], ASKS, "may hide a"),
     "gap hides the vote": (["b2 became follower at term 3"], ASKS, "may have a gap"),
     "gap hides the second vote": ([FIRST, *AGAIN, *start("b2", ALL, 3), *start("b2", ALL, 3)], ASKS, "may have a gap"),
 }
 
 
 @pytest.mark.slow
+@pytest.mark.rotating(per=lambda name, order: name)
+@pytest.mark.parametrize("order", ["".join(each) for each in permutations("xyz")])
 @pytest.mark.parametrize("name", VOTERS)
-def test_the_order_of_files_does_not_change_the_answer_about_a_vote(tmp_path: Path, name: str) -> None:
+def test_the_order_of_files_does_not_change_the_answer_about_a_vote(tmp_path: Path, name: str, order: str) -> None:
     voter, rival, expected = VOTERS[name]
-    for logs in permutations([[*A, *WINS], [*B, *voter], [*start("33", ALL), *rival]]):
-        assert expected in answer(tmp_path, "etcd", dict(zip("xyz", logs, strict=True)))
+    logs = [[*A, *WINS], [*B, *voter], [*start("33", ALL), *rival]]
+    assert expected in answer(tmp_path, "etcd", dict(zip(order, logs, strict=True)))
 
 
 def test_an_example_is_copied_with_its_map_file(tmp_path: Path) -> None:

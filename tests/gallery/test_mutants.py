@@ -84,10 +84,15 @@ def test_every_guard_of_a_spec_has_a_mutant(base: Path) -> None:
 GUARDS_WITHOUT_MUTANT = {
     # These separate what the logs cannot decide from a fault.
     "etcd_info": {
+        "require has_stored_election(n, t)",
         "require has_stored_term(n, t)",
         "require has_stored_vote(n, candidate, t)",
         "require shows_election(n, t)",
+        "require shows_removals(n, t)",
+        "require shows_result(n, t)",
+        "require shows_term_kept(n, t)",
         "require shows_vote(voter, t)",
+        "require shows_vote_kept(n, candidate, t)",
         "require shows_votes(n)",
         "require shows_members(n, t)",
     },
