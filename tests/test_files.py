@@ -209,6 +209,11 @@ def test_compressed_and_plain_parts_cannot_be_mixed(method, monkeypatch):
             joined(content)
 
 
+def test_lzma_data_cannot_follow_a_text():
+    with pytest.raises(SpecError, match="continues with lzma data in line 4"):
+        joined(FIRST, lzma.compress(FIRST, lzma.FORMAT_ALONE))
+
+
 @pytest.mark.parametrize("method", PACKERS)
 def test_a_last_part_that_is_cut_anywhere_is_an_error(method):
     part = PACKERS[method](FIRST)

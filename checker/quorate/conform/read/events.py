@@ -270,7 +270,7 @@ def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset
             if "\ufffd" in text and text.encode() not in line:
                 _check_stray_bytes(where, own)
             for owner, name in repeated:
-                if owner is not data or (name in own and _has_meaning(name)):
+                if _is_read(own, own if owner is data else owner, name):
                     raise where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
             yield where, own
     if adapter is not None and number and not events:
@@ -291,6 +291,21 @@ def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[
 
 def _has_meaning(member: str) -> bool:
     return member not in ("note", "time", "code") and not member.startswith("x-")
+
+
+def _is_read(line: dict[str, Json], owner: dict[str, Json], member: str) -> bool:
+    """Whether this member of an object in the line has a meaning. In a value, even a key such as `x-1` has one."""
+    pending: list[tuple[Json, bool]] = [(line, False)]
+    while pending:
+        part, is_value = pending.pop()
+        if isinstance(part, list):
+            pending += [(each, is_value) for each in part]
+        elif isinstance(part, dict):
+            names = [name for name in part if is_value or _has_meaning(name)]
+            if part is owner:
+                return member in names
+            pending += [(part[name], is_value or name not in ("sent", "received", "in_transit")) for name in names]
+    return False
 
 
 def _check_stray_bytes(where: TraceLine, data: dict[str, Json]) -> None:
