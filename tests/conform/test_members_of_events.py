@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.conform.conformance import conform
+from quorate.record import Recorder
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 
@@ -38,6 +39,11 @@ def receipt(received, **members):
     return {"node": "b", "received": received, **members}
 
 
+def unchecked(found):
+    assert found.answer is YES
+    return "; ".join(each.text for each in found.not_done)
+
+
 TRACES = {
     "a receipt of an unknown id": (NO, ALL, receipt("m9")),
     "a receipt of an unsent message": (NO, HEAD, receipt({"type": "Ping"})),
@@ -68,11 +74,39 @@ def test_each_member_is_compared(name, network, tmp_path):
 
 @pytest.mark.parametrize("network", ["fifo", "reordering", "fifo, breaking"])
 @pytest.mark.parametrize("before", [[], [CRASH]])
-def test_a_restart_without_sent_sends_nothing_if_the_header_says_so(before, network, tmp_path):
+def test_the_messages_of_a_restart_without_sent_are_named_as_not_checked(before, network, tmp_path):
     spec = spec_of(PINGS.format(network) + "    on restart\n        send Done(1)\n")
-    assert check(tmp_path, spec, [ALL, *before, RESTART]).answer is NO
-    assert check(tmp_path, spec, [HEAD, *before, RESTART]).answer is YES
-    assert check(tmp_path, spec, [ALL, *before, {**RESTART, "sent": done(1)}]).answer is YES
+    assert "messages of `on restart`" in unchecked(check(tmp_path, spec, [ALL, *before, RESTART]))
+    assert not unchecked(check(tmp_path, spec, [HEAD, *before, RESTART]))
+    assert not unchecked(check(tmp_path, spec, [ALL, *before, {**RESTART, "sent": done(1)}]))
+    assert check(tmp_path, spec, [ALL, *before, {**RESTART, "sent": []}]).answer is NO
+
+
+def test_a_recorder_can_restart_a_node_that_sends_on_restart(tmp_path):
+    for _ in range(2):
+        Recorder(tmp_path / "log", "a", lambda: {"count": 0}, header=HEAD).close()
+    spec = spec_of(PINGS.format("fifo") + "    on restart\n        send Done(1)\n")
+    assert "messages of `on restart`" in unchecked(conform(spec, [str(tmp_path / "log")]))
+
+
+@pytest.mark.parametrize("window", [2, 100])
+def test_a_node_without_a_role_does_not_fail_unnoticed(window, tmp_path):
+    spec = spec_of(PINGS.format("fifo").replace("role Node\n", "role Node\n    fault stop\n"))
+    crash, restart = ({**event, "node": "c"} for event in (CRASH, RESTART))
+    found = check(tmp_path, spec, [crash, restart, PING], window=window)
+    assert found.answer is Conforms.UNKNOWN and "`c` restarts" in found.reason
+    for lines in ([HEAD, crash, restart, PING], [crash, PING], [HEAD, {"action": "restart"}]):
+        assert "no role" in unchecked(check(tmp_path, spec, lines, window=window))
+    assert not unchecked(check(tmp_path, spec, [{**CRASH, "node": "b"}, PING]))
+
+
+def test_a_receiver_that_the_spec_does_not_have_is_named_as_not_checked(tmp_path):
+    def found(**ends):
+        lines = [HEAD, PING, receipt("m1", sent=[{**done(1)[0], **ends}])]
+        return unchecked(check(tmp_path, spec_of(PINGS.format("fifo")), lines))
+
+    assert "`to` of `Done`" in found(to="client") and "`to` of `Done`" in found(fields={"to": "b"})
+    assert not found(to=None)
 
 
 @pytest.mark.parametrize(
@@ -80,6 +114,7 @@ def test_a_restart_without_sent_sends_nothing_if_the_header_says_so(before, netw
     [
         ({**CRASH, "sent": [M1]}, "`crash` cannot have `sent`"),
         ({**CRASH, "received": "m1"}, "`crash` cannot have `received`"),
+        ({**PING, "sent": [{**M1, "fields": {"to": "a"}}]}, "`to` occurs twice"),
         ({**RESTART, "args": {"n": 1}}, "`restart` cannot have `args`"),
         ({**RESTART, "node": "c", "set": {"count": 1}}, "`c` is not an element of Node"),
         ({"action": "restart", "is": {"count": 1}}, "no field `count`"),
@@ -98,7 +133,11 @@ def test_only_members_without_a_meaning_can_be_repeated(tmp_path):
         return conform(spec_of(PINGS.format("fifo")), [str(tmp_path / "log")]).answer
 
     assert answer('"node": "a", "time": 1, "time": 2, "msg": "x", "msg": "y"') is YES
-    for members in ('"set": {"count": 2}, "set": {}', '"set": {"count": 2, "count": 1}'):
+    twice = '{"x-k": 1, "x-k": 2}'
+    assert answer(f'"x-a": [{twice}], "msg": {twice}, "note": {twice}') is YES
+    assert answer(f'"sent": [{{"type": "Ping", "to": "a", "x-a": 1, "x-a": {twice}}}]') is YES
+    in_values = (f'"set": {twice}', f'"sent": [{{"type": "Ping", "fields": {twice}}}]')
+    for members in ('"set": {"count": 2}, "set": {}', '"set": {"count": 2, "count": 1}', *in_values):
         with pytest.raises(SpecError, match="occurs twice"):
             answer(members)
 

@@ -253,7 +253,7 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         finished=finished,
         logs=logs,
         warnings=(*doubtful, *found.spellings.values(), *unused),
-        not_done=not_done,
+        not_done=(*not_done, *found.not_done),
     )
 
 

@@ -87,13 +87,15 @@ class UnreadLines:
 
 @frozen
 class CheckNotDone:
-    """A check that was not done, because no line of the text logs gives an event for the `missing` actions."""
+    """A check that was not done. `missing` has the actions that it needs, but that no line of the text logs gives."""
 
     check: str
-    missing: tuple[str, ...]
+    missing: tuple[str, ...] = ()
 
     @property
     def text(self) -> str:
+        if not self.missing:
+            return self.check
         return f"{self.check} (no line for {', '.join(f'`{each}`' for each in self.missing)})"
 
 

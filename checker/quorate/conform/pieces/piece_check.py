@@ -49,7 +49,7 @@ from quorate.language.traverse import reached
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen
-from quorate.verdict import Cut, Deviation, EventAtFault, Trace, cut_text
+from quorate.verdict import CheckNotDone, Cut, Deviation, EventAtFault, Trace, cut_text
 
 _MOST_SLACK = 1 << 12
 """The maximal number of elements added to an order because a step needed an element past its end."""
@@ -120,6 +120,7 @@ class Findings:
     end: Checkpoint | None = None
     ambiguity: str = ""  # these two are as in `node_names`
     spellings: Mapping[str, str] = field(default_factory=dict)
+    not_done: tuple[CheckNotDone, ...] = ()
 
     @property
     def deviates(self) -> bool:
@@ -163,7 +164,9 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             refused, slack, smaller = {name for name in slack if slack[name] != smaller[name]}, smaller, None
             continue
         if found is not None:
-            return found
+            resolver = task.matcher.resolver
+            not_done = tuple(dict.fromkeys((*found.not_done, *resolver.not_done)))
+            return replace(found, not_done=not_done, ambiguity=found.ambiguity or resolver.ambiguity)
         smaller, slack = slack, slack | task.grown()  # the missing step may exist in a larger instance
 
 

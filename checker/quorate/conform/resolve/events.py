@@ -17,6 +17,7 @@ from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
+from quorate.verdict import CheckNotDone
 
 
 class ResolvedEvent(NamedTuple):
@@ -80,6 +81,7 @@ class EventResolver:
     Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong type (Q1003). The role of
     a node is known from the header, or from the first event whose action belongs to only one role. `down` has the
     nodes that have crashed before the first event, and `running` those that already have a state.
+    `not_done` collects what the events leave unchecked, and `ambiguity` says why they may hide a fault.
     """
 
     def __init__(
@@ -99,6 +101,7 @@ class EventResolver:
         )
 
         self.down, self.running = set(down), set(running)
+        self.not_done, self.ambiguity = self.patterns.not_done, ""
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
 
@@ -251,6 +254,7 @@ class EventResolver:
         restart = event.action == "restart"
         if node is None:
             _check_members(event, {})
+            self._note_stranger(event)
             present = (*self.places.changes(event, None), *self.places.values(event, None, event.present))
             return ResolvedEvent(event, None, (), idle=True, present=present, nth=nth)
         crashes = [i for i, a in enumerate(self.spec.actions) if a.kind == "crash" and a.role == node[0]]
@@ -266,6 +270,8 @@ class EventResolver:
             step, possible = bool(crashes) and (not idle or event.missing > 0), crashes
         _check_members(event, {"sent": restart, "args": step})
         candidates = tuple(c for i in possible if step and (c := self.actions.candidate(event, node, i)))
+        if restart and event.sent is None and self.trace.headers[event.where.file].messages:
+            self._note_unlogged(crashes)
         changes = self.places.changes(event, node)
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
         present = self.places.values(event, node, event.present)
@@ -277,11 +283,26 @@ class EventResolver:
             restored=restart,
             set=restored,
             present=(*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
-            sent=self.patterns.sent(event, node) if restart else None,
+            sent=self.patterns.sent(event, node) if restart and event.sent is not None else None,
             complete=frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
             nth=nth,
             killed=restart and not already,
         )
+
+    def _note_stranger(self, event: Event) -> None:
+        """A crash or restart without a role can be that of a client, but also that of a node."""
+        crashing, stopping = ({a.role for a in self.spec.actions if a.kind == kind} for kind in ("crash", "stop"))
+        if crashing or stopping:
+            self.not_done[CheckNotDone("crashes and restarts of nodes that have no role in the trace")] = None
+        roles = sorted(filter(None, stopping - crashing - self.reader.names.closed))
+        if roles and event.action == "restart" and event.node is not None and not self.ambiguity:
+            self.ambiguity = f"`{event.node}` restarts, which a {roles[0]} cannot do; "
+            self.ambiguity += f"list the elements of {roles[0]} in `nodes` of the header"
+
+    def _note_unlogged(self, crashes: Iterable[int]) -> None:
+        """`Recorder` promises all messages in its header, but cannot log those of a restart."""
+        if any(sends(self.spec, self.spec.actions[i]) for i in crashes if not self.spec.actions[i].interrupts):
+            self.not_done[CheckNotDone("the messages of `on restart` (a `restart` has no `sent`)")] = None
 
     def _is_durable(self, variable: int, node: tuple[str, int]) -> bool:
         decl = self.spec.variables[variable]

@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
 from quorate.support.frozen import frozen
+from quorate.verdict import CheckNotDone
 
 
 @frozen
@@ -39,12 +40,13 @@ class Pattern:
 
 
 class PatternResolver:
-    """Translates the messages of the events of one trace."""
+    """Translates the messages of the events of one trace. `not_done` collects what the spec cannot confirm."""
 
     def __init__(self, spec: ir.Spec, trace: TraceFiles, reader: ValueReader) -> None:
         self.trace, self.reader = trace, reader
         self.roles = {role.name: role.type for role in spec.roles}
         self.messages = {m.name: dict(m.layout) for m in spec.messages}
+        self.not_done: dict[CheckNotDone, None] = {}
 
     def received(self, event: Event) -> Pattern | None:
         """The known fields of the received message; None if the event gives at most its id."""
@@ -89,6 +91,9 @@ class PatternResolver:
         for name in given.keys() - {"from", "to"}:
             hint = did_you_mean(name, layout) or f"the fields are {', '.join(layout)}"
             raise event.where.error("Q1002", f"`{kind}` has no field `{name}`", hint)
+        own = "to" if message is event.received else "from"
+        for end in sorted(end for end in given if end != own or str(given[end]) != str(event.node)):
+            self.not_done[CheckNotDone(f"`{end}` of `{kind}` (the spec declares this message without it)")] = None
         return _pattern(kind, places, len(layout))
 
     def node_number(self, type_: ty.Type, node: str | int) -> int:
