@@ -5,7 +5,7 @@
 # The guards follow the Zab paper, but NONE of them is proved from `zab`. A history is only its
 # last zxid. The log does not show proposals, or when a write reaches the disk. A leader reports its
 # commits only when a follower joins, so the loss of later ones is not found. Quorums are not
-# checked, and neither is the history after a synchronisation by TRUNC or SNAP.
+# checked, and neither is the history after a synchronisation that does not name it.
 #
 # If a guard in `undecided` of the map file is false, the logs do not show whether this is a fault.
 
@@ -37,9 +37,10 @@ role Server
     durable proposed: Zxid = zero       # the history in its last vote
     durable incoming: Zxid = zero       # the history that a leader is sending
     durable accepted: Zxid = zero       # the history that it has taken from a leader
-    durable shown: Zxid = zero          # the history that it has reported since then
+    durable shown: Zxid = zero          # what it has reported since then, or since its vote
     durable leads: Epoch? = none
     durable committed: Map[Epoch, Zxid] = [e in Epoch -> zero]
+    durable opened: Map[Epoch, Zxid] = [e in Epoch -> zero]    # what it reported before `establish`
 
     # `accept` is logged before the history is stored and acknowledged.
     define has_acknowledged(last in Zxid) = stage != killed or accepted <= last
@@ -51,13 +52,22 @@ role Server
         require has_acknowledged(last)
         require accepted <= last
         proposed := last
+        shown := zero
         leads := none
         stage := voting
 
-    # TRUNC and SNAP can shorten the history at once. The map file gives zero for them.
+    # TRUNC and SNAP can shorten the history at once.
     action synchronise(last in Zxid)
         incoming := last
         accepted := min(accepted, last)
+        shown := zero
+        leads := none
+        stage := joining
+
+    # The log does not name the new history.
+    action join
+        incoming := zero
+        accepted := zero
         shown := zero
         leads := none
         stage := joining
@@ -76,8 +86,10 @@ define history(n in Server) = if n.stage == voting then n.proposed else max(n.ac
 
 define is_elected(e in Epoch) = leader[e] != none and e not in unelected
 
+define commits(n in Server, e in Epoch) = max(n.opened[e], n.committed[e])
+
 define has_commits(n in Server, e in Epoch) =
-    forall d in Epoch, s in Server: d < e => s.committed[d] <= history(n)
+    forall d in Epoch, s in Server: d < e => commits(s, d) <= history(n)
 
 define is_inherited(commit in Zxid, d in Epoch) =
     forall e in Epoch: d < e and leader[e] != none => commit <= inherited[e]
@@ -96,20 +108,32 @@ define spares_commit(commit in Zxid, d in Epoch) =
 define spares_commits(t in Truncation) =
     forall r in resent, d in Epoch, s in Server: resembles(t, r) => not loses(t, s.committed[d], d)
 
+# A leader commits the history that it inherits. But a follower can have truncated it before that.
+define keeps(t in Truncation, last in Zxid) =
+    last <= t.target or exists d in Epoch: t.history <= first[d] <= last
+
+define was_kept(last in Zxid) = forall t in truncations: keeps(t, last)
+
+define spares_inherited(t in Truncation) = forall e in Epoch: keeps(t, inherited[e])
+
 # The logs of different servers have no order, so each of these steps checks what the others record.
 action establish(n in Server, e in Epoch)
     require leader[e] == none
     if n.stage == voting
-        require forall d in Epoch, s in Server: d < e => s.committed[d] <= n.proposed
+        require forall d in Epoch, s in Server: d < e => commits(s, d) <= n.proposed
     else
         require has_commits(n, e)
         unelected := unelected union {e}
+    require forall l in Epoch: e < l and is_elected(l) => n.shown <= inherited[l]
+    require is_inherited(n.shown, e)
+    require was_kept(max(history(n), n.shown))
+    n.opened[e] := n.shown
     leader[e] := n
-    inherited[e] := history(n)
+    inherited[e] := max(history(n), n.shown)
     n.leads := e
     n.stage := serving
 
-# Before its epoch is established, a leader also calls entries committed that only it has.
+# A new leader also calls entries committed that only it has. They count in `establish`.
 action report(n in Server, commit in Zxid)
     if n.leads != none
         let d = the n.leads
@@ -118,11 +142,11 @@ action report(n in Server, commit in Zxid)
         require forall e in Epoch: d < e and is_elected(e) => commit <= inherited[e]
         require is_inherited(commit, d)
         n.committed[d] := max(n.committed[d], commit)
-    elif n.stage != voting
+    else
         n.shown := max(n.shown, commit)
 
 action truncate(n in Server, last in Zxid)
-    require forall d in Epoch: n.committed[d] <= last
+    require forall d in Epoch: commits(n, d) <= last
     let r = Resend(n.id, history(n), last)
     if r in resent
         resent := resent minus {r}
@@ -130,6 +154,7 @@ action truncate(n in Server, last in Zxid)
         let t = Truncation(n, history(n), last)
         require spares_commits(t)
         require forall d in Epoch, s in Server: not loses(t, s.committed[d], d)
+        require spares_inherited(t)
         truncations := truncations union {t}
 
 action begin(n in Server, zxid in Zxid)
@@ -146,14 +171,14 @@ invariant OneLeader
     forall m, n in Server: m.leads != none and m.leads == n.leads => m == n
 
 invariant LeadersHaveCommits
-    forall d, e in Epoch, s in Server: d < e and leader[e] != none => s.committed[d] <= inherited[e]
+    forall d, e in Epoch, s in Server: d < e and leader[e] != none => commits(s, d) <= inherited[e]
 
 invariant TruncationsKeepCommits
     forall t in truncations, d in Epoch, s in Server: not loses(t, s.committed[d], d)
 
 step KeepsItsCommits
     forall t in truncations minus old(truncations), d in Epoch:
-        t.server.committed[d] <= t.target
+        commits(t.server, d) <= t.target
 
 step VotesWithItsHistory
     forall n in Server: n.proposed != old(n.proposed) => n.accepted <= n.proposed
@@ -165,7 +190,7 @@ instance small
     Server = 1
     Epoch = 2
     Zxid = 2
-    expect states 183072
+    expect states 246960
 
 private proof
 

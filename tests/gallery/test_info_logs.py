@@ -140,15 +140,37 @@ RESENDS = [*LEADS, report("100000003", peer="100000005"), report("100000009")]
 SHORTENS = truncate("100000005", "100000003", 2)
 START, SERVES = "Starting quorum peer", "Learner received UPTODATE message"
 PROPOSAL = "WARN  [QuorumPeer[myid=4]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
+INHERITS, SNAP = [vote("100000009"), report("100000009"), establish(2)], "Getting a snapshot from leader"
 
 ZOOKEEPER = {
+    "early report lost": (INHERITS, [*JOINS, vote("100000004"), establish(3)], "rejected: `forall"),
+    "early report truncated": ([*INHERITS, *truncate("100000009", "100000004")], JOINS, "rejected: `forall d in"),
+    "report of a failed leader": (
+        [*INHERITS[:2], *truncate("100000009", "100000004"), vote("100000004"), establish(3)],
+        [*JOINS, vote("100000004"), establish(2)],
+        "conforms",
+    ),
+    "inherited commit truncated": (
+        INHERITS,
+        [*JOINS, *truncate("100000009", "100000003")],
+        "inconclusive: the logs do",
+    ),
+    "part of it truncated": (INHERITS, [*JOINS, *truncate("100000005", "100000003")], "inconclusive: the logs do"),
+    "proposals truncated two epochs later": (
+        [vote("100000003"), establish(2), vote("200000009"), report("200000009"), establish(3)],
+        [*JOINS, *truncate("100000005", "100000003")],
+        "conforms",
+    ),
+    "snapshot lost": (COMMITS, [f"{SNAP} 0x100000009", JOINS[2], SERVES, vote("100000004")], "rejected: `accepted <="),
+    "snapshot of an empty epoch": (COMMITS, [*JOINS, f"{SNAP} 0x200000000", JOINS[2], vote("100000009")], "conforms"),
+    "no history is named": (COMMITS, [SNAP, *diff("200000000"), vote("0")], "(no line for `synchronise`)"),
     "own commits truncated": ([*COMMITS, *truncate("100000009", "100000003")], JOINS, "rejected: `forall d in Epoch"),
     "commits truncated": (COMMITS, truncate("100000009", "100000003"), "loses"),
     "commits truncated by a slow follower": (COMMITS, truncate("100000005", "100000003"), "loses"),
     "commits truncated in a later epoch": (COMMITS, truncate("200000001", "100000003"), "loses"),
     "proposals truncated": (COMMITS, [*JOINS, *truncate("10000000b", "100000009")], "conforms"),
-    "proposals truncated and sent again": (RESENDS, SHORTENS, "conforms"),
-    "sent again twice": ([*RESENDS[:3], *RESENDS[2:]], [*SHORTENS, *SHORTENS], "conforms"),
+    "proposals truncated and sent again": (RESENDS, [*diff("0"), *SHORTENS], "conforms"),
+    "sent again twice": ([*RESENDS[:3], *RESENDS[2:]], [*diff("0"), *SHORTENS, *SHORTENS], "conforms"),
     "sent again once, truncated twice": (RESENDS, [*SHORTENS, *SHORTENS], "rejected: `forall"),
     "sent again to another server": (RESENDS, truncate("100000005", "100000003", 3), "rejected: `forall"),
     "later proposals sent again": (RESENDS, truncate("100000005", "100000002", 2), "rejected: `forall"),

@@ -100,6 +100,8 @@ GUARDS_WITHOUT_MUTANT = {
         "require has_acknowledged(last)",
         "require spares_commit(commit, d)",
         "require spares_commits(t)",
+        "require spares_inherited(t)",
+        "require was_kept(max(history(n), n.shown))",
     },
     "bakery": {
         "require phase[p] == outside",
