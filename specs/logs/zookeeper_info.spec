@@ -28,6 +28,7 @@ state leader: Map[Epoch, Server?] = [e in Epoch -> none]
 state inherited: Map[Epoch, Zxid] = [e in Epoch -> zero]    # the history with which it began
 state unelected: Set[Epoch] = {}                            # for these, it can be longer
 state first: Map[Epoch, Zxid] = [e in Epoch -> zero]        # its proposals have greater zxids
+state starts: Set[Zxid] = {}                                # these zxids, to avoid pairs of epochs
 state resent: Set[Resend] = {}                              # until the follower truncates
 state truncations: Set[Truncation] = {}                     # those without a resend
 
@@ -110,7 +111,7 @@ define spares_commits(t in Truncation) =
 
 # A leader commits the history that it inherits. But a follower can have truncated it before that.
 define keeps(t in Truncation, last in Zxid) =
-    last <= t.target or exists d in Epoch: t.history <= first[d] <= last
+    last <= t.target or exists z in starts: t.history <= z <= last
 
 define was_kept(last in Zxid) = forall t in truncations: keeps(t, last)
 
@@ -160,6 +161,7 @@ action truncate(n in Server, last in Zxid)
 action begin(n in Server, zxid in Zxid)
     if n.leads != none
         first[the n.leads] := max(first[the n.leads], zxid)
+        starts := (starts union {zxid}) minus {zero}
 
 # A follower with the history `peer` joins a leader that has committed up to `commit`. The leader
 # truncates its own proposals that are not yet committed, and then sends them again.

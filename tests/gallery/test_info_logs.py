@@ -161,6 +161,7 @@ ZOOKEEPER = {
         [*JOINS, *truncate("100000005", "100000003")],
         "conforms",
     ),
+    "large epoch": (COMMITS, [*HAS_COMMITS, establish(70_000)], "conforms"),
     "snapshot lost": (COMMITS, [f"{SNAP} 0x100000009", JOINS[2], SERVES, vote("100000004")], "rejected: `accepted <="),
     "snapshot of an empty epoch": (COMMITS, [*JOINS, f"{SNAP} 0x200000000", JOINS[2], vote("100000009")], "conforms"),
     "no history is named": (COMMITS, [SNAP, *diff("200000000"), vote("0")], "(no line for `synchronise`)"),
