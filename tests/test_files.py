@@ -209,6 +209,11 @@ def test_compressed_and_plain_parts_cannot_be_mixed(method, monkeypatch):
             joined(content)
 
 
+def test_lzma_data_cannot_follow_a_text():
+    with pytest.raises(SpecError, match="continues with lzma data in line 4"):
+        joined(FIRST, lzma.compress(FIRST, lzma.FORMAT_ALONE))
+
+
 @pytest.mark.parametrize("method", PACKERS)
 def test_a_last_part_that_is_cut_anywhere_is_an_error(method):
     part = PACKERS[method](FIRST)
@@ -223,6 +228,12 @@ def test_encodings_cannot_be_mixed(wide):
     for parts in ((FIRST, other), (other, FIRST)):
         with pytest.raises(SpecError, match=r"continues with text in UTF-.* in line 4"):
             joined(*parts)
+
+
+@pytest.mark.parametrize(("other", "cut"), [("utf-16-be", 0), ("utf-32-le", 0), ("utf-16-le", 1)])
+def test_wide_encodings_cannot_be_mixed(other, cut):
+    with pytest.raises(SpecError, match="another form of UTF-16"):
+        joined("one line\n".encode("utf-16-le"), b"x" * cut, "a second line\n".encode(other))
 
 
 @pytest.mark.parametrize("command", ["ci", "fmt"])
