@@ -22,9 +22,6 @@ from statistics import median
 
 import click
 from quorate.engines import engine
-from quorate.explore.interpreted.simulate import Walks, simulate
-from quorate.explore.problem import Options
-from quorate.explore.progress import Progress
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.overrides import with_overrides
@@ -32,6 +29,9 @@ from quorate.language import ir
 from quorate.language.load import load, load_source
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
+from quorate.search.interpreted.simulate import Walks, simulate
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 

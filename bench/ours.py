@@ -20,9 +20,9 @@ from typing import TYPE_CHECKING, Any
 from bench.measure import Sample
 
 if TYPE_CHECKING:
-    from quorate.explore.liveness.fair_steps import FairSteps
-    from quorate.explore.problem import Options
     from quorate.language import ir
+    from quorate.search.liveness.fair_steps import FairSteps
+    from quorate.search.problem import Options
 
 
 def peak_memory() -> int:
@@ -54,11 +54,11 @@ def clocked(spent: list[float]) -> Iterator[None]:
 def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int, int]:
     """Search all states. Returns the numbers of states and transitions."""
     from quorate.engines import engine
-    from quorate.explore.answer import End
-    from quorate.explore.problem import problem
     from quorate.interpret.instance import instantiate
     from quorate.interpret.interpreter import Interpreter
     from quorate.language.passes.pipelines import for_safety
+    from quorate.search.answer import End
+    from quorate.search.problem import problem
 
     task = problem(Interpreter(instantiate(for_safety(spec, decl), decl)), settings)
     answer = engine("native").answer(task, settings)
@@ -68,8 +68,8 @@ def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int
 
 def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options, states: int) -> tuple[int, int]:
     """Check the liveness properties after a search that found some `states`. Returns the same as `search`."""
-    from quorate.explore.liveness import check
     from quorate.native.fair_runs import NativeRuns, native_runs
+    from quorate.search.liveness import check
     from quorate.verdict import Status
 
     counts = []
@@ -86,9 +86,9 @@ def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options, stat
 
 def sample(options: dict[str, Any]) -> Sample:
     """Run one search or check of liveness, with an empty cache of compiled programs."""
-    from quorate.explore.problem import Options
     from quorate.interpret.overrides import with_overrides
     from quorate.language.load import load
+    from quorate.search.problem import Options
 
     spec = load(options["spec"]).spec
     instance = next(decl for decl in spec.instances if decl.name == options["instance"])

@@ -20,8 +20,8 @@ from bench.measure import python, run, time_limit
 from bench.reach_instances import INSTANCES
 
 if TYPE_CHECKING:
-    from quorate.explore.progress import Progress
     from quorate.language.ir import EngineName
+    from quorate.search.progress import Progress
 
 ROOT = Path(__file__).parent.parent
 KINDS = ("invariant", "step")

@@ -27,7 +27,7 @@ from bench.ours import peak_memory
 from bench.reach import ROOT, WARM_UP
 
 if TYPE_CHECKING:
-    from quorate.explore.progress import Progress
+    from quorate.search.progress import Progress
 
 Figures = dict[str, float]
 

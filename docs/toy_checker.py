@@ -68,7 +68,7 @@ def consistent(state: State) -> bool:
     return not (state.managers("committed") and state.managers("aborted"))
 
 
-# --- Exploration: see checker/quorate/explore/interpreted/search.py ---------------------------------
+# --- Exploration: see checker/quorate/search/interpreted/search.py ---------------------------------
 
 
 def explore(protocol: Protocol, holds: Property) -> tuple[int, list[str]]:

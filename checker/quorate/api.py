@@ -23,8 +23,8 @@ from quorate.verdict import Outcome, Trace, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
-    from quorate.explore.progress import Progress
     from quorate.infer.results import RepairProgress
+    from quorate.search.progress import Progress
     from quorate.steering.route import Route
 
 EngineName: TypeAlias = ir.EngineChoice
@@ -121,7 +121,7 @@ class Spec:
         With `coverage`, the verdict has the `coverage` that `--coverage` shows.
         """
         from quorate.checking import Invocation, check_instance
-        from quorate.explore.problem import Options
+        from quorate.search.problem import Options
 
         options = Options(
             depth,
@@ -160,10 +160,10 @@ class Spec:
         Without a violation, the verdict is inconclusive. It contains the seed, with which the hunt can be repeated.
         Raises SpecError like `check`, and if there is no C compiler.
         """
-        from quorate.explore.interpreted.simulate import fresh_seed
-        from quorate.explore.problem import Options
         from quorate.hunt.hunt import hunt
         from quorate.hunt.rounds import Hunt
+        from quorate.search.interpreted.simulate import fresh_seed
+        from quorate.search.problem import Options
 
         options = Options(
             budget=Budget(timeout, memory), stop_at_first=stop_at_first, deadlock=deadlock, threads=threads
@@ -189,9 +189,9 @@ class Spec:
         """Takes random walks through an instance. The verdict contains the seed, with which the walks can be
         repeated.
         """
-        from quorate.explore.interpreted.simulate import Walks, fresh_seed, simulate
-        from quorate.explore.problem import Options
         from quorate.native.walks.sampling import sample
+        from quorate.search.interpreted.simulate import Walks, fresh_seed, simulate
+        from quorate.search.problem import Options
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
         options = Options(budget=Budget(timeout))

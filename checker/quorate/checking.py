@@ -7,16 +7,16 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate import engines
-from quorate.explore.agenda import instance_agenda
-from quorate.explore.answer import Answer
-from quorate.explore.check import check
-from quorate.explore.engine import Engine
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress, Progress
-from quorate.explore.reporting.forecast import Forecast, command_line
 from quorate.language import ir
 from quorate.portfolio.follow_up import follow_up
 from quorate.portfolio.policy import Policy, needs_plain_search
+from quorate.search.agenda import instance_agenda
+from quorate.search.answer import Answer
+from quorate.search.check import check
+from quorate.search.engine import Engine
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress, Progress
+from quorate.search.reporting.forecast import Forecast, command_line
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict

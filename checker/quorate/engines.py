@@ -10,20 +10,20 @@ from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, assert_never
 
-from quorate.explore.answer import Answer, End, TooManyStates
-from quorate.explore.capabilities import Accepts, Preserves
-from quorate.explore.engine import Engine, Unavailable
-from quorate.explore.interpreted.reference import INTERPRETER, reference_runs, up_to
-from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.liveness.questions import FairRuns, Undefined
-from quorate.explore.liveness.state_space import state_space
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.passes.fair_loss import needs_losses
+from quorate.search.answer import Answer, End, TooManyStates
+from quorate.search.capabilities import Accepts, Preserves
+from quorate.search.engine import Engine, Unavailable
+from quorate.search.interpreted.reference import INTERPRETER, reference_runs, up_to
+from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.questions import FairRuns, Undefined
+from quorate.search.liveness.state_space import state_space
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import UNLIMITED, Stopwatch
 from quorate.support.work import Meter, TooCostly

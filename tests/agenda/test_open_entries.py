@@ -11,14 +11,14 @@ import quorate
 from quorate.ci.plan import plan
 from quorate.ci.settings import find_settings
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.portfolio import follow_up
 from quorate.portfolio.members import REDUCED, Question
 from quorate.prove.instance.induction import prove_instance
 from quorate.report.findings import remarks
 from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.report.results import of_verdict
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.support.budget import Budget, Stopped
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.check import checklist, unchecked
@@ -367,7 +367,7 @@ def test_a_time_limit_in_the_check_of_liveness_keeps_the_results_for_safety(call
     def stop(*_):
         raise Stopped("time")
 
-    monkeypatch.setattr(f"quorate.explore.liveness.{call}", stop)
+    monkeypatch.setattr(f"quorate.search.liveness.{call}", stop)
     edits = (
         ("x != 1", "x < 10"),
         ("action up", "action up\n    fair"),

@@ -11,17 +11,17 @@ from dataclasses import replace
 from functools import partial
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Options
 from quorate.language.load import load_source
 from quorate.native.build import BuildError
+from quorate.search.check import check
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Status, Verdict
 from quorate.verdict.check import ERROR_NAMES
 
 from tests.cases.headers import CASES, OF_PROPERTY, OF_VERDICT, SEARCHES, Expected, Line, read_header
-from tests.explore.exploring import engine_named, first
+from tests.search.exploring import engine_named, first
 
 FILES = {path.relative_to(CASES).with_suffix("").as_posix(): path for path in sorted(CASES.rglob("*.spec"))}
 

@@ -599,8 +599,8 @@ def forever(*_: object, **__: object) -> None:
         ("quorate.language.load.load", ("check",)),
         ("quorate.language.load.load", ("generate",)),
         ("quorate.language.load.load", ("prove",)),
-        ("quorate.explore.interpreted.history_errors.instantiate", ("check",)),
-        ("quorate.explore.interpreted.simulate.instantiate", ("simulate",)),
+        ("quorate.search.interpreted.history_errors.instantiate", ("check",)),
+        ("quorate.search.interpreted.simulate.instantiate", ("simulate",)),
         ("quorate.scenarios.generation.instantiate", ("generate",)),
         ("quorate.prove.infeasible_paths.plan", ("generate",)),
         ("quorate.prove.prove.plan", ("prove",)),
@@ -621,7 +621,7 @@ def test_the_timeout_applies_to_work_that_ignores_it(
 
 def test_a_result_without_a_verdict_is_in_all_files(quorate: Run, monkeypatch: pytest.MonkeyPatch, toggle: str) -> None:
     monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 1 << 60)
-    monkeypatch.setattr("quorate.explore.interpreted.history_errors.instantiate", forever)
+    monkeypatch.setattr("quorate.search.interpreted.history_errors.instantiate", forever)
     code, out, _ = quorate("check", toggle, "-i", "good", "--json", "--memory", "1G")
     jsonschema.validate(json.loads(out), SCHEMA)
     assert code == 4
@@ -648,7 +648,7 @@ def test_a_hanging_compiler_is_stopped_at_the_time_limit(
     "error", [MemoryError(), OSError(errno.ENOMEM, "no memory"), RuntimeError("can't start new thread")], ids=repr
 )
 @pytest.mark.parametrize(
-    "place", ["quorate.language.load.load", "quorate.explore.interpreted.history_errors.instantiate"]
+    "place", ["quorate.language.load.load", "quorate.search.interpreted.history_errors.instantiate"]
 )
 def test_a_lack_of_memory_is_not_an_internal_error(
     quorate: Run, monkeypatch: pytest.MonkeyPatch, toggle: str, place: str, error: Exception

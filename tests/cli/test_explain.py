@@ -8,14 +8,14 @@ from pathlib import Path
 
 import pytest
 from quorate.explain import Page, codes, names, page
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.interpret.instance import default_instance
 from quorate.language.elaborate.system.node_faults import KINDS
 from quorate.language.lint import advice
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import read_source
 from quorate.prove.planning.obligations import plan
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance

@@ -13,10 +13,10 @@ import jsonschema
 import pytest
 import quorate
 from quorate.cli import run
-from quorate.explore.interpreted.history_errors import interpreter_of
-from quorate.explore.problem import Options, problem
 from quorate.native.compiler.program import generate
 from quorate.native.disk.resuming import CHANGED, identify, refusal
+from quorate.search.interpreted.history_errors import interpreter_of
+from quorate.search.problem import Options, problem
 
 from tests.edits import replaced
 

@@ -107,7 +107,7 @@ ENDLESS_CASES = [
 ]
 CASES = [
     *ENDLESS_CASES,
-    Case("check lamp.spec --engine interpreter", "quorate.explore.liveness.fair_steps:FairSteps.enabled"),
+    Case("check lamp.spec --engine interpreter", "quorate.search.liveness.fair_steps:FairSteps.enabled"),
     Case("check lamp.spec --engine native", "quorate.native.fair_runs:generate"),
     Case("check safe.spec --engine reduced --no-deadlock", "quorate.reduction.native.engine:generate"),
     Case("check safe.spec --engine bmc", "quorate.prove.instance.unrolling:Unrolling.extend"),

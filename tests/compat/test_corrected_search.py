@@ -120,7 +120,7 @@ def test_a_property_that_was_reached_is_evaluated_again(tmp_path, monkeypatch):
     )
     with monkeypatch.context() as earlier:
         earlier.setattr(resuming, "MEANING", 3)
-        earlier.setattr("quorate.explore.problem.Goal.is_partial", lambda *_: False)
+        earlier.setattr("quorate.search.problem.Goal.is_partial", lambda *_: False)
         assert verdict("--disk", "states", "--memory", "1M", "--depth", "15")["assurance"] == "bounded"
     assert verdict("--disk", "states", "--resume", "--depth", "18")["properties"][-1]["kind"] == "undefined"
 

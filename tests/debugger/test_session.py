@@ -7,9 +7,9 @@ from textwrap import dedent
 import pytest
 from quorate.bounds import EndOf
 from quorate.debugger.session import Session
-from quorate.explore.answer import End
 from quorate.interpret.instance import default_instance
 from quorate.language.load import load_source
+from quorate.search.answer import End
 from quorate.source import Source, SpecError
 from quorate.steering.saved_runs import run_of
 from quorate.verdict import PropertyResult, Status

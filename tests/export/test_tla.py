@@ -6,12 +6,12 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
 from quorate.interpret.overrides import with_overrides
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
 from tests.cases.headers import CASES

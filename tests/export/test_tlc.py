@@ -9,8 +9,6 @@ from itertools import count, islice
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
 from quorate.interpret.instance import instantiate
 from quorate.interpret.overrides import with_overrides
@@ -19,6 +17,8 @@ from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.fair_loss import needs_losses
 from quorate.language.types import Message
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult
 

@@ -10,9 +10,6 @@ from itertools import islice
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.problem import Options, Problem
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.overrides import with_overrides
@@ -23,6 +20,9 @@ from quorate.language.syntax.parser import read_source
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.problem import Options, Problem
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult, Status, Verdict
 

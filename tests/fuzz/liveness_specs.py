@@ -6,10 +6,10 @@ import re
 from random import Random
 
 from tests.edits import replaced
-from tests.explore.random_liveness import random_spec
 from tests.fuzz.generate import Writer, indented
 from tests.fuzz.phrases import Scope, Stuck
 from tests.prove.random_rankings import Generator
+from tests.search.random_liveness import random_spec
 
 TICK = "clock := clock.next"
 JUMP = "pick later in Time where later > clock\n    clock := later"

@@ -10,15 +10,15 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from quorate.explore.problem import Options, problem
 from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.compiler.state_packing import Layout
+from quorate.search.problem import Options, problem
 
 from tests.catalogue import seeds
-from tests.explore.exploring import interpreter_of
 from tests.fuzz.expressions import Statements, spec_text
+from tests.search.exploring import interpreter_of
 
 KERNEL = Path(__file__).with_name("print_steps.c")
 TRAPS = ("-fsanitize=undefined", "-fsanitize-undefined-trap-on-error")

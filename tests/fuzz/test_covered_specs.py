@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 from quorate.checking import check_instance
 from quorate.engines import has_compiler
-from quorate.explore.problem import Options
 from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.execute import Executor
 from quorate.interpret.interpreter import Interpreter, Machine, reads
@@ -14,6 +13,7 @@ from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.passes.branches import marked
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
 from tests.fuzz.campaign import KINDS

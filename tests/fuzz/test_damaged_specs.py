@@ -8,15 +8,15 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.problem import Options
 from quorate.interpret.instance import default_instance
 from quorate.language.load import Loaded, load_source
 from quorate.report.formats.json import document, read_document
 from quorate.report.results import Report, of_verdict
 from quorate.report.text.style import Style
 from quorate.report.text.verdicts import report
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
 from tests.effort import counted

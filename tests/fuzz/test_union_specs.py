@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 import quorate
-from quorate.explore.check import check
+from quorate.search.check import check
 
 from tests.fuzz.case import ALL_FINDINGS
 from tests.fuzz.union_specs import twins

@@ -5,7 +5,6 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from quorate.explore.problem import first_state
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import trace_of_steps
@@ -13,6 +12,7 @@ from quorate.interpret.watching import Watcher
 from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import for_stepping
+from quorate.search.problem import first_state
 from quorate.source import Source, SpecError
 
 from tests.fuzz.generate import spec_text

@@ -16,14 +16,14 @@ from pathlib import Path
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.liveness.check import check_liveness
-from quorate.explore.problem import Options
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.native.fair_runs import native_runs
+from quorate.search.check import check
+from quorate.search.liveness.check import check_liveness
+from quorate.search.problem import Options
 from quorate.verdict import Status
 
 from tests.catalogue import PROTOCOLS, THOROUGH, by_spec, loaded

@@ -11,8 +11,6 @@ from quorate.ci.plan import find_specs, plan
 from quorate.ci.run_job import perform
 from quorate.ci.settings import find_settings
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import everything
@@ -21,6 +19,8 @@ from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.second_solver import rechecked
 from quorate.report.formats.cache import VerdictCache
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, Verdict

@@ -9,7 +9,7 @@ from quorate.hunt.features import Aspect, Reading, leaves
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.nodes import nodes_of
 
-from tests.explore.exploring import interpreter_of
+from tests.search.exploring import interpreter_of
 
 SPEC = """
 sort Node

@@ -7,19 +7,19 @@ from dataclasses import replace
 
 import pytest
 import quorate
-from quorate.explore.answer import End
-from quorate.explore.problem import Options
 from quorate.hunt import rounds, shortening
 from quorate.hunt.hunt import hunt, question_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
 from quorate.native import build
+from quorate.search.answer import End
+from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Outcome, Status
 
 from tests.edits import replaced
-from tests.explore.exploring import first, result, spec_of
+from tests.search.exploring import first, result, spec_of
 
 pytestmark = pytest.mark.compiler
 

@@ -7,19 +7,19 @@ from dataclasses import replace
 
 import pytest
 from quorate.checking import check_instance
-from quorate.explore.liveness import replay
-from quorate.explore.problem import Options
 from quorate.hunt import fair_walker
 from quorate.hunt.hunt import as_expected, hunt
 from quorate.hunt.liveness import LivenessHunt
 from quorate.hunt.rounds import Hunt
 from quorate.hunt.sampled import sample
 from quorate.native import build
+from quorate.search.liveness import replay
+from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.verdict import Outcome, Status
 
 from tests.edits import replaced
-from tests.explore.exploring import first, result, spec_of, verdict_of
+from tests.search.exploring import first, result, spec_of, verdict_of
 
 pytestmark = pytest.mark.compiler
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.explore.problem import Options
 from quorate.hunt.hunt import question_of
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.shortening import shortened
 from quorate.hunt.strategies import FeatureView, Strategy, ViewScope
 from quorate.native.walks.walker import WalkTask
+from quorate.search.problem import Options
 
 from tests.edits import replaced
-from tests.explore.exploring import first, spec_of
+from tests.search.exploring import first, spec_of
 
 pytestmark = pytest.mark.compiler
 

@@ -4,7 +4,7 @@ from quorate.interpret import connecting
 from quorate.interpret.connecting import MANY_CHOICES, steps_between
 from quorate.interpret.replay import trace_from_states
 
-from tests.explore.exploring import interpreter_of
+from tests.search.exploring import interpreter_of
 
 WIDE = """
 state seen: Set[0..39] = {}

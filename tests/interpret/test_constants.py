@@ -7,7 +7,7 @@ from quorate.interpret.instance import instantiate
 from quorate.source import SpecError
 
 from tests.edits import replaced
-from tests.explore.exploring import codes_of, first, spec_of
+from tests.search.exploring import codes_of, first, spec_of
 
 NAMING = """
 sort Node

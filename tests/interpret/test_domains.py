@@ -11,7 +11,7 @@ from quorate.language import types as ty
 from quorate.language.ir import Const
 from quorate.source import SpecError
 
-from tests.explore.exploring import codes_of, spec_of
+from tests.search.exploring import codes_of, spec_of
 
 SPEC = spec_of(
     """

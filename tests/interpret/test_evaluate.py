@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 
-from tests.explore.exploring import interpreter_of
+from tests.search.exploring import interpreter_of
 
 HEAD = """
 state a: 0..3 = any

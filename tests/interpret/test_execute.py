@@ -9,7 +9,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Taken
 from quorate.language import ir
 
-from tests.explore.exploring import first, interpreter_of, spec_of
+from tests.search.exploring import first, interpreter_of, spec_of
 
 
 def outcomes(text: str) -> list[object]:

@@ -12,8 +12,8 @@ from quorate.interpret.initial_steps import Tries
 from quorate.verdict import Conforms, Status
 
 from tests.conform.checking import check
-from tests.explore.exploring import codes_of, interpreter_of, result, spec_of, verdict_of
 from tests.prove.proving import verdict as proof_of
+from tests.search.exploring import codes_of, interpreter_of, result, spec_of, verdict_of
 
 HEAD = """
 sort Node

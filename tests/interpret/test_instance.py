@@ -10,7 +10,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
-from tests.explore.exploring import codes_of, first, interpreter_of, spec_of, verdict_of
+from tests.search.exploring import codes_of, first, interpreter_of, spec_of, verdict_of
 
 QUORUMS = """
 sort Node
@@ -128,8 +128,8 @@ def test_all_missing_sizes_are_reported() -> None:
 
 
 def test_override_drops_the_expected_state_count_with_a_note() -> None:
-    from quorate.explore.check import check
     from quorate.interpret.overrides import with_overrides
+    from quorate.search.check import check
 
     spec = spec_of(QUORUMS)
     decl = with_overrides(spec, first(spec), {"limit": "3"})

@@ -12,8 +12,8 @@ from quorate.interpret import initial_solutions, initial_states
 from quorate.source import SpecError
 from quorate.verdict import Status
 
-from tests.explore.exploring import first, interpreter_of, result, spec_of, verdict_of
 from tests.native.agreeing import both
+from tests.search.exploring import first, interpreter_of, result, spec_of, verdict_of
 
 INSTANCE = "\ninstance i\n    Node = 2\n    allow deadlock\n"
 LISTS = """

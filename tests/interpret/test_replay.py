@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, trace_from_states
+from quorate.search.interpreted.search import Limits, Watch, search
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, Status, Step, Trace, show
 
 from tests.edits import replaced
-from tests.explore.exploring import interpreter_of, result, verdict_of
+from tests.search.exploring import interpreter_of, result, verdict_of
 
 PING = """
 sort Node

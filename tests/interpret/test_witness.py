@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.verdict import Clause, RecordValue, SetValue, Status, show
 
-from tests.explore.exploring import result, verdict_of
+from tests.search.exploring import result, verdict_of
 
 Explanation = tuple[str, dict[str, str], list["Explanation"]]
 

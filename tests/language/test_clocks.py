@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
-from quorate.explore.check import check
 from quorate.language.lint import advice
+from quorate.search.check import check
 
 from tests.edits import replaced
 from tests.language.typed import diagnostics, loaded, spec

@@ -5,13 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.elaborate.context import Failed
 from quorate.language.elaborate.statements import Bodies
 from quorate.language.load import Loaded, load, load_source, reload
 from quorate.language.syntax.compose import chain, sources
+from quorate.search.check import check
 from quorate.source import Diagnostic, Source, SpecError
 
 from tests.edits import replaced

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event
+from quorate.search.check import check
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.edits import replaced

@@ -7,7 +7,7 @@ from quorate.language.load import load_source
 from quorate.source import Source
 
 from tests.edits import replaced
-from tests.explore.exploring import verdict_of
+from tests.search.exploring import verdict_of
 
 TEXT = """
 sort Node

@@ -6,10 +6,10 @@ from typing import Literal
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.types import show
+from quorate.search.check import check
 
 from tests.edits import replaced
 from tests.language.typed import action, body, shown, spec, variable

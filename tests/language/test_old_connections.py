@@ -6,10 +6,10 @@ from typing import NamedTuple
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
 from quorate.language.load import reload
 from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event
+from quorate.search.check import check
 from quorate.verdict import Status
 
 from tests.edits import replaced

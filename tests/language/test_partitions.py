@@ -6,8 +6,8 @@ from typing import Literal
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
 from quorate.language.types import show
+from quorate.search.check import check
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced

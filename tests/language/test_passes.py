@@ -4,12 +4,12 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.explore.liveness.check import graphs_of
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import load
 from quorate.language.passes import pipelines
 from quorate.language.traverse import binders, children, everything, expressions
+from quorate.search.liveness.check import graphs_of
 
 from tests.mutants import SPECS
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.interpret.instance import default_instance
 from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced

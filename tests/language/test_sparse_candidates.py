@@ -2,11 +2,11 @@
 
 import pytest
 from quorate.checking import check_instance
-from quorate.explore.problem import Options
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.load import expressions_about, load_source
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
 UNREACHED = """spec E

@@ -6,14 +6,14 @@ from pathlib import Path
 
 import pytest
 from quorate.conform.conformance import conform
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.hunt.growing import ShortSearches
 from quorate.interpret.instance import instantiate, selected_instances
 from quorate.interpret.watching import Watcher
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.prove.instance.induction import prove_instance
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
 COUNTER = "spec Counter\ntype Count = 0..\nstate n: Count = 0\naction add(x in Count)\n    n := n + x\n"

@@ -8,9 +8,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 from unittest.mock import patch
 
-from quorate.explore.answer import ERROR, Answer, End
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.problem import Options, Problem, problem
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
@@ -18,6 +15,9 @@ from quorate.language.passes.pipelines import for_instance
 from quorate.native.compiler.lower import context
 from quorate.native.compiler.lower.functions import actions
 from quorate.native.engine import explore as compiled
+from quorate.search.answer import ERROR, Answer, End
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.problem import Options, Problem, problem
 
 
 @dataclass(frozen=True)

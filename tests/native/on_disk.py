@@ -18,8 +18,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quorate.explore.answer import Answer
-from quorate.explore.problem import Options, Problem
 from quorate.interpret.overrides import with_overrides
 from quorate.language.load import load
 from quorate.native import engine as native
@@ -31,6 +29,8 @@ from quorate.native.disk.local.directory import CHECKPOINT
 from quorate.native.disk.local.operations import DiskOperations
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
+from quorate.search.answer import Answer
+from quorate.search.problem import Options, Problem
 from quorate.support.budget import UNLIMITED, Budget
 
 from tests import loopback

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.problem import Options, Problem
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import paths
 from quorate.native.compiler.affected_properties import Touch
+from quorate.search.problem import Options, Problem
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
+from tests.search.exploring import first, spec_of
 
 HEAD = """
 state a: 0..3 = 0

@@ -15,16 +15,16 @@ from threading import Timer
 import pytest
 from quorate.cli.output import progress
 from quorate.cli.output.console import Console
-from quorate.explore.answer import End
-from quorate.explore.problem import Options
 from quorate.native import build, engine
 from quorate.native.build import Compilation, Compiler, Work
 from quorate.native.library import Search
+from quorate.search.answer import End
+from quorate.search.problem import Options
 from quorate.support.budget import Budget, Stopped
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of, summarise
 from tests.processes import ends, interruptible, runs
+from tests.search.exploring import first, spec_of
 
 WORK = Work("int x;\n", (), "-O1")
 

@@ -12,8 +12,8 @@ from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import lay_out
 from quorate.native.kernels import MOST_CAPACITY, TooManyItems
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both
+from tests.search.exploring import first, spec_of
 
 SETS = """
 state archive: Set[0..99999] = {}

@@ -20,8 +20,6 @@ from typing import Any
 import pytest
 from quorate.cli import run
 from quorate.cli.output.progress import sentence
-from quorate.explore.answer import End
-from quorate.explore.progress import DiskProgress, Progress
 from quorate.native.disk import levels, merging
 from quorate.native.disk.errors import ShardLost
 from quorate.native.disk.local import shard
@@ -29,12 +27,13 @@ from quorate.native.disk.local.directory import CHECKPOINT, DRAFT, LOCK, SearchD
 from quorate.native.disk.progress import states_to_come
 from quorate.native.disk.shards import Shards
 from quorate.native.kernels import FIRST_CAPACITY
+from quorate.search.answer import End
+from quorate.search.progress import DiskProgress, Progress
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED, Budget
 
 from tests import loopback
 from tests.catalogue import SPECS, is_quick, loaded
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
 from tests.native.on_disk import (
     COMMIT,
@@ -48,6 +47,7 @@ from tests.native.on_disk import (
     within_level,
     without_ray,
 )
+from tests.search.exploring import first, spec_of
 
 HERE = Path(__file__).parent
 

@@ -12,13 +12,13 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from quorate.explore.answer import End
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.problem import Options
 from quorate.language.ir import ExpectStates, Spec
 from quorate.language.syntax.parser import read_source
 from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
+from quorate.search.answer import End
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.problem import Options
 from quorate.source import Source
 
 from tests.catalogue import BUGS, SPECS, instance, names, sample, spec_of

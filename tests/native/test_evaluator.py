@@ -10,13 +10,6 @@ from pathlib import Path
 import pytest
 from quorate import engines
 from quorate.engines import EVALUATOR, engine
-from quorate.explore.answer import Answer, End
-from quorate.explore.check import check
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.reference import INTERPRETER
-from quorate.explore.interpreted.sample import EnginesDiffer
-from quorate.explore.problem import Options
-from quorate.explore.progress import Progress
 from quorate.language.load import load
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, SOURCES, find_compiler
 from quorate.native.evaluator import engine as evaluator
@@ -25,13 +18,20 @@ from quorate.native.evaluator.code import Op
 from quorate.native.evaluator.library import SOURCE
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
+from quorate.search.answer import Answer, End
+from quorate.search.check import check
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.interpreted.sample import EnginesDiffer
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
 from quorate.support.budget import Budget, Stopped
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of, summarise
+from tests.search.exploring import first, spec_of
 
 pytestmark = pytest.mark.compiler
 

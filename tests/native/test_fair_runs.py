@@ -12,12 +12,12 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
-from quorate.explore.liveness.fair_runs import Lasso, Wanted, fair_run
 from quorate.native import library as native
 from quorate.native.build import FAIR_RUNS, Work, build, find_compiler
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairStatus, Library, SearchEnd, Settings, Stop
+from quorate.search.liveness.fair_graph import FairGraph, GraphStep
+from quorate.search.liveness.fair_runs import Lasso, Wanted, fair_run
 
 from tests.catalogue import seeds
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from quorate.explore.problem import Options
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
+from quorate.search.problem import Options
 
 from tests.catalogue import one_in
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both, question_of
+from tests.search.exploring import first, spec_of
 
 SYSTEM = """
 sort Node

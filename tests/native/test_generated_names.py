@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.check import check
+from quorate.search.check import check
 
 from tests.prove.proving import spec
 

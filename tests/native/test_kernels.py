@@ -8,15 +8,15 @@ from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
-from quorate.explore.answer import DEADLOCK, ERROR
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.problem import Options
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
+from quorate.search.answer import DEADLOCK, ERROR
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.problem import Options
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
+from tests.search.exploring import first, spec_of
 
 LAMPS = """
 sort Node

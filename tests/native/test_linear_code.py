@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 from quorate.checking import check_instance
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Options
 from quorate.language.ir import Spec
 from quorate.language.load import load
 from quorate.native.compiler.program import generate
 from quorate.native.compiler.shapes import Unsupported
 from quorate.prove.prove import ProofOptions, prove
 from quorate.reduction.engine import explore as reduced
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.verdict import Status
 

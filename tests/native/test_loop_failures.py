@@ -13,7 +13,7 @@ from quorate.verdict import Outcome
 
 from tests.catalogue import THOROUGH
 from tests.edits import replaced
-from tests.explore.exploring import interpreter_of, verdict_of
+from tests.search.exploring import interpreter_of, verdict_of
 
 SPEC = """
 sort Node

@@ -9,13 +9,13 @@ from textwrap import indent
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.problem import Options
 from quorate.native.engine import explore
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.problem import Options
 
 from tests.catalogue import one_in, sample
-from tests.explore.exploring import first, spec_of, verdict_of
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
+from tests.search.exploring import first, spec_of, verdict_of
 
 pytestmark = pytest.mark.compiler
 

@@ -7,11 +7,11 @@ import subprocess
 import sys
 
 import pytest
-from quorate.explore.problem import Options
 from quorate.native import build
 from quorate.native.compiler.program import generate
 from quorate.reduction.native import engine, library
 from quorate.reduction.split import split
+from quorate.search.problem import Options
 
 from tests.reduction.native.test_reduced_search import ELECTION, problem_of
 

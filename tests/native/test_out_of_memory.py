@@ -9,14 +9,14 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Options
 from quorate.native.engine import explore
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
 
 from tests.catalogue import THOROUGH
 from tests.edits import replaced
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
+from tests.search.exploring import first, spec_of
 
 pytestmark = [pytest.mark.compiler, pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")]
 

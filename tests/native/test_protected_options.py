@@ -6,8 +6,8 @@ import pytest
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.protection import Protection
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both
+from tests.search.exploring import first, spec_of
 
 SYSTEM = """
 sort Node

@@ -7,12 +7,6 @@ from unittest.mock import patch
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.answer import End
-from quorate.explore.check import check
-from quorate.explore.interpreted import sample
-from quorate.explore.interpreted.sample import EnginesDiffer
-from quorate.explore.liveness.check import check_liveness
-from quorate.explore.problem import Options, Problem
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
 from quorate.native import engine as native
@@ -22,16 +16,22 @@ from quorate.native.compiler.lower.functions import actions
 from quorate.native.library import Search
 from quorate.reduction import engine as reduced
 from quorate.reduction import widening
+from quorate.search.answer import End
+from quorate.search.check import check
+from quorate.search.interpreted import sample
+from quorate.search.interpreted.sample import EnginesDiffer
+from quorate.search.liveness.check import check_liveness
+from quorate.search.problem import Options, Problem
 from quorate.support.budget import UNLIMITED
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Status
 
 from tests.edits import replaced
 from tests.effort import counted
-from tests.explore.exploring import first, interpreter_of, spec_of
 from tests.fuzz.planted_reductions import REDUCTION_FAULTS, Fault, planted_reduction
 from tests.native import on_disk
 from tests.native.agreeing import question_of
+from tests.search.exploring import first, interpreter_of, spec_of
 
 pytestmark = pytest.mark.compiler
 

@@ -22,7 +22,7 @@ import ctypes, os, sys
 from pathlib import Path
 from tests.native.agreeing import nothing_expanded, question_of
 from quorate.native import engine
-from quorate.explore.problem import Options
+from quorate.search.problem import Options
 from quorate.language.load import load
 
 assert ctypes.CDLL(None).__asan_init, "the sanitizer is not loaded"
@@ -42,8 +42,8 @@ print("clean")
 EVALUATE = """
 import os, sys
 from quorate.engines import EVALUATOR
-from quorate.explore.check import check
-from quorate.explore.problem import Options
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.language.load import load
 from quorate.native.evaluator import library
 
@@ -57,8 +57,8 @@ print("clean")
 
 WALK = """
 import os, sys
-from quorate.explore.problem import Options
-from quorate.explore.interpreted.simulate import Walks, simulate
+from quorate.search.problem import Options
+from quorate.search.interpreted.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.walks.sampling import sample

@@ -5,13 +5,13 @@ import importlib
 import subprocess
 
 import pytest
-from quorate.explore.problem import Options
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
+from quorate.search.problem import Options
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
+from tests.search.exploring import first, spec_of
 
 PACKAGE = SOURCES.parents[1]
 SHARED = {

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.problem import Options
 from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
 from quorate.native.kernels import FIRST_CAPACITY
+from quorate.search.problem import Options
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
+from tests.search.exploring import first, spec_of
 
 VOTES = """
 sort Node

@@ -7,8 +7,8 @@ from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.optimise.folding import fold
 from quorate.native.compiler.optimise.hoisting import hoist
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both
+from tests.search.exploring import first, spec_of
 
 SYSTEM = """
 sort Node

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.answer import ERROR
+from quorate.search.answer import ERROR
 
-from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import both
+from tests.search.exploring import first, spec_of
 
 SYSTEM = """
 enum Letter = Card(a: 0..9999999, b: 0..9999999), Parcel(n: 1..3, log: Seq[0..2, 0..2], c: 0..9999999), Ping(d: 0..5)

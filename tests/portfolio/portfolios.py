@@ -3,15 +3,15 @@
 from dataclasses import replace
 from unittest.mock import patch
 
-from quorate.explore.answer import End
-from quorate.explore.engine import Unavailable
-from quorate.explore.progress import Progress
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.portfolio.members import HUNT
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
+from quorate.search.answer import End
+from quorate.search.engine import Unavailable
+from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS
 

@@ -5,23 +5,23 @@ from unittest.mock import patch
 
 import pytest
 import quorate
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import INTERPRETER
-from quorate.explore.liveness.endless.find import EndlessRuns
-from quorate.explore.problem import Options
-from quorate.explore.progress import Progress
 from quorate.native import kernels
 from quorate.native.build import BuildError
 from quorate.portfolio import child
 from quorate.portfolio.members import HUNT, REDUCED, Question
+from quorate.search.check import check
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.liveness.endless.find import EndlessRuns
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import Outcome
 
 from tests.edits import replaced
-from tests.explore.exploring import first, spec_of
-from tests.explore.test_endless_runs import DUEL, NEXT
 from tests.portfolio.portfolios import AtOnce, in_turns, late
 from tests.portfolio.test_turns import COUNTER, FINDS, LOW, PROVES, verdict
+from tests.search.exploring import first, spec_of
+from tests.search.test_endless_runs import DUEL, NEXT
 
 FALSE = "invariant A\n    x < 3\ninvariant B\n    x < 4\ninvariant C\n    x < 5\ninvariant D\n    x < 6"
 

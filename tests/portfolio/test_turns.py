@@ -11,10 +11,6 @@ import pytest
 import quorate
 from quorate import checking
 from quorate.cli import run
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import INTERPRETER, up_to
-from quorate.explore.problem import Options
-from quorate.explore.progress import Progress
 from quorate.portfolio import team
 from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.portfolio.members import HUNT, REDUCED
@@ -24,6 +20,10 @@ from quorate.report.formats.cache import is_answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.text.exploration import answer, report
 from quorate.report.text.style import Style
+from quorate.search.check import check
+from quorate.search.interpreted.reference import INTERPRETER, up_to
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 

@@ -4,11 +4,11 @@ from dataclasses import replace
 from random import Random
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.prove.planning.constraints import constraints_of
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.verdict import Assurance, Status
 
 from tests.catalogue import seeds

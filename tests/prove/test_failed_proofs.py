@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.prove.instance import bounded_check
 from quorate.report.text import proof
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.verdict import Assurance
 
 from tests.edits import replaced

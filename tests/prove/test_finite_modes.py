@@ -6,13 +6,13 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import INTERPRETER
-from quorate.explore.problem import Options
 from quorate.language.load import load, load_source
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import for_proof
+from quorate.search.check import check
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.problem import Options
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.catalogue import one_in

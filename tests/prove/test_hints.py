@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.prove.planning.obligations import Obligation, plan
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

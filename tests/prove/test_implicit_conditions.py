@@ -3,13 +3,13 @@
 from dataclasses import replace
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options, problem
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import for_proof, prove
+from quorate.search.check import check
+from quorate.search.problem import Options, problem
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

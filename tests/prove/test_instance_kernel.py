@@ -3,8 +3,6 @@
 from dataclasses import replace
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language.control_paths import paths
 from quorate.prove.instance import induction, unrolling
 from quorate.prove.instance.bounded_check import ENGINE
@@ -15,6 +13,8 @@ from quorate.prove.kernel import InvalidProof
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.transitions import transition
 from quorate.prove.validation.cross_check import FalseProof
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.verdict import Assurance
 
 from tests.edits import replaced

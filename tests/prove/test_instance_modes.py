@@ -8,8 +8,6 @@ from __future__ import annotations
 import threading
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language.ir import Spec
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
@@ -19,6 +17,8 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.exploration import answer
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict

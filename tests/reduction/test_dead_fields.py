@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 import quorate
-from quorate.explore.interpreted.sample import EnginesDiffer
 from quorate.reduction import dead_fields
 from quorate.reduction.dead_fields import with_dead_fields_reset
 from quorate.reduction.local_constraints import with_local_constraints
+from quorate.search.interpreted.sample import EnginesDiffer
 
 from tests.catalogue import seeds
 from tests.edits import replaced

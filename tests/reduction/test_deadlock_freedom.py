@@ -3,14 +3,14 @@
 import pytest
 import quorate
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.problem import Options
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.portfolio.members import REDUCED
 from quorate.reduction import deadlock
 from quorate.reduction.enabling import enabling_conditions
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.problem import Options
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH

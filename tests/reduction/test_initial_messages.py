@@ -1,12 +1,12 @@
 """The reduced search steps aside if the initial states depend on the messages in transit."""
 
 import pytest
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Options, problem
 from quorate.reduction.widening import widened
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options, problem
 
 from tests.edits import replaced
-from tests.explore.exploring import interpreter_of
+from tests.search.exploring import interpreter_of
 
 SPEC = """
 sort Node

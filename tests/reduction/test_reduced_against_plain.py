@@ -10,16 +10,16 @@ from pathlib import Path
 
 import pytest
 from quorate.engines import engine
-from quorate.explore.answer import End
-from quorate.explore.check import check
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
 from quorate.reduction.widening import widened
+from quorate.search.answer import End
+from quorate.search.check import check
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

@@ -6,7 +6,7 @@ import pytest
 from quorate.engines import engine
 from quorate.verdict import Outcome
 
-from tests.explore.exploring import verdict_of
+from tests.search.exploring import verdict_of
 
 UNREAD_GHOST = """
 sort Node

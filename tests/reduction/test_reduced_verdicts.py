@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.cli import run
-from quorate.explore.answer import End
 from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document
+from quorate.search.answer import End
 from quorate.verdict import Assurance, Outcome, Status
 
 from tests.edits import replaced
-from tests.explore.exploring import result
+from tests.search.exploring import result
 
 pytestmark = pytest.mark.compiler
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from textwrap import dedent, indent
 
 import pytest
-from quorate.explore.problem import Options, Problem, problem
 from quorate.reduction.locality import locality
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
 from quorate.reduction.split import obstacles, split
 from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
+from quorate.search.problem import Options, Problem, problem
 
 from tests.edits import replaced
-from tests.explore.exploring import interpreter_of
+from tests.search.exploring import interpreter_of
 
 BASE = """
 sort Node

@@ -7,15 +7,15 @@ from textwrap import indent
 
 import pytest
 import quorate
-from quorate.explore.interpreted.sample import EnginesDiffer
-from quorate.explore.problem import Options, problem
 from quorate.language.ir import build
 from quorate.reduction.native.engine import search
 from quorate.reduction.split import obstacles, split
+from quorate.search.interpreted.sample import EnginesDiffer
+from quorate.search.problem import Options, problem
 from quorate.verdict import Status
 
 from tests.catalogue import PROTOCOLS
-from tests.explore.exploring import interpreter_of, result
+from tests.search.exploring import interpreter_of, result
 
 BASE = """
 sort Node

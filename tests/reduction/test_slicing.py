@@ -1,12 +1,12 @@
 """The work of slicing is linear in the length of a run, and ends with the budget."""
 
 import pytest
-from quorate.explore.problem import Options, problem
 from quorate.interpret.runs import Run
 from quorate.reduction import runs
+from quorate.search.problem import Options, problem
 from quorate.support.budget import UNLIMITED, Budget
 
-from tests.explore.exploring import interpreter_of
+from tests.search.exploring import interpreter_of
 
 COUNTERS = """
 sort Node

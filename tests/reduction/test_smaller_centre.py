@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 import quorate
-from quorate.explore.interpreted.sample import EnginesDiffer
-from quorate.explore.problem import Problem
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.locality import locality
 from quorate.reduction.widening import widened
+from quorate.search.interpreted.sample import EnginesDiffer
+from quorate.search.problem import Problem
 from quorate.verdict import Status, Verdict
 
 from tests.catalogue import THOROUGH

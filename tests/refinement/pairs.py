@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 from textwrap import dedent
 
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language.load import Loaded, load_source
 from quorate.language.syntax.parser import read_source
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Source
 from quorate.verdict import Verdict
 

@@ -12,7 +12,6 @@ import itf_py
 import pytest
 from junitparser import Failure, JUnitXml
 from quorate.cli import run
-from quorate.explore.check import check
 from quorate.language.load import load_source
 from quorate.report.formats.github import summary, workflow_commands
 from quorate.report.formats.json import NotAVerdict, document, read_document, trace_to_json
@@ -21,6 +20,7 @@ from quorate.report.html.diagram import actors, journeys
 from quorate.report.html.page import page
 from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import report
+from quorate.search.check import check
 from quorate.source import Source
 from quorate.verdict import Step, Trace, Verdict
 

@@ -5,8 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.interpret import reads
 from quorate.language.load import load_source
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
@@ -15,6 +13,8 @@ from quorate.report.story import MOST_KEY_STEPS, story
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import Source
 from quorate.verdict import Clause, MapValue, Step, Trace, Variable
 from quorate.verdict.trace import ReadPart

@@ -15,7 +15,7 @@ CHECKER = ROOT / "checker" / "quorate"
 
 # The packages of `quorate` that each package may import, besides itself, `support`, `bounds` and `files`.
 SEMANTICS = {"source", "verdict", "language", "interpret"}
-CHECKING = SEMANTICS | {"explore", "engines", "checking", "hunt", "prove", "report"}
+CHECKING = SEMANTICS | {"search", "engines", "checking", "hunt", "prove", "report"}
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
@@ -28,20 +28,20 @@ MAY_IMPORT = {
     "bundle": {"explain", "language"},
     "language": {"source"},
     "interpret": SEMANTICS,
-    "explore": SEMANTICS,
-    "native": SEMANTICS | {"explore"},
-    "hunt": SEMANTICS | {"explore", "native", "steering", "prove"},
-    "reduction": SEMANTICS | {"explore", "native", "hunt"},
-    "engines": SEMANTICS | {"explore", "native", "reduction", "prove"},
-    "portfolio": SEMANTICS | {"explore", "engines", "hunt", "native", "reduction"},
-    "checking": SEMANTICS | {"explore", "engines", "portfolio", "native", "hunt", "steering"},
-    "prove": SEMANTICS | {"explore"},
-    "infer": SEMANTICS | {"explore", "engines", "native", "reduction", "hunt", "prove", "formatting"},
-    "conform": SEMANTICS | {"explore"},
-    "scenarios": SEMANTICS | {"explore", "conform", "prove"},
+    "search": SEMANTICS,
+    "native": SEMANTICS | {"search"},
+    "hunt": SEMANTICS | {"search", "native", "steering", "prove"},
+    "reduction": SEMANTICS | {"search", "native", "hunt"},
+    "engines": SEMANTICS | {"search", "native", "reduction", "prove"},
+    "portfolio": SEMANTICS | {"search", "engines", "hunt", "native", "reduction"},
+    "checking": SEMANTICS | {"search", "engines", "portfolio", "native", "hunt", "steering"},
+    "prove": SEMANTICS | {"search"},
+    "infer": SEMANTICS | {"search", "engines", "native", "reduction", "hunt", "prove", "formatting"},
+    "conform": SEMANTICS | {"search"},
+    "scenarios": SEMANTICS | {"search", "conform", "prove"},
     "export": SEMANTICS,
-    "steering": SEMANTICS | {"explore", "report"},
-    "debugger": SEMANTICS | {"explore", "engines", "steering", "conform", "report"},
+    "steering": SEMANTICS | {"search", "report"},
+    "debugger": SEMANTICS | {"search", "engines", "steering", "conform", "report"},
     "formatting": {"source", "language"},
     "highlighting": {"source", "language"},
     "lsp": {"source", "verdict", "language", "formatting", "report", "bundle"},
@@ -122,8 +122,8 @@ def test_imports_have_one_direction() -> None:
 
 
 SINGLE_PASSES = {
-    "without_guessed_cuts": {"explore/interpreted/greater_choices.py"},
-    "with_limits": {"explore/liveness/check.py", "explore/liveness/confirmation.py", "export/tla.py"},
+    "without_guessed_cuts": {"search/interpreted/greater_choices.py"},
+    "with_limits": {"search/liveness/check.py", "search/liveness/confirmation.py", "export/tla.py"},
     "with_fair_copies": {"export/temporal.py"},
     "with_any_bounds": {"prove/planning/constraints.py", "prove/validation/cross_check.py", "hunt/impossible_step.py"},
     "with_only_cut_steps": {"interpret/interpreter.py"},
@@ -173,14 +173,14 @@ def test_an_import_cycle_is_found() -> None:
 
 
 def test_the_search_does_not_depend_on_the_language() -> None:
-    names = list(imported(CHECKER / "explore" / "interpreted" / "search.py"))
+    names = list(imported(CHECKER / "search" / "interpreted" / "search.py"))
     assert names
     assert not [name for name in names if name.startswith("quorate.language")]
 
 
 def test_the_interpreter_does_not_share_the_lowering_that_it_checks() -> None:
     native_only = ("quorate.language.control_paths", "quorate.native")
-    searches = (path for path in (CHECKER / "explore").rglob("*.py") if "liveness" not in path.parts)
+    searches = (path for path in (CHECKER / "search").rglob("*.py") if "liveness" not in path.parts)
     for path in sorted([*(CHECKER / "interpret").glob("*.py"), *searches]):
         assert not [name for name in imported(path) if name.startswith(native_only)], label(path)
 

@@ -9,9 +9,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
 from quorate.formatting.formatter import formatted
 from quorate.language.load import load_source
+from quorate.search.check import check
 from quorate.source import SpecError
 
 from tests.caches import without_results

@@ -72,7 +72,7 @@ def test_all_other_modules_leave_the_clock_to_a_budget_or_a_stopwatch():
         # These measure CPU time.
         "support/host.py",
         "cli/proving.py",
-        "explore/interpreted/search.py",
+        "search/interpreted/search.py",
         "prove/validation/cross_check.py",
         "prove/solver/process/worker.py",
         "prove/solver/profile.py",

@@ -9,9 +9,9 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.problem import Options
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.problem import Options
 from quorate.verdict import Outcome
 
 from tests.fuzz.campaign import Campaign

@@ -8,8 +8,6 @@ from typing import Any
 
 import pytest
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.explore.interpreted.reference import explore
-from quorate.explore.problem import Options
 from quorate.interpret.display import from_value, to_value
 from quorate.interpret.instance import instantiate
 from quorate.language import types as ty
@@ -18,6 +16,8 @@ from quorate.native.engine import explore as compiled
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.interpreted.reference import explore
+from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms, Status, show
 

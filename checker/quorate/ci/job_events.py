@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TypeAlias
 
 from quorate.ci.jobs import Job
-from quorate.explore.progress import Progress
+from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict

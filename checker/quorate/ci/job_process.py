@@ -13,7 +13,7 @@ from multiprocessing.connection import Connection
 from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobAnswer, Overrun
 from quorate.ci.jobs import Job
 from quorate.ci.run_job import perform
-from quorate.explore.progress import Progress
+from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
 from quorate.support.processes import collect_garbage_rarely

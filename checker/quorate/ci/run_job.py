@@ -7,10 +7,10 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from quorate.ci.jobs import Job
-from quorate.explore.agenda import instance_agenda, proof_agenda
-from quorate.explore.progress import Progress
 from quorate.interpret.instance import find_instance
 from quorate.language.ir import Spec
+from quorate.search.agenda import instance_agenda, proof_agenda
+from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
@@ -54,7 +54,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
         jobs = threads or cores()
         return prove(spec, ProofOptions(explore=0.0, total=Budget(limits.timeout), jobs=jobs))
     from quorate.checking import check_instance
-    from quorate.explore.problem import Options
+    from quorate.search.problem import Options
 
     decl = find_instance(spec, job.name)
     depth = None if decl.is_hunted else limits.depth  # the settings give one depth for many instances

@@ -21,8 +21,8 @@ from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.checking import Invocation
-    from quorate.explore.progress import Progress
     from quorate.language.ir import InstanceDecl, Spec
+    from quorate.search.progress import Progress
     from quorate.steering.route import Route
 
 Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Budget, Callable[[Progress], None]], Verdict]"

@@ -9,7 +9,6 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
 from quorate.debugger.session import NamedStep, Session, refusal
-from quorate.explore.answer import ERROR, Answer, End
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
@@ -22,6 +21,7 @@ from quorate.report.text.exploration import labelled, why_deadlock, witnesses
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, printable, table
 from quorate.report.text.trace import View, effects, event, render_trace, state_lines
+from quorate.search.answer import ERROR, Answer, End
 from quorate.source import SpecError, did_you_mean
 from quorate.steering.saved_runs import SavedRun, run_of
 from quorate.support.frozen import frozen

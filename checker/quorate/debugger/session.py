@@ -14,9 +14,6 @@ from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named, matching, notation_of
 from quorate.debugger.until import nearest
 from quorate.debugger.why import Reasons, why
-from quorate.explore.answer import Answer
-from quorate.explore.problem import first_state
-from quorate.explore.progress import Progress
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
@@ -30,6 +27,9 @@ from quorate.language.load import expressions_about
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import for_stepping
 from quorate.report.text.trace import event
+from quorate.search.answer import Answer
+from quorate.search.problem import first_state
+from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError
 from quorate.steering.saved_runs import SavedRun, repeat
 from quorate.steering.waypoints import unrecorded

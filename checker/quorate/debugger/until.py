@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.engines import engine, has_compiler
-from quorate.explore.answer import Answer
-from quorate.explore.problem import Goal, Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.search.answer import Answer
+from quorate.search.problem import Goal, Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.steering.route import interpreter_for
 from quorate.steering.waypoints import names_elements
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 
-from quorate.explore.answer import Answer, End
-from quorate.explore.interpreted.left_out import with_left_out
-from quorate.explore.liveness.check import LivenessResults
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.hunt.liveness import TURN, LivenessHunt
 from quorate.hunt.rounds import Hunt, search
 from quorate.language import ir
+from quorate.search.answer import Answer, End
+from quorate.search.interpreted.left_out import with_left_out
+from quorate.search.liveness.check import LivenessResults
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS
 
 

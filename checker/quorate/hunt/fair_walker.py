@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from ctypes import byref, c_uint32, c_uint64, pointer
 from pathlib import Path
 
-from quorate.explore.liveness.questions import FoundRun, Lead
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.strategies import Strategy
 from quorate.hunt.structures import CHuntedProperty, CLasso, CTarget
@@ -18,6 +17,7 @@ from quorate.native.fair_goals import FairGoals
 from quorate.native.library import LEADS, Stop
 from quorate.native.models import state_of
 from quorate.native.walks.walker import Walking, WalkTask
+from quorate.search.liveness.questions import FoundRun, Lead
 
 
 class FairWalker(NoveltyWalker):

@@ -9,15 +9,15 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.check import check
-from quorate.explore.problem import Options
-from quorate.explore.progress import OnProgress
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.analyses.unbounded import bound_offsets
+from quorate.search.check import check
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for
 from quorate.verdict import Verdict

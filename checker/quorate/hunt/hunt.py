@@ -8,18 +8,6 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
-from quorate.explore.answer import DEADLOCK, Answer, End
-from quorate.explore.check import Extent, extent, to_verdict
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.declared import replay_declared
-from quorate.explore.interpreted.history_errors import unchecked_history
-from quorate.explore.interpreted.left_out import with_left_out
-from quorate.explore.liveness.check import LivenessResults
-from quorate.explore.liveness.results import doubt_reason
-from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.progress import OnProgress
-from quorate.explore.reporting.terminal_advice import terminal_advice
-from quorate.explore.reporting.unchecked import with_unchecked_liveness
 from quorate.hunt.rounds import Hunt, search
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
@@ -28,6 +16,18 @@ from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import requested_invariants
 from quorate.language.passes.pipelines import for_instance, for_safety
+from quorate.search.answer import DEADLOCK, Answer, End
+from quorate.search.check import Extent, extent, to_verdict
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.declared import replay_declared
+from quorate.search.interpreted.history_errors import unchecked_history
+from quorate.search.interpreted.left_out import with_left_out
+from quorate.search.liveness.check import LivenessResults
+from quorate.search.liveness.results import doubt_reason
+from quorate.search.problem import Options, Problem, problem
+from quorate.search.progress import OnProgress
+from quorate.search.reporting.terminal_advice import terminal_advice
+from quorate.search.reporting.unchecked import with_unchecked_liveness
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict

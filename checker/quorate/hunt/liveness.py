@@ -1,6 +1,6 @@
 """The hunt for fair runs that violate liveness properties. It never says that a property holds.
 
-It has the graphs of `explore.liveness.check`, but each round samples only a part of one. The same `Confirmation` judges
+It has the graphs of `search.liveness.check`, but each round samples only a part of one. The same `Confirmation` judges
 the runs that it finds. As in `rounds`, results count in order, so a seed repeats the hunt on any number of threads.
 """
 
@@ -15,15 +15,6 @@ from functools import cached_property, partial
 from random import Random
 from typing import TypeAlias
 
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.simulate import WalkProgress
-from quorate.explore.liveness.check import LivenessResults, graphs_of, unknown, unsupported
-from quorate.explore.liveness.confirmation import Confirmation
-from quorate.explore.liveness.endless.confirm import EndlessRun
-from quorate.explore.liveness.longer.resizing import larger
-from quorate.explore.liveness.questions import FoundRun, Lead
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.hunt.fair_walker import FairWalker, FairWalking
 from quorate.hunt.rounds import (
     GROWTH_ROUNDS,
@@ -48,6 +39,15 @@ from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MOST_CAPACITY, compiling
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.simulate import WalkProgress
+from quorate.search.liveness.check import LivenessResults, graphs_of, unknown, unsupported
+from quorate.search.liveness.confirmation import Confirmation
+from quorate.search.liveness.endless.confirm import EndlessRun
+from quorate.search.liveness.longer.resizing import larger
+from quorate.search.liveness.questions import FoundRun, Lead
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch

@@ -16,11 +16,6 @@ from dataclasses import dataclass, field, replace
 from operator import add
 
 from quorate.bounds import Bound
-from quorate.explore.answer import Answer, End, Found
-from quorate.explore.capabilities import Preserves
-from quorate.explore.interpreted.simulate import WalkProgress
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
@@ -30,6 +25,11 @@ from quorate.native.engine import EVERY, SECONDS_PER_CHARACTER
 from quorate.native.kernels import MOST_CAPACITY
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_capacity
+from quorate.search.answer import Answer, End, Found
+from quorate.search.capabilities import Preserves
+from quorate.search.interpreted.simulate import WalkProgress
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.support import machine
 from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, stop_for
 from quorate.support.frozen import frozen

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.problem import Options
-from quorate.explore.progress import OnProgress
 from quorate.hunt.hunt import hunted, liveness_names
 from quorate.hunt.rounds import Hunt
 from quorate.language import ir
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Status, Verdict
 

@@ -12,12 +12,12 @@ from enum import IntEnum
 from random import Random
 from typing import TypeAlias
 
-from quorate.explore.problem import Problem
 from quorate.hunt.features import Aspect, StateLeaf
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler.lower.functions.gates import is_disruptive
 from quorate.native.compiler.state_packing import Layout
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 _USUAL_WEIGHT, _RARE_WEIGHT = 10, 2

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from quorate.explore.engine import Engine
-from quorate.explore.interpreted.reference import INTERPRETER
-from quorate.explore.progress import OnProgress
-from quorate.explore.reporting.forecast import command_line
 from quorate.hunt.growing import ROUNDS, ShortSearches
 from quorate.hunt.spurious import SpuriousSearch, with_spurious_runs
 from quorate.hunt.unproved_liveness import liveness_refutation
 from quorate.interpret.replay import place, text
 from quorate.language import ir
 from quorate.language.analyses.unbounded import given_bounds
+from quorate.search.engine import Engine
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.progress import OnProgress
+from quorate.search.reporting.forecast import command_line
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
 from quorate.verdict.proof import SpuriousRun

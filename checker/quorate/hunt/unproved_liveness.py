@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.check import check
-from quorate.explore.engine import Engine
-from quorate.explore.problem import Options
-from quorate.explore.progress import OnProgress
 from quorate.language import ir
+from quorate.search.check import check
+from quorate.search.engine import Engine
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for
 from quorate.verdict import Assurance, ProofGraph, Status, Verdict

@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.explore.agenda import proof_agenda
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
@@ -18,6 +17,7 @@ from quorate.language.analyses.transit import stores
 from quorate.language.load import expressions_about, reload
 from quorate.prove.prove import for_every_size
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.agenda import proof_agenda
 from quorate.source import SpecError
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.repair import ProofRepair, TextChange

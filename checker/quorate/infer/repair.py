@@ -12,7 +12,6 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from functools import partial
 
-from quorate.explore.engine import Unavailable
 from quorate.hunt.growing import ROUNDS
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
@@ -25,6 +24,7 @@ from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
 from quorate.prove.prove import for_every_size
+from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status

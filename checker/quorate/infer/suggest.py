@@ -10,7 +10,6 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
 
-from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.search.goals import Goals, InductionGoal
@@ -21,6 +20,7 @@ from quorate.language import ir
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.prove import ProofProgress, planned
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.engine import Unavailable
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import ObligationResult, Verdict
 

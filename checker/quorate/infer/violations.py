@@ -6,9 +6,9 @@ from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language import ir
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.support.budget import stop_for
 from quorate.verdict import Verdict

@@ -12,14 +12,14 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from typing import Protocol
 
-from quorate.explore.answer import Answer, End
-from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
-from quorate.explore.problem import Problem
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.library import LevelSample, Library, Search, Settings
 from quorate.native.models import CALL, NativeModel
+from quorate.search.answer import Answer, End
+from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.search.problem import Problem
 
 _RUNS = 4  # from the initial states
 _LOOKUP = 300  # the work to look up a state, which may be on disk

@@ -12,11 +12,6 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Protocol
 
-from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
-from quorate.explore.engine import GOALS, require
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import LEVELS, Growth, Progress
-from quorate.explore.visited import Visited
 from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -30,6 +25,11 @@ from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchE
 from quorate.native.models import GeneratedModel, NativeModel, packed_form, state_of
 from quorate.native.spread import stored_spread
 from quorate.native.symmetric_runs import unfold
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.engine import GOALS, require
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import LEVELS, Growth, Progress
+from quorate.search.visited import Visited
 from quorate.support import machine
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.machine import memory_used

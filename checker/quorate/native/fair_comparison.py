@@ -7,9 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
-from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
-from quorate.explore.problem import Problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
@@ -17,6 +14,9 @@ from quorate.native.comparison import Packing, take_turns
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairNode, LevelSample, Library, NativeFairGraph, Search
 from quorate.native.models import NativeModel
+from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.search.problem import Problem
 
 _ACTION_BITS = 12  # the lowest of a key; see fair_graph.h
 _STEP = 20  # the work to read and compare a step

@@ -6,8 +6,6 @@ import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from random import Random
 
-from quorate.explore.liveness.bound_names import values_of
-from quorate.explore.problem import Goal
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter
@@ -19,6 +17,8 @@ from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.kernels import FIRST_CAPACITY
+from quorate.search.liveness.bound_names import values_of
+from quorate.search.problem import Goal
 from quorate.source import Span
 from quorate.support.frozen import frozen
 

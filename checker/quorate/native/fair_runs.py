@@ -11,11 +11,6 @@ from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import dataclass, replace
 from functools import cache, partial
 
-from quorate.explore.answer import TooManyStates
-from quorate.explore.engine import GOALS, Unavailable, require
-from quorate.explore.liveness.questions import FoundRun, Lead, Question, counting
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import Progress
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
@@ -38,6 +33,11 @@ from quorate.native.library import (
 )
 from quorate.native.models import GeneratedModel, NativeModel
 from quorate.native.spread import mask_of
+from quorate.search.answer import TooManyStates
+from quorate.search.engine import GOALS, Unavailable, require
+from quorate.search.liveness.questions import FoundRun, Lead, Question, counting
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import Progress
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
 
 MOST_FAIR_STEPS, MOST_STATES = 1 << 19, (1 << 31) - 2  # as in fair_graph.h

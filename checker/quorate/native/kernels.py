@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from quorate.explore.engine import Unavailable
 from quorate.native.build import SOURCES, BuildError, Compilation, Work, build, kept
 from quorate.native.compiler.shapes import Unsupported
+from quorate.search.engine import Unavailable
 from quorate.support.digests import source_digest
 from quorate.support.nesting import stack_limit
 

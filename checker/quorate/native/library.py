@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
 from typing import TypeVar
 
-from quorate.explore.answer import End
-from quorate.explore.problem import Problem
+from quorate.search.answer import End
+from quorate.search.problem import Problem
 from quorate.support import machine
 from quorate.support.budget import STOPS, Cause, cause_of
 from quorate.support.frozen import frozen

@@ -1,15 +1,15 @@
-"""`explore.reporting.spread` for the packed states of a compiled search, which spread.h counts."""
+"""`search.reporting.spread` for the packed states of a compiled search, which spread.h counts."""
 
 from __future__ import annotations
 
 import ctypes
 from collections.abc import Iterable
 
-from quorate.explore.reporting.spread import parts_of, ranked
 from quorate.language import ir
 from quorate.native.compiler.shapes import bits
 from quorate.native.compiler.state_packing import Field, Layout
 from quorate.native.library import Search
+from quorate.search.reporting.spread import parts_of, ranked
 from quorate.support.budget import Stopwatch
 from quorate.verdict.coverage import Spread, VariableSpread
 

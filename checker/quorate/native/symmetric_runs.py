@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from itertools import chain
 
-from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import State, Taken
 from quorate.interpret.replay import NotARun
+from quorate.search.problem import Problem
 
 Canonical = Callable[[State], bytes | None]
 """The packed canonical form of a state, or None if the state does not fit into the packed form."""

@@ -7,10 +7,6 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from typing import Any, Literal
 
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.problem import Options
-from quorate.explore.progress import Progress
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
@@ -19,6 +15,10 @@ from quorate.portfolio.follow_up import follow_up
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, clean
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count

@@ -14,8 +14,8 @@ import threading
 from contextlib import suppress
 from pathlib import Path
 
-from quorate.explore.progress import Progress
 from quorate.portfolio.members import Question
+from quorate.search.progress import Progress
 from quorate.support import processes
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict

@@ -13,10 +13,10 @@ import tempfile
 import threading
 from pathlib import Path
 
-from quorate.explore.engine import Unavailable
-from quorate.explore.progress import Progress
 from quorate.native.build import BuildError
 from quorate.portfolio.attempt import NoVerdict, Pulse
+from quorate.search.engine import Unavailable
+from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support import processes
 from quorate.support.budget import STOPS

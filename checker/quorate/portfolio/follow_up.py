@@ -12,17 +12,17 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate import engines
-from quorate.explore.answer import Answer
-from quorate.explore.check import check
-from quorate.explore.engine import Engine, Unavailable
-from quorate.explore.interpreted.reference import INTERPRETER, up_to
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
-from quorate.explore.reporting.views import with_refuted_view
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
 from quorate.portfolio.members import REDUCED
+from quorate.search.answer import Answer
+from quorate.search.check import check
+from quorate.search.engine import Engine, Unavailable
+from quorate.search.interpreted.reference import INTERPRETER, up_to
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
+from quorate.search.reporting.views import with_refuted_view
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count

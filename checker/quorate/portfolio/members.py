@@ -7,10 +7,10 @@ from dataclasses import replace
 from zlib import crc32
 
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.problem import Options
-from quorate.explore.progress import OnProgress
 from quorate.language import ir
+from quorate.search.check import check
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
 from quorate.support.frozen import frozen
 from quorate.verdict import Status, Verdict
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.agenda import checked_claims
-from quorate.explore.capabilities import Preserves
-from quorate.explore.problem import Options
-from quorate.explore.reporting.expectations import expectations
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.portfolio.members import Member
+from quorate.search.agenda import checked_claims
+from quorate.search.capabilities import Preserves
+from quorate.search.problem import Options
+from quorate.search.reporting.expectations import expectations
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK, Standing
 from quorate.verdict.check import checklist

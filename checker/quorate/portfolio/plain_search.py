@@ -10,7 +10,7 @@ from contextvars import copy_context
 
 from greenlet import getcurrent, greenlet
 
-from quorate.explore.progress import OnProgress, Progress
+from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopwatch
 from quorate.verdict import Verdict
 

@@ -19,11 +19,11 @@ from __future__ import annotations
 from dataclasses import replace
 from math import exp, log, sqrt
 
-from quorate.explore.problem import Options
-from quorate.explore.progress import Progress
-from quorate.explore.reporting.forecast import states_ahead
 from quorate.language import ir
 from quorate.portfolio.members import HUNT, REDUCED, Member
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
+from quorate.search.reporting.forecast import states_ahead
 from quorate.support.frozen import frozen
 from quorate.verdict.check import ERROR_NAMES
 

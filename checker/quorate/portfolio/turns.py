@@ -8,17 +8,17 @@ from functools import partial
 from math import inf
 
 from quorate.engines import has_compiler
-from quorate.explore.check import check
-from quorate.explore.engine import Engine
-from quorate.explore.liveness.results import doubt_reason
-from quorate.explore.problem import Options
-from quorate.explore.progress import Decision, OnProgress, Progress
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
 from quorate.portfolio.merge import Results, harmless, wanted
 from quorate.portfolio.plain_search import PlainSearch
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.team import Seat, Team
+from quorate.search.check import check
+from quorate.search.engine import Engine
+from quorate.search.liveness.results import doubt_reason
+from quorate.search.problem import Options
+from quorate.search.progress import Decision, OnProgress, Progress
 from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, Verdict, cut_text
 

@@ -11,8 +11,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from quorate.explore.agenda import proof_agenda
-from quorate.explore.engine import Engine
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
@@ -42,6 +40,8 @@ from quorate.prove.validation.cross_check import cross_check
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate
 from quorate.prove.witness.start import Starts
+from quorate.search.agenda import proof_agenda
+from quorate.search.engine import Engine
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget, Stopwatch, stop_for
 from quorate.support.cache_directory import directory
@@ -370,9 +370,9 @@ def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, 
 
     Liveness is left to the hunt after the proof, since its violation says nothing about the other obligations.
     """
-    from quorate.explore.check import check  # most proofs do not need it
-    from quorate.explore.problem import Options
     from quorate.language.passes.claims import without_liveness
+    from quorate.search.check import check  # most proofs do not need it
+    from quorate.search.problem import Options
 
     options, provable = Options(budget=Budget(seconds), deadlock=False, threads=1), {p.name for p in spec.provable}
     for decl in spec.instances:

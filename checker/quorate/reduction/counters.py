@@ -9,11 +9,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.bounds import Limit
-from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.language.passes.limits import LIMITED
 from quorate.reduction.widening import with_actions
+from quorate.search.problem import Problem
 
 
 def without_idle_counters(problem: Problem) -> Problem:

@@ -9,12 +9,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.bounds import Constraint
-from quorate.explore.answer import ERROR, Answer, Found
-from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.language.passes.constraints import constraints_of
+from quorate.search.answer import ERROR, Answer, Found
+from quorate.search.problem import Problem
 
 
 def has_cut_steps(answer: Answer) -> bool:

@@ -23,8 +23,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.constructs import groups
@@ -34,6 +32,8 @@ from quorate.language.traverse import bottom_up, expressions, free, freshened, r
 from quorate.reduction.locality import locality
 from quorate.reduction.native.actions import acting
 from quorate.reduction.widening import with_actions
+from quorate.search.engine import GOALS
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist("the reset of dead fields", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)

@@ -10,15 +10,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from quorate.explore.answer import DEADLOCK, ERROR, Answer, End
-from quorate.explore.capabilities import Preserves
-from quorate.explore.interpreted.sample import LEAST_WORK_UNITS, EnginesDiffer, SampledSteps
-from quorate.explore.problem import Goal, Problem
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.reduction.enabling import enabling_conditions
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End
+from quorate.search.capabilities import Preserves
+from quorate.search.interpreted.sample import LEAST_WORK_UNITS, EnginesDiffer, SampledSteps
+from quorate.search.problem import Goal, Problem
 from quorate.support.frozen import frozen
 
 _SAME_ON_EACH_NETWORK = ("state", "durable", "volatile", "fault", "sent")

@@ -8,10 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.explore.answer import ERROR, Answer, End, Found
-from quorate.explore.engine import ReducedAnswer, Unavailable
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.interpret.runs import Run
 from quorate.language.analyses import expanded_size
 from quorate.native.engine import explore as plain_search
@@ -27,6 +23,10 @@ from quorate.reduction.runs import as_declared, sliced
 from quorate.reduction.split import obstacles, split
 from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import differences, widened, with_repeated_lies, with_smaller_ghosts
+from quorate.search.answer import ERROR, Answer, End, Found
+from quorate.search.engine import ReducedAnswer, Unavailable
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.support.budget import Stopwatch
 
 MOST_PLAIN = 5_000_000

@@ -25,8 +25,6 @@ from dataclasses import field, replace
 from functools import partial
 from itertools import takewhile
 
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
@@ -38,6 +36,8 @@ from quorate.reduction.locality import Locality
 from quorate.reduction.native.actions import acting, equalities, handled
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.polarity import SentUse, is_monotone
+from quorate.search.engine import GOALS
+from quorate.search.problem import Goal
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist("the lifetimes of messages", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)

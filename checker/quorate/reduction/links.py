@@ -14,8 +14,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.bounds import Limit
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.constructs import groups
@@ -23,6 +21,8 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
 from quorate.language.traverse import reached
 from quorate.reduction.widening import with_actions
+from quorate.search.engine import GOALS
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist("the removal of link faults", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)

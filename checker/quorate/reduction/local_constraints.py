@@ -13,7 +13,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import within
@@ -23,6 +22,7 @@ from quorate.language.traverse import substitute, written
 from quorate.native.compiler.local_properties import for_one
 from quorate.reduction import locality
 from quorate.reduction.widening import with_actions
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 

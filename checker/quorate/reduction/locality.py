@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TypeAlias
 
-from quorate.explore.engine import GOALS
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.traverse import children, reached
+from quorate.search.engine import GOALS
 from quorate.source import Span
 from quorate.support.frozen import frozen
 

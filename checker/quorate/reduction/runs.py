@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import count
 
-from quorate.explore.problem import Problem
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluate import OLD, PICKS
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -16,6 +15,7 @@ from quorate.interpret.execute import ends
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
+from quorate.search.problem import Problem
 from quorate.support.budget import UNLIMITED, Budget
 
 LEAST_SLICING, SLICING_FACTOR = 20_000, 30

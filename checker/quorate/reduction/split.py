@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.explore.engine import require
-from quorate.explore.problem import Goal, Problem
 from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language.traverse import reached
@@ -13,6 +11,8 @@ from quorate.reduction import ghost_fields, locality, polarity
 from quorate.reduction.lifetimes import lifetimes
 from quorate.reduction.native.task import Observed, Split
 from quorate.reduction.polarity import Cause, SentUse, exact_kinds, uses_of_sent
+from quorate.search.engine import require
+from quorate.search.problem import Goal, Problem
 from quorate.source import Span
 
 

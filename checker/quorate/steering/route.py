@@ -5,12 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
-from quorate.explore.check import to_verdict
-from quorate.explore.interpreted.history_errors import unchecked_history
-from quorate.explore.interpreted.left_out import left_out
-from quorate.explore.liveness.check import LivenessResults, unknown
-from quorate.explore.problem import Goal, Options, Problem, problem
-from quorate.explore.progress import OnProgress
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -19,6 +13,12 @@ from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import for_instance
+from quorate.search.check import to_verdict
+from quorate.search.interpreted.history_errors import unchecked_history
+from quorate.search.interpreted.left_out import left_out
+from quorate.search.liveness.check import LivenessResults, unknown
+from quorate.search.problem import Goal, Options, Problem, problem
+from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.steering.saved_runs import Repeated, SavedRun, repeat
 from quorate.steering.searches import Solve, SteeredSearch

@@ -14,13 +14,13 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
-from quorate.explore.answer import DEADLOCK, ERROR, Answer, End, Found
-from quorate.explore.capabilities import Preserves
-from quorate.explore.check import Extent, extent
-from quorate.explore.problem import Goal, Options, Problem
-from quorate.explore.progress import OnProgress, Progress
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.capabilities import Preserves
+from quorate.search.check import Extent, extent
+from quorate.search.problem import Goal, Options, Problem
+from quorate.search.progress import OnProgress, Progress
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Stopwatch
 from quorate.support.plurals import count

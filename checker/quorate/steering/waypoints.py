@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about
 from quorate.language.syntax.parser import read_source
 from quorate.language.traverse import subterms
+from quorate.search.problem import Goal
 from quorate.source import Diagnostic, Source, Span, SpecError
 
 

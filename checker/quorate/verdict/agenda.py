@@ -1,4 +1,4 @@
-"""The items of an agenda: what a check must decide. `explore.agenda` derives them, and a verdict settles them."""
+"""The items of an agenda: what a check must decide. `search.agenda` derives them, and a verdict settles them."""
 
 from __future__ import annotations
 

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Problem
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.widening import differences, widened
+from quorate.search.check import check
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Problem
 from quorate.verdict import Verdict
 
 from tests.fuzz.case import INCOMPLETE, Case, Finding

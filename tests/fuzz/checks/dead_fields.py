@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from itertools import islice
 
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import State
 from quorate.language.analyses.expressions import Analysis
 from quorate.reduction.dead_fields import with_dead_fields_reset
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.widening import widened
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Problem
 
 from tests.fuzz.case import Case, Finding
 from tests.fuzz.checks.reduction import question

@@ -6,12 +6,12 @@ from dataclasses import replace
 
 from quorate.bounds import EndOf
 from quorate.engines import engine
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
 from quorate.interpret.interpreter import CutStep
 from quorate.language.analyses.endless import node_orders
 from quorate.language.passes.claims import without_liveness
 from quorate.reduction.enabling import enabling_conditions
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
 from quorate.source import SpecError
 from quorate.verdict import Status
 

@@ -10,8 +10,8 @@ from tempfile import TemporaryDirectory
 
 import pytest
 from quorate.engines import engine, with_storage
-from quorate.explore.check import check
 from quorate.native.disk.storage import Storage
+from quorate.search.check import check
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Verdict
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.engines import EVALUATOR
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.problem import Options
 from quorate.language.passes.claims import without_liveness
 from quorate.native.build import BuildError
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.problem import Options
 
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import Case, Finding

@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 from unittest.mock import patch
 
-from quorate.explore.answer import End
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.interpreted.simulate import Walks
 from quorate.hunt import shortening
 from quorate.hunt.hunt import question_of, verdict_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
 from quorate.interpret.replay import NotARun
 from quorate.native.walks.sampling import sample
+from quorate.search.answer import End
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.interpreted.simulate import Walks
 
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, Case, Finding

@@ -8,9 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.reference import watch
-from quorate.explore.problem import Problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
@@ -19,6 +16,9 @@ from quorate.reduction.native.actions import acting, handled
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.split import split
 from quorate.reduction.widening import widened
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.reference import watch
+from quorate.search.problem import Problem
 
 from tests.fuzz.case import Case, Finding
 from tests.fuzz.checks.reduction import question

@@ -8,17 +8,17 @@ from dataclasses import replace
 from random import Random
 from unittest.mock import patch
 
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.liveness.endless import find
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.liveness.endless import find
 from quorate.verdict import PropertyResult, Status, Verdict
 
-from tests.explore.exploring import engine_named
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, NO_RANKING, Case, Explored, Finding, check_few, items
 from tests.fuzz.liveness_specs import JUMP, TICK
+from tests.search.exploring import engine_named
 
 NO_ENDLESS = "no finite spec has the runs without bounds"
 

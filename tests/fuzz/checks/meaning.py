@@ -10,8 +10,6 @@ from random import Random
 
 from quorate.bounds import EndOf
 from quorate.engines import engine, has_compiler
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
@@ -22,6 +20,8 @@ from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.constraints import on_states, on_steps
 from quorate.language.passes.lies import repeatable
 from quorate.language.passes.limits import with_limits
+from quorate.search.check import check
+from quorate.search.problem import Options
 from quorate.verdict import Status
 
 from tests.fuzz.accounts import Engine

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from random import Random
 
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import up_to
-from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.portfolio.members import REDUCED
+from quorate.search.check import check
+from quorate.search.interpreted.reference import up_to
+from quorate.search.problem import Options
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
 from tests.fuzz.case import INCOMPLETE, MANY_STATES, Case, Finding

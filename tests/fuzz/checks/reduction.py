@@ -9,11 +9,6 @@ from unittest.mock import patch
 
 from quorate.bounds import Bound, Limit
 from quorate.engines import engine
-from quorate.explore.answer import ERROR, End
-from quorate.explore.check import check
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.reference import up_to, watch
-from quorate.explore.problem import Options, Problem, problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -27,6 +22,11 @@ from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import sliced
 from quorate.reduction.split import split
 from quorate.reduction.widening import differences, widened
+from quorate.search.answer import ERROR, End
+from quorate.search.check import check
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.reference import up_to, watch
+from quorate.search.problem import Options, Problem, problem
 from quorate.support.budget import Budget
 from quorate.verdict import Status, Verdict
 

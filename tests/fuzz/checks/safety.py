@@ -11,10 +11,6 @@ from dataclasses import fields, replace
 from random import Random
 from unittest.mock import patch
 
-from quorate.explore.answer import ERROR, End
-from quorate.explore.check import check
-from quorate.explore.interpreted.reference import explore as interpreted
-from quorate.explore.problem import Options, problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -35,6 +31,10 @@ from quorate.prove.planning.obligations import plan, stated
 from quorate.prove.planning.transitions import placed
 from quorate.prove.prove import for_proof
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.search.answer import ERROR, End
+from quorate.search.check import check
+from quorate.search.interpreted.reference import explore as interpreted
+from quorate.search.problem import Options, problem
 from quorate.source import Source
 from quorate.verdict import Assurance, Status, Verdict
 

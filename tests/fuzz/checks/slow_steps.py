@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import islice
 
-from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
 from quorate.language import ir
 from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.language.passes.slow_steps import with_slow_steps
+from quorate.search.liveness.fair_steps import FairSteps
 
 from tests.fuzz.case import STATES, UNDEFINED, Case, Finding
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.load import as_written
+from quorate.search.check import check
 
 from tests.fuzz.case import ALL_FINDINGS, Case, Finding
 

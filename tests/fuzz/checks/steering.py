@@ -7,14 +7,14 @@ from dataclasses import replace
 from random import Random
 
 from quorate.engines import engine
-from quorate.explore.answer import ERROR, MOST_WITNESSES
-from quorate.explore.problem import Options
 from quorate.hunt.rounds import Hunt
 from quorate.hunt.steered import hunt_along
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.interpret.replay import trace_of_steps
 from quorate.language.passes.pipelines import for_instance
+from quorate.search.answer import ERROR, MOST_WITNESSES
+from quorate.search.problem import Options
 from quorate.steering.route import Route, follow
 from quorate.steering.saved_runs import run_of
 from quorate.steering.waypoints import of_texts

@@ -7,18 +7,18 @@ from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
 
-from quorate.explore.check import check
 from quorate.language import ir
 from quorate.language.traverse import everything
+from quorate.search.check import check
 from quorate.verdict import Status, Verdict
 
-from tests.explore.exploring import engine_named
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, Case, Finding
 from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.features import Feature
 from tests.fuzz.generate import spec_text
 from tests.fuzz.value_specs import values_text
+from tests.search.exploring import engine_named
 
 FOUND = (Status.VIOLATED, Status.REACHED)
 

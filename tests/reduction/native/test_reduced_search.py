@@ -8,9 +8,6 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
-from quorate.explore.answer import ERROR, End
-from quorate.explore.engine import Unavailable
-from quorate.explore.problem import Options, Problem, problem
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Interpreter, Taken
@@ -22,6 +19,9 @@ from quorate.reduction.native import library
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
+from quorate.search.answer import ERROR, End
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options, Problem, problem
 from quorate.source import Source
 from quorate.support.budget import Budget
 

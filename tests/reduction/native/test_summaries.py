@@ -5,11 +5,11 @@ from __future__ import annotations
 import signal
 
 import pytest
-from quorate.explore.answer import ERROR, End
-from quorate.explore.problem import Options
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
+from quorate.search.answer import ERROR, End
+from quorate.search.problem import Options
 from quorate.support.budget import Budget
 
 from tests.processes import interruptible

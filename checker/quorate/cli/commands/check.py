@@ -18,9 +18,9 @@ from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
-    from quorate.explore.visited import Visited
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
+    from quorate.search.visited import Visited
     from quorate.verdict import Verdict
 
 
@@ -74,7 +74,7 @@ def command(
     search that is steered by --from, --via or --waypoints covers only some states.
     """
     from quorate.checking import check_instance, require_compatible, require_plain_search, unsteerable
-    from quorate.explore.problem import Options
+    from quorate.search.problem import Options
 
     if by is not None and not (dot or graph):
         raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")

@@ -31,10 +31,10 @@ def command(
     Finds bugs that need many more steps than `check` reaches. A counterexample is real, but may not be a shortest one.
     A hunt without a violation proves nothing, and ends with exit code 4.
     """
-    from quorate.explore.interpreted.simulate import fresh_seed
-    from quorate.explore.problem import Options
     from quorate.hunt.hunt import TIMEOUT, hunt
     from quorate.hunt.rounds import Hunt
+    from quorate.search.interpreted.simulate import fresh_seed
+    from quorate.search.problem import Options
 
     plan = Hunt(fresh_seed() if seed is None else seed)
 

@@ -23,7 +23,7 @@ class Board(ProgressLine):
 
     def advance(self, event: JobEvent) -> None:
         """Shows that a job has started, advanced or been postponed."""
-        from quorate.explore.engine import ReducedProgress
+        from quorate.search.engine import ReducedProgress
 
         self.running[event.job] = ""
         if isinstance(event, Advanced):

@@ -35,10 +35,10 @@ class Graphs:
         (Q0719).
         """
         from quorate.cli.output.progress import SearchProgress
-        from quorate.explore.answer import TooManyStates
-        from quorate.explore.interpreted.state_graph import state_graph
-        from quorate.explore.problem import Options
         from quorate.report.html.graph import dot, draw, graph_page
+        from quorate.search.answer import TooManyStates
+        from quorate.search.interpreted.state_graph import state_graph
+        from quorate.search.problem import Options
 
         most = VISITED if self.by else DRAWN
         counted = _counted(verdict)

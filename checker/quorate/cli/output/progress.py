@@ -15,7 +15,7 @@ from quorate.support.waiting import on_wait
 
 if TYPE_CHECKING:
     from quorate.cli.output.console import Console
-    from quorate.explore.progress import Decision, DiskProgress, Progress
+    from quorate.search.progress import Decision, DiskProgress, Progress
     from quorate.verdict import ObligationResult
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
@@ -30,8 +30,8 @@ FIRST_LIVE = 0.7
 
 def sentence(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
-    from quorate.explore.engine import ReducedProgress
-    from quorate.explore.interpreted.simulate import WalkProgress
+    from quorate.search.engine import ReducedProgress
+    from quorate.search.interpreted.simulate import WalkProgress
 
     reduced = isinstance(progress, ReducedProgress)
     states = "reduced states" if reduced else "states"

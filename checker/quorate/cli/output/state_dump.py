@@ -13,15 +13,15 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_pieces
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import STDOUT
-from quorate.explore.answer import ERROR, Answer, End
-from quorate.explore.check import extent
-from quorate.explore.problem import Options
-from quorate.explore.visited import Visited
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.report.text.verdicts import verdict_line
+from quorate.search.answer import ERROR, Answer, End
+from quorate.search.check import extent
+from quorate.search.problem import Options
+from quorate.search.visited import Visited
 from quorate.support.plurals import count
 from quorate.verdict import Outcome, Variable, Verdict, value_to_json
 

@@ -41,11 +41,11 @@ from quorate.conform.stepping.single_step import Driver
 from quorate.conform.stepping.sizeless_cells import SizelessCells, in_bounds
 from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sorts_in
 from quorate.conform.stepping.undecided_guards import UndecidedGuards
-from quorate.explore.problem import first_state
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
 from quorate.language.traverse import reached
+from quorate.search.problem import first_state
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from math import prod
 
-from quorate.explore.problem import Problem
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
 from quorate.infer.clauses.core import LANES, CSampling, core
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
@@ -20,6 +19,7 @@ from quorate.language.control_paths import Choose, paths
 from quorate.language.traverse import reached
 from quorate.native.compiler.state_packing import Layout
 from quorate.native.walks.walker import ALLOWED, Walker, first_capacity
+from quorate.search.problem import Problem
 from quorate.source import SpecError
 
 MOST_STARTS = 512

@@ -8,7 +8,6 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 
-from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.quantities import Quantities
 from quorate.infer.clauses.arithmetic.relations import Relations
@@ -36,6 +35,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import can_be_lemma
 from quorate.language.traverse import reached
+from quorate.search.engine import Unavailable
 from quorate.source import SpecError
 
 FIRST_STATES = 49_152

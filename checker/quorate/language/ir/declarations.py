@@ -601,7 +601,7 @@ class InstanceDecl(Declared):
     engine: EngineName | None = None
     constraints: tuple[Expr, ...] = ()
     implied_deadlock: bool = False  # `only` has it because of `check without lemmas` alone
-    view: View | None = None  # it changes no run; only `explore.check` applies it
+    view: View | None = None  # it changes no run; only `search.check` applies it
     allow_unchecked_errors: bool = False  # freedom from errors is not on the agenda
 
     @property

@@ -12,9 +12,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence, Set
 
-from quorate.explore.answer import ERROR
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -24,6 +21,9 @@ from quorate.language.control_paths import Path
 from quorate.language.traverse import bottom_up
 from quorate.native.compiler import local_properties
 from quorate.native.compiler.local_properties import Local, local_form, written_at
+from quorate.search.answer import ERROR
+from quorate.search.engine import GOALS
+from quorate.search.problem import Goal
 
 ALLOWED = Allowlist(
     "the analysis of affected properties",

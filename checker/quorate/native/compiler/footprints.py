@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Set
 
-from quorate.explore.engine import GOALS
 from quorate.language import types as ty
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -18,6 +17,7 @@ from quorate.native.compiler.local_properties import SENDER
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.lower.values import stride
 from quorate.native.compiler.state_packing import Field
+from quorate.search.engine import GOALS
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(

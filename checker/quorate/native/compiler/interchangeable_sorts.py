@@ -12,8 +12,6 @@ from dataclasses import replace
 from math import factorial
 from typing import assert_never
 
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Goal
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
@@ -22,6 +20,8 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.shapes import Finite, Shape, parts
+from quorate.search.engine import GOALS
+from quorate.search.problem import Goal
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(

@@ -9,8 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -18,6 +16,8 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.control_paths import Path
 from quorate.language.traverse import children
+from quorate.search.engine import GOALS
+from quorate.search.problem import Goal
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(

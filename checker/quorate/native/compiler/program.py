@@ -9,7 +9,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound, EndOf
-from quorate.explore.problem import Problem
 from quorate.language.analyses.endless import node_orders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import footprints
@@ -35,6 +34,7 @@ from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.shapes import Unsupported, bits
 from quorate.native.compiler.stack import MOST_STACK_BYTES, stack_bytes
 from quorate.native.compiler.state_packing import Layout
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 MOST_BOUNDS = 64

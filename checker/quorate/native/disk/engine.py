@@ -8,10 +8,6 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing, nullcontext
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.answer import Answer
-from quorate.explore.engine import GOALS, Unavailable, require
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import Progress
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native import engine as native
@@ -23,6 +19,10 @@ from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.native.disk.session import DiskSession
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.disk.storage import Storage
+from quorate.search.answer import Answer
+from quorate.search.engine import GOALS, Unavailable, require
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Stopwatch
 from quorate.support.machine import cores

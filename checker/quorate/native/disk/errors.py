@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.explore.answer import End
+from quorate.search.answer import End
 
 
 class DiskError(Exception):

@@ -14,12 +14,12 @@ from dataclasses import replace
 from functools import partial
 from itertools import pairwise
 
-from quorate.explore.answer import End
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, RowRange, sums
 from quorate.native.disk.errors import Suspended
 from quorate.native.disk.merging import fewer_runs, fewer_spills, merged, task_count
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.library import Settings, Stop
+from quorate.search.answer import End
 
 SHORT_LEVELS = 1.0
 """Levels share a checkpoint until they have taken this many seconds together."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.explore.progress import DiskProgress, Progress
 from quorate.native.disk.checkpoint import Manifest, rows_of
 from quorate.native.disk.shards import Shards
+from quorate.search.progress import DiskProgress, Progress
 
 _HORIZON = 200  # levels
 _TRUSTED = 12  # an estimate of more than this many times the last level is too uncertain

@@ -10,7 +10,6 @@ from dataclasses import fields, is_dataclass, replace
 from functools import partial
 from itertools import islice
 
-from quorate.explore.problem import Options, Problem
 from quorate.language import canonical, ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.analyses.expressions import Analysis
@@ -35,6 +34,7 @@ from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.merging import FAN_IN, merged
 from quorate.native.disk.shards import Shards
 from quorate.native.library import Settings, Stop
+from quorate.search.problem import Options, Problem
 from quorate.support.version import __version__
 
 STATES_IF_IDENTIFIED, STATES_IF_NOT = 100_000, 10_000_000

@@ -8,8 +8,6 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from quorate.explore.answer import Answer, End
-from quorate.explore.problem import Options, Problem
 from quorate.native import engine as native
 from quorate.native.compiler.program import Program
 from quorate.native.disk import resuming
@@ -23,6 +21,8 @@ from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
 from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, in_thread
 from quorate.native.models import GeneratedModel
+from quorate.search.answer import Answer, End
+from quorate.search.problem import Options, Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
 

@@ -13,12 +13,12 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from quorate.explore.answer import End
 from quorate.native.build import use_large_stacks
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
 from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
 from quorate.native.disk.local.directory import file_names
 from quorate.native.disk.local.shard import Shard, ShardSettings
+from quorate.search.answer import End
 
 CHUNK = 4 << 20
 """The bytes of a file that are sent at once."""

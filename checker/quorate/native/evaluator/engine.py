@@ -9,10 +9,6 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import replace
 
-from quorate.explore.answer import Answer, End
-from quorate.explore.engine import GOALS, Unavailable, require
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.interpret.domains import MOST_VALUES
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.constructs import groups
@@ -36,6 +32,10 @@ from quorate.native.fair_goals import FairGoals
 from quorate.native.fair_runs import NativeRuns, explored
 from quorate.native.kernels import FIRST_CAPACITY, compiling
 from quorate.native.library import Search, SearchEnd
+from quorate.search.answer import Answer, End
+from quorate.search.engine import GOALS, Unavailable, require
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of, stop_for
 

@@ -11,12 +11,12 @@ from ctypes import c_int32, c_uint64, c_void_p
 from enum import IntEnum
 from pathlib import Path
 
-from quorate.explore.engine import Unavailable
 from quorate.native.build import Work, build
 from quorate.native.compiler.interchangeable_sorts import Permuted
 from quorate.native.evaluator.code import Op
 from quorate.native.kernels import including
 from quorate.native.library import Library, Search
+from quorate.search.engine import Unavailable
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import accumulate, chain
 
 from quorate.bounds import Bound, EndOf
-from quorate.explore.problem import Problem
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
@@ -23,6 +22,7 @@ from quorate.native.evaluator.statements import Statements
 from quorate.native.evaluator.types import Types
 from quorate.native.evaluator.values import Values
 from quorate.native.models import CALL
+from quorate.search.problem import Problem
 from quorate.support.budget import Budget
 
 MOST_ACTIONS = 4095  # as in model.h

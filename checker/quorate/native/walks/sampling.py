@@ -5,16 +5,16 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from quorate.explore.answer import Answer, End, Found
-from quorate.explore.capabilities import Preserves
-from quorate.explore.engine import Unavailable
-from quorate.explore.interpreted.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY, nothing
 from quorate.native.library import SearchEnd, in_thread
 from quorate.native.walks.walker import Walker, Walking, WalkResult, WalkTask, first_capacity
+from quorate.search.answer import Answer, End, Found
+from quorate.search.capabilities import Preserves
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, Budget, Stopwatch
 
 _ENDS = {SearchEnd.STEPS: End.COMPLETE, SearchEnd.FOUND: End.FOUND, SearchEnd.MEMORY: End.MEMORY}

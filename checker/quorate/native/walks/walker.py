@@ -11,9 +11,6 @@ from pathlib import Path
 from typing import ClassVar, Self
 
 from quorate.bounds import Bound
-from quorate.explore.answer import DEADLOCK
-from quorate.explore.engine import GOALS, require
-from quorate.explore.problem import Problem
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language import ir
@@ -27,6 +24,9 @@ from quorate.native.kernels import TooManyItems, capacities, compiling, with_run
 from quorate.native.library import SearchEnd, Stop
 from quorate.native.models import packed_form, state_of
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
+from quorate.search.answer import DEADLOCK
+from quorate.search.engine import GOALS, require
+from quorate.search.problem import Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
 

@@ -11,8 +11,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 
-from quorate.explore.answer import End
-from quorate.explore.interpreted.search import Limits, Watch, search
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance, instantiate
@@ -39,6 +37,8 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import YES, FiniteScope
+from quorate.search.answer import End
+from quorate.search.interpreted.search import Limits, Watch, search
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, InductionFailure, Trace, show

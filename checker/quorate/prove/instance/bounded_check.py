@@ -9,11 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import closing
 
-from quorate.explore.answer import ERROR, Answer, End, Found
-from quorate.explore.capabilities import Preserves
-from quorate.explore.engine import Engine
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import Progress
 from quorate.interpret.interpreter import State
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
@@ -21,6 +16,11 @@ from quorate.prove.instance.validation import is_sampled, validate_run
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.transitions import placed
+from quorate.search.answer import ERROR, Answer, End, Found
+from quorate.search.capabilities import Preserves
+from quorate.search.engine import Engine
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import Progress
 from quorate.support.budget import STOPS, Budget, Stopwatch
 from quorate.support.work import TooCostly
 

@@ -10,9 +10,6 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.explore.check import bound_notes, undefined
-from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.reporting.unchecked import with_unchecked_liveness
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
@@ -36,6 +33,9 @@ from quorate.prove.planning.transitions import DEFINEDNESS_IN_VERDICTS, clause_n
 from quorate.prove.prove import ProofProgress, with_validation
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.situations import ClauseKey
+from quorate.search.check import bound_notes, undefined
+from quorate.search.problem import Options, Problem, problem
+from quorate.search.reporting.unchecked import with_unchecked_liveness
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.support.frozen import frozen

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from quorate.explore.liveness.assumptions import assumptions, fair_actions
 from quorate.interpret.replay import place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
@@ -18,6 +17,7 @@ from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.results import Discharged
+from quorate.search.liveness.assumptions import assumptions, fair_actions
 from quorate.verdict import PropertyResult, Status
 
 _ENABLING = ("helpful", "stays", "strong")

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from random import Random
 
-from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import Interpreter, State
@@ -15,6 +14,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.counterexample import RankingInState, writes
+from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 

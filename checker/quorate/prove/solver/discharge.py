@@ -14,8 +14,6 @@ from pathlib import Path
 from queue import LifoQueue
 from typing import assert_never
 
-from quorate.explore.engine import Engine
-from quorate.explore.interpreted.reference import INTERPRETER
 from quorate.prove.counting.sums import totals
 from quorate.prove.failures.recall import EarlierFailures, FailureStore
 from quorate.prove.failures.refutation import Refuter
@@ -31,6 +29,8 @@ from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.threads import Threads, once, turns
+from quorate.search.engine import Engine
+from quorate.search.interpreted.reference import INTERPRETER
 from quorate.support import budget as limits
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut, cut_text

@@ -10,14 +10,14 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import cache
 
-from quorate.explore.liveness.fair_runs import Wanted, fair_run
-from quorate.explore.liveness.fair_steps import Enabled, FairSteps
-from quorate.explore.liveness.state_space import state_space
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.liveness import fair_leaders
 from quorate.language.traverse import reached
+from quorate.search.liveness.fair_runs import Wanted, fair_run
+from quorate.search.liveness.fair_steps import Enabled, FairSteps
+from quorate.search.liveness.state_space import state_space
 from quorate.support.budget import UNLIMITED
 
 _STATES = 300  # the most in which fair runs are looked for

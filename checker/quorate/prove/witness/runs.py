@@ -17,8 +17,6 @@ from functools import cached_property
 from itertools import chain
 from typing import assert_never
 
-from quorate.explore.answer import TooManyStates
-from quorate.explore.liveness.questions import Undefined
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
@@ -36,6 +34,8 @@ from quorate.prove.witness.existence import exists
 from quorate.prove.witness.fairness import has_fair_run, reads
 from quorate.prove.witness.proposals import UNCONFIRMED, Proposal, declared, from_scopes, small
 from quorate.prove.witness.start import Starts
+from quorate.search.answer import TooManyStates
+from quorate.search.liveness.questions import Undefined
 from quorate.support.work import PER_SECOND, Meter
 
 _WORK = PER_SECOND // 2  # for each instance

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from quorate.explore.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.native.compiler.lower.encoding import WORLD
@@ -12,6 +11,7 @@ from quorate.native.compiler.state_packing import TooLong, encode
 from quorate.native.library import SearchEnd
 from quorate.reduction.native.description import Description
 from quorate.reduction.native.library import MOST_SAMPLES, ReducedSearch
+from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 
 _MOST_IMAGES = 100_000  # of all states under all renamings
 

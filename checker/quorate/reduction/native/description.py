@@ -7,7 +7,6 @@ from ctypes import Array, Structure, c_uint64
 from functools import cached_property
 from typing import TypeVar
 
-from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -19,6 +18,7 @@ from quorate.reduction.native import library, renamings
 from quorate.reduction.native.library import MOST_NODES, NO_KIND, NO_SUMMARY, FindingFlags, Task
 from quorate.reduction.native.program import CompiledSummary, ReducedProgram, node_types, sent_variables
 from quorate.reduction.native.task import Split
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 _S = TypeVar("_S", bound=Structure)

@@ -6,10 +6,6 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.explore.answer import ERROR, End, Found
-from quorate.explore.engine import GOALS, ReducedProgress, require
-from quorate.explore.problem import Options, Problem
-from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language.constructs import groups
@@ -22,6 +18,10 @@ from quorate.reduction.native.description import Description
 from quorate.reduction.native.library import FindingFlags, ReducedSearch, compiled
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import Reductions, Searched, Split
+from quorate.search.answer import ERROR, End, Found
+from quorate.search.engine import GOALS, ReducedProgress, require
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import OnProgress
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.support.work import TooCostly

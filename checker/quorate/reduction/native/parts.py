@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from quorate.explore.engine import GOALS
-from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
 from quorate.language.traverse import children, free
+from quorate.search.engine import GOALS
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(

@@ -7,7 +7,6 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.bounds import Bound
-from quorate.explore.problem import Goal, Problem
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -30,6 +29,7 @@ from quorate.reduction.native.parts import GoalPart, parts_of
 from quorate.reduction.native.summaries import chosen_nodes, open_nodes, summary_of
 from quorate.reduction.native.summary_functions import summary_functions
 from quorate.reduction.native.task import Observed, Split
+from quorate.search.problem import Goal, Problem
 from quorate.support.frozen import frozen
 
 OBSERVED_CAPACITY = 16

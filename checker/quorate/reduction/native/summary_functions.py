@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c
@@ -15,6 +14,7 @@ from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.properties import goal_function
 from quorate.native.compiler.lower.values import STATE_AFTER, STATE_BEFORE, THE_WORKER, named
 from quorate.reduction.native.summaries import Summary
+from quorate.search.problem import Goal
 
 _SKIP = Escape((c.Leave(),), lambda bound: (c.Leave(),))
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from enum import Flag
 
 from quorate.bounds import Bound
-from quorate.explore.answer import End, Found
 from quorate.interpret.interpreter import State
 from quorate.language import ir
+from quorate.search.answer import End, Found
 from quorate.support.frozen import frozen
 
 

@@ -16,9 +16,9 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import IO
 
-from quorate.explore.answer import End
 from quorate.native.disk.checkpoint import Manifest, OtherFormat, decode, encode
 from quorate.native.disk.errors import Suspended, damaged, not_resumable, unusable
+from quorate.search.answer import End
 from quorate.support.budget import Budget
 
 LOCK, CHECKPOINT, DRAFT = "quorate.lock", "quorate.checkpoint", "quorate.checkpoint.new"

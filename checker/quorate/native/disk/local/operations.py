@@ -10,13 +10,13 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from quorate.explore.answer import End
 from quorate.native.build import build
 from quorate.native.disk.checkpoint import RowRange, Sighting, StateFile, StepTotals
 from quorate.native.disk.errors import ListsTooShort, Suspended, damaged
 from quorate.native.disk.local.directory import SearchDirectory, file_names
 from quorate.native.kernels import runtime
 from quorate.native.library import SAMPLES, LevelSample, Library, Search, samples_in
+from quorate.search.answer import End
 
 RUNTIME = Path(__file__).parent.parent / "runtime" / "disk.c"
 _DAMAGED, _CANCELLED, _OVER_QUOTA, _LISTS_TOO_SHORT = -1, -2, -3, -4

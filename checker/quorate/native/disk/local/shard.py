@@ -13,7 +13,6 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.explore.answer import End
 from quorate.native.build import BuildError, Work, build
 from quorate.native.disk.checkpoint import Manifest, OpenLevel, RowRange, StateFile, engine_digest, rows_of
 from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster
@@ -21,6 +20,7 @@ from quorate.native.disk.local.directory import SearchDirectory
 from quorate.native.disk.local.operations import DiskOperations, ShardControl, StoredState
 from quorate.native.engine import SECONDS_PER_CHARACTER, THOROUGH, libraries
 from quorate.native.library import LevelSample, Library, OutOfMemory, Search, Settings
+from quorate.search.answer import End
 from quorate.support import machine
 from quorate.support.frozen import frozen
 from quorate.support.machine import memory_used

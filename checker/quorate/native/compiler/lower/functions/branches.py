@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from quorate.explore.problem import Problem
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -18,6 +17,7 @@ from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, ActionSt
 from quorate.native.compiler.lower.functions.reports import Reports
 from quorate.native.compiler.lower.functions.statements import Execution
 from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER
+from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 
 

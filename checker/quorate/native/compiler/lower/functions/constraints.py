@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.explore.problem import Problem
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import Touch
 from quorate.native.compiler.lower.encoding import Encoding
@@ -13,6 +12,7 @@ from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.lower.functions.properties import goal_function
 from quorate.native.compiler.lower.functions.reports import CHECK_CUT_STEP
 from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
+from quorate.search.problem import Problem
 
 _STEP = (THE_WORKER, STATE_BEFORE, ACTION, STATE_AFTER)
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.local_properties import Local
@@ -15,6 +14,7 @@ from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.actions import ERROR, FIRST_GOAL
 from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER, Lowered
 from quorate.native.compiler.shapes import size
+from quorate.search.problem import Goal
 
 NODE = c.Name("node", c.WORD)
 """A parameter of the functions for local properties: the node to check, counted from 1, or 0 for all nodes."""

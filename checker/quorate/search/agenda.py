@@ -1,0 +1,45 @@
+"""The agenda of an instance or a proof: all that must be decided. It does not depend on an engine."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from quorate.interpret.replay import place
+from quorate.language import ir
+from quorate.language.passes.history import HistoryErrors
+from quorate.language.passes.lies import has_bound
+from quorate.language.passes.pipelines import for_instance, for_safety
+from quorate.search.reporting.expectations import as_written
+from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, REPEATED_LIES, WHOLE_PROOF, Item, Topic, expect_line
+
+
+def instance_agenda(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool = True) -> tuple[Item, ...]:
+    """The items of an instance, in the order of a report. Without `deadlock`, an option allows deadlocks."""
+    return (
+        *checked_claims(spec, decl, deadlock=deadlock),
+        *[NO_ERRORS] * (not decl.allow_unchecked_errors),
+        *[REPEATED_LIES] * _bounds_lies(spec, decl),
+        *(expect_line(as_written(each), place(each.span)) for each in decl.expected),
+    )
+
+
+def checked_claims(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> tuple[Item, ...]:
+    """The items for the properties of an instance, and for freedom from deadlock."""
+    safety = (p for p in spec.properties if p.kind not in ("assume", "terminal"))
+    claims = (*_items(safety), *[NO_DEADLOCK] * (deadlock and not decl.allow_deadlock), *_items(spec.liveness))
+    return tuple(item for item in claims if decl.only is None or item.name in decl.only)
+
+
+def _bounds_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Whether a search for some item would have the bound `EQUAL_LIES`."""
+    errors = HistoryErrors.UNSTORED if decl.allow_unchecked_errors else HistoryErrors.ALL
+    has_lies = any(action.kind == "lie" for action in spec.actions)
+    return has_lies and any(has_bound(prepare(spec, decl, errors)) for prepare in (for_safety, for_instance))
+
+
+def proof_agenda(spec: ir.Spec) -> tuple[Item, ...]:
+    return *_items(spec.provable), WHOLE_PROOF
+
+
+def _items(claims: Iterable[ir.Property | ir.Liveness]) -> Iterator[Item]:
+    return (Item(Topic.PROPERTY, claim.name, place(claim.span)) for claim in claims)

@@ -1,0 +1,409 @@
+"""Explores an instance with an engine, and turns the engine's answer into a verdict.
+
+The interpreter replays each run that an engine reports. A verdict never claims more than the search has covered.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+
+from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.ghost_start import check_ghost_start
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import NotARun, place, text, trace_from_states
+from quorate.interpret.witness import why_false, why_stuck, why_true
+from quorate.language import ir
+from quorate.language.analyses.clocks import clock_notes
+from quorate.language.analyses.expressions import Analysis, has_assertions
+from quorate.language.analyses.first_elements import ordered_sorts
+from quorate.language.analyses.liveness import checked_liveness
+from quorate.language.analyses.senders import delivery_notes
+from quorate.language.analyses.unbounded import given_bounds
+from quorate.language.passes.branches import marked
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.views import applied_view, hidden_variables
+from quorate.search.agenda import instance_agenda
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.capabilities import Preserves
+from quorate.search.early_results import EarlyResults
+from quorate.search.engine import Engine, ReducedAnswer
+from quorate.search.interpreted.declared import replay_declared, sample_declared
+from quorate.search.interpreted.greater_choices import deadlock_doubt
+from quorate.search.interpreted.history_errors import interpreter_of
+from quorate.search.interpreted.left_out import with_left_out
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.liveness.check import LivenessResults, check_liveness, unknown
+from quorate.search.liveness.results import of_error, why_undecided
+from quorate.search.problem import Goal, Options, Problem, problem
+from quorate.search.progress import OnProgress
+from quorate.search.reporting.coverage import coverage_of
+from quorate.search.reporting.expectations import expectations, notes
+from quorate.search.reporting.grouping import grouped
+from quorate.search.reporting.terminal_advice import terminal_advice
+from quorate.search.reporting.unchecked import with_doubtful_deadlock, with_unchecked_deadlock
+from quorate.search.reporting.views import under_view, with_hidden_findings
+from quorate.support.budget import STOPS, cause_of
+from quorate.support.frozen import frozen
+from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict, cut_text
+from quorate.verdict.agenda import Item
+
+
+def check(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    options: Options | None = None,
+    progress: OnProgress = None,
+    *,
+    engine: Engine = INTERPRETER,
+) -> Verdict:
+    """Explore one instance of a spec.
+
+    Raises SpecError if the instance cannot be explored. Raises NotARun if the interpreter cannot replay a run that the
+    engine reports, which is a bug in the engine.
+    """
+    options = options or Options()
+    with shallow(spec):
+        task = _prepared(spec, decl, options, engine)
+        question, early = task.problem, EarlyResults(task.problem, progress)
+        answer = with_left_out(question, options, partial(engine.answer, question, options, early.in_search))
+        answer = with_hidden_findings(question, answer)
+        if Preserves.DEADLOCKS not in answer.preserves:
+            task = replace(task, problem=replace(question, deadlock=False))
+        sample_declared(spec, task.problem, answer, task.agenda, has_all_errors=not task.omissions)
+        liveness = _liveness_results(spec, decl, engine, answer, options, early.after(answer))
+        return _with_notes(task, answer, _confirmed(task, answer, liveness, progress), liveness)
+
+
+@frozen
+class _Task:
+    """The check of one instance. `problem` is the part that the engine's search for safety decides."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    options: Options
+    engine: Engine
+    agenda: tuple[Item, ...]
+    problem: Problem
+    wants_deadlock: bool
+    """Whether deadlocks are on the agenda. Not every engine looks for them."""
+    omissions: tuple[str, ...]
+    """Notes on the errors that the search cannot see, because it omits ghost state."""
+
+
+def _prepared(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, engine: Engine) -> _Task:
+    agenda = instance_agenda(spec, decl, deadlock=options.deadlock)
+    check_ghost_start(spec, decl)
+    interpreter, omissions = interpreter_of(without_liveness(spec), decl, options)
+    whole = bool(checked_liveness(spec, decl))
+    question = wanted = problem(interpreter, options, whole=whole)
+    if Preserves.DEADLOCKS not in engine.preserves:
+        # It may still show that there is none, but does not go on for this.
+        question = problem(interpreter, replace(options, deadlock=False), whole=whole)
+        question = replace(question, deadlock=wanted.deadlock)
+    question = replace(question, view=applied_view(interpreter.spec, decl))
+    question = replace(question, marked=marked(interpreter.spec) if options.coverage else None)
+    return _Task(spec, decl, options, engine, agenda, question, wanted.deadlock, omissions)
+
+
+def _confirmed(task: _Task, answer: Answer, liveness: LivenessResults, progress: OnProgress) -> Verdict:
+    """The verdict, with its runs replayed, and without a claim that the search does not support."""
+    question, options = task.problem, task.options
+    verdict = to_verdict(question, answer, extent(answer, options), liveness)
+    replay_declared(task.spec, verdict.properties)
+    if any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties):
+        try:
+            doubt = deadlock_doubt(question, answer, task.engine, options, progress)
+        except STOPS as stop:
+            verdict = replace(verdict, cut=cause_of(stop))
+            doubt = f"{cut_text(verdict.cut)} in the search for deadlocks that a bound hides"
+        verdict = verdict if doubt is None else with_doubtful_deadlock(verdict, doubt)
+    lacks_deadlock = task.wants_deadlock and not question.deadlock
+    if lacks_deadlock and task.decl.names_deadlock:
+        verdict = with_unchecked_deadlock(verdict)
+    if _omissions(task, answer) or (lacks_deadlock and _has_partial_terminal(task.spec)):
+        verdict = replace(verdict, error_free=None)
+    return replace(verdict, agenda=task.agenda)
+
+
+def _omissions(task: _Task, answer: Answer) -> tuple[str, ...]:
+    """They only restrict a "holds"."""
+    return task.omissions if answer.end in (End.COMPLETE, End.DEPTH) else ()
+
+
+def _with_notes(task: _Task, answer: Answer, verdict: Verdict, liveness: LivenessResults) -> Verdict:
+    """The verdict with its notes, and its coverage of branches."""
+    spec, decl, question = task.spec, task.decl, task.problem
+    remarks = (
+        *notes(spec, decl),
+        *delivery_notes(spec),
+        *answer.notes,
+        *bound_notes(spec, decl, verdict),
+        *_omissions(task, answer),
+        *_without_symmetry(spec, question),
+        *terminal_advice(question.interpreter, answer, verdict),
+        *(clock_notes(spec) if answer.end is End.COMPLETE else ()),
+        *liveness.notes,
+    )
+    coverage = None if question.marked is None else coverage_of(spec, question.marked, answer)
+    return replace(verdict, notes=remarks, coverage=coverage)
+
+
+def _has_partial_terminal(spec: ir.Spec) -> bool:
+    """Whether a `terminal` may be undefined. Only a search for deadlocks evaluates it."""
+    analysis = Analysis(spec)
+    return not all(analysis.total(clause) for p in spec.properties if p.kind == "terminal" for clause in p.clauses)
+
+
+def bound_notes(spec: ir.Spec, decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
+    """The bounds of unbounded types that the census does not name. They also limit choices and initial states."""
+    for limit in given_bounds(spec, decl) if verdict.assurance is not Assurance.VIOLATED else ():
+        if not dict(verdict.census.bounds).get(str(limit)):
+            yield f"only within the limit {limit}; runs with more are not covered"
+
+
+def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
+    """A note for each sort whose elements `choose` distinguishes."""
+    instance = question.interpreter.instance
+    in_search = ordered_sorts(instance.spec, instance.decl)
+    in_liveness = ordered_sorts(spec) if checked_liveness(spec, instance.decl) else {}
+    for name, span in (in_liveness | in_search).items():
+        if instance.worlds[0].domains.sizes[name] > 1:
+            where = "" if name in in_search else " in the check of liveness"
+            why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
+            remedy = "if any candidate will do, write `pick x in … where …` in the step instead"
+            yield f"symmetry reduction is not used for `{name}`{where}: {why}; {remedy}"
+
+
+# --- liveness ---------------------------------------------------------------------------------------
+
+
+def _liveness_results(
+    spec: ir.Spec, decl: ir.InstanceDecl, engine: Engine, answer: Answer, options: Options, progress: OnProgress
+) -> LivenessResults:
+    """The results for liveness properties. They can only be decided if the search covered all states."""
+    wanted = checked_liveness(spec, decl)
+    if not wanted:
+        return LivenessResults(())
+    if (runs := engine.fair_runs) is None or Preserves.FAIRNESS not in answer.preserves:
+        why = f"the engine `{answer.engine}` does not check liveness"
+    elif answer.end is not End.COMPLETE or any(found.subject == ERROR for found in answer.found):
+        why = "the search did not cover all states"
+    elif answer.view is not None and answer.view.doubt is not None:
+        why = "the view may hide runs; check it in an instance without `view`"
+    else:
+        try:
+            return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer), options.budget)
+        except STOPS as stop:  # outside of its searches. The results for safety remain
+            cut = cause_of(stop)
+            return LivenessResults(tuple(unknown(p, cut_text(cut)) for p in wanted), cut=cut)
+    return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
+
+
+# --- coverage ---------------------------------------------------------------------------------------
+
+
+@frozen
+class Extent:
+    """The part of the state space that a search covered.
+
+    `reason`: why the search did not cover everything. `unseen`: the message for a property without a known violation.
+    `cut`: the limit that ended the search, as in `Verdict`.
+    """
+
+    assurance: Assurance
+    reason: str = ""
+    depth: int | None = None
+    seed: int | None = None
+    unseen: str = "not violated so far"
+    cut: Cut = ""
+
+
+def extent(answer: Answer, options: Options) -> Extent:
+    """The coverage that follows from how a search ended. It does not take violations into account."""
+    match answer.end:
+        case End.COMPLETE:
+            return Extent(Assurance.EXHAUSTIVE)
+        case End.FOUND:
+            return Extent(Assurance.INCONCLUSIVE, "the search ended with a violation")
+        case End.DEPTH:
+            return Extent(Assurance.BOUNDED, depth=answer.depth if options.depth is None else options.depth)
+        case End.TIME:
+            return Extent(Assurance.INCONCLUSIVE, f"out of time after {answer.seconds:.1f} s", cut="time")
+        case End.STATES:
+            states = "reduced states" if isinstance(answer, ReducedAnswer) else "states"
+            return Extent(Assurance.INCONCLUSIVE, f"stopped after {answer.states:,} {states}", cut="states")
+        case End.MEMORY:
+            memory = options.budget.memory
+            limit = "" if memory is None else f" of {memory / (1 << 20):,.0f} MiB"
+            return Extent(Assurance.INCONCLUSIVE, f"out of memory: the limit{limit} is reached", cut="memory")
+        case End.DISK:
+            return Extent(Assurance.INCONCLUSIVE, "out of disk space", cut="disk")
+        case End.INTERRUPTED:
+            return Extent(Assurance.INCONCLUSIVE, "interrupted", cut="interrupted")
+        case End.SUPERSEDED:
+            return Extent(Assurance.INCONCLUSIVE, cut_text("superseded"), cut="superseded")
+
+
+# --- verdicts ---------------------------------------------------------------------------------------
+
+
+def to_verdict(
+    question: Problem,
+    answer: Answer,
+    reach: Extent,
+    liveness: LivenessResults | None = None,
+    *,
+    keep_order: bool = False,
+) -> Verdict:
+    """The verdict that follows from an engine's answer. Raises NotARun if a reported run is not a run of the spec.
+
+    Unless `keep_order` is set, related steps of a counterexample are moved together before it is replayed.
+    """
+    if not keep_order:
+        answer = replace(answer, found=grouped(question, answer.found))
+    liveness = liveness or LivenessResults(())
+    instance = question.interpreter.instance
+    if any(found.subject == ERROR for found in answer.found) and reach.assurance is not Assurance.SAMPLED:
+        # The states after an undefined step are not explored.
+        reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason="an operation is undefined")
+    unconfirmed = answer.unconfirmed if isinstance(answer, ReducedAnswer) else frozenset()
+    if unconfirmed and (ERROR in unconfirmed or answer.end is End.FOUND):
+        reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
+    results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
+    census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
+    preserves = answer.preserves
+    if answer.view is None and hidden_variables(instance.spec, instance.decl.view):
+        preserves &= ~Preserves.COUNTS
+    elif answer.view is not None and answer.view.doubt is not None:
+        preserves &= ~Preserves.SHORTEST_RUNS
+    is_covered = reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED)
+    verdict = Verdict(
+        spec=instance.spec.name,
+        instance=instance.decl.name,
+        engine=answer.engine,
+        assurance=reach.assurance,
+        properties=results,
+        sizes=instance.sizes,
+        census=replace(census, vacuous=(*census.vacuous, *liveness.vacuous)),
+        expectations=expectations(
+            instance.decl,
+            results,
+            answer.states,
+            reach.assurance is Assurance.EXHAUSTIVE,
+            preserves,
+            up_to_symmetry=answer.up_to_symmetry,
+        ),
+        reason=reach.reason,
+        depth_bound=reach.depth,
+        seconds=answer.seconds + liveness.seconds,
+        seed=reach.seed,
+        cut=reach.cut or liveness.cut,
+        checks_assertions=has_assertions(instance.spec),
+        error_free=reach.assurance if is_covered and liveness.is_whole else None,
+    )
+    open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
+    if open_ and verdict.assurance is Assurance.EXHAUSTIVE:
+        reason = "; ".join(dict.fromkeys(f"{result.name} is not decided: {why_undecided(result)}" for result in open_))
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
+    if unconfirmed and verdict.assurance is Assurance.EXHAUSTIVE:
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
+    if verdict.failures or (verdict.violations and answer.end is End.FOUND and not unconfirmed):
+        verdict = replace(verdict, assurance=Assurance.VIOLATED, reason="")
+    return under_view(verdict, answer)
+
+
+_UNCONFIRMED = "not decided: the run that was found does not fit the declared network and limits"
+
+
+def _doubt(question: Problem, subjects: frozenset[int]) -> str:
+    names = ("an undefined operation" if s == ERROR else question.goals[s].name for s in sorted(subjects))
+    return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine native`)"
+
+
+def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
+    actions = question.interpreter.spec.actions
+    counts = zip(actions, answer.taken, answer.discovered, strict=True)
+    found = {each.subject for each in answer.found}
+    return Census(
+        states=answer.states,
+        transitions=answer.transitions,
+        depth=answer.depth,
+        frontier=answer.frontier,
+        actions=tuple(ActionCount(a.qualified, taken, discovered, place(a.span)) for a, taken, discovered in counts),
+        bounds=tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
+        vacuous=tuple(
+            Clause(text(goal.span), (), place(goal.span))
+            for i, goal in enumerate(question.goals)
+            if goal.kind == "probe" and i not in found and exhaustive
+        ),
+        symmetry=answer.symmetry,
+        reduced=isinstance(answer, ReducedAnswer),
+    )
+
+
+def _results(
+    question: Problem, answer: Answer, reach: Extent, unconfirmed: frozenset[int]
+) -> tuple[PropertyResult, ...]:
+    by_subject = {found.subject: found for found in answer.found}
+    results = [
+        PropertyResult(goal.name, goal.kind, Status.UNKNOWN, place(goal.span), message=_UNCONFIRMED)
+        if i in unconfirmed
+        else _result(question, goal, by_subject.get(i), reach)
+        for i, goal in enumerate(question.goals)
+        if goal.kind != "probe"
+    ]
+    if question.deadlock:
+        results.append(_deadlock(question, by_subject.get(DEADLOCK), reach))
+    if (error := by_subject.get(ERROR)) is not None:
+        results.append(undefined(question, error.run))
+    return tuple(results)
+
+
+def _result(question: Problem, goal: Goal, found: Found | None, reach: Extent) -> PropertyResult:
+    known = PropertyResult(goal.name, goal.kind, Status.UNKNOWN, place(goal.span))
+    if found is None:
+        return _unseen(known, reach)
+    interpreter, run = question.interpreter, found.run
+    trace = trace_from_states(interpreter, run, goal.clauses, may_leave=goal.is_violation)
+    last, old = run[-1], run[-2] if goal.kind == "step" else None
+    if not question.shows(found.subject, run):
+        raise NotARun(f"the run reported for `{goal.name}` does not show it")
+    if goal.is_violation:
+        clauses = why_false(interpreter, goal.clauses, last, old)
+        return replace(known, status=Status.VIOLATED, trace=trace, clauses=clauses)
+    return replace(known, status=Status.REACHED, trace=trace, clauses=why_true(interpreter, goal.clauses, last))
+
+
+def _unseen(known: PropertyResult, reach: Extent) -> PropertyResult:
+    """The result for a property without a known violation, or for a `reachable` without a known witness."""
+    if known.kind == "reachable":
+        if reach.assurance is Assurance.EXHAUSTIVE:
+            return replace(known, status=Status.UNREACHED)
+        return replace(known, message="not reached so far")
+    if reach.assurance is Assurance.BOUNDED and known.kind == "deadlock":
+        return replace(known, status=Status.HOLDS, message=f"checked in states below depth {reach.depth}")
+    if reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED):
+        return replace(known, status=Status.HOLDS)
+    return replace(known, message=reach.unseen)
+
+
+def _deadlock(question: Problem, found: Found | None, reach: Extent) -> PropertyResult:
+    known = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)
+    if found is None:
+        return _unseen(known, reach)
+    interpreter, last = question.interpreter, found.run[-1]
+    if not question.shows(DEADLOCK, found.run):
+        raise NotARun("the state reported as a deadlock is not one")
+    trace = trace_from_states(interpreter, found.run)
+    return replace(known, status=Status.VIOLATED, trace=trace, message=why_stuck(interpreter, last))
+
+
+def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:
+    """The result for a run that ends with an undefined operation or a value outside its range."""
+    interpreter = question.interpreter
+    error = question.error_after(run)
+    if error is None:
+        raise NotARun("the reported run does not end in an undefined operation")
+    return of_error(interpreter, run, error)

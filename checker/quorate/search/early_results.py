@@ -1,0 +1,47 @@
+"""The results of a check that are known before its verdict. Its reports of progress carry them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End
+from quorate.search.problem import Problem
+from quorate.search.progress import Decision, OnProgress, Progress
+from quorate.support.frozen import frozen
+from quorate.verdict import Status
+
+
+@frozen
+class EarlyResults:
+    """Makes the callbacks for the stages of a check, which add the results so far and call `progress`."""
+
+    problem: Problem
+    progress: OnProgress
+
+    @property
+    def in_search(self) -> OnProgress:
+        """For the search for safety, in which only native code reports its findings."""
+        if (progress := self.progress) is None:
+            return None
+
+        def report(now: Progress) -> None:
+            found = [self.problem.subjects[number] for number in now.found]
+            progress(replace(now, results=self._decisions(found, found, "native")))
+
+        return report
+
+    def after(self, answer: Answer) -> OnProgress:
+        """For the check of liveness, which follows a complete search."""
+        found, progress = {each.subject for each in answer.found}, self.progress
+        if progress is None or answer.end is not End.COMPLETE or ERROR in found:
+            return progress
+        results = self._decisions(self.problem.subjects, found, answer.engine)
+        return lambda now: progress(replace(now, results=results))
+
+    def _decisions(self, subjects: Iterable[int], found: Collection[int], engine: str) -> tuple[Decision, ...]:
+        violation, witness = (Status.HOLDS, Status.VIOLATED), (Status.UNREACHED, Status.REACHED)
+        goals = ((i, goal) for i, goal in enumerate(self.problem.goals) if goal.kind != "probe")
+        named = {i: (goal.name, violation if goal.is_violation else witness) for i, goal in goals}
+        named |= {DEADLOCK: ("Deadlock", violation)} if self.problem.deadlock else {}
+        return tuple(Decision(named[i][0], named[i][1][i in found], engine) for i in subjects if i in named)

@@ -1,0 +1,87 @@
+"""The interface of engines. `quorate.engines` has the engines by name."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from quorate.language.constructs.allowlist import Allowlist, named
+from quorate.search.answer import Answer
+from quorate.search.capabilities import Accepts, Preserves
+from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.questions import FairRuns
+from quorate.search.problem import Goal, Options, Problem
+from quorate.search.progress import OnProgress, Progress
+from quorate.support.frozen import frozen
+
+
+class Unavailable(Exception):
+    """An engine cannot solve a problem. The message gives the reason in one clause."""
+
+
+GOALS = named(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
+"""The group of constructs for the goals of a problem."""
+
+
+def require(allowed: Allowlist, problem: Problem) -> None:
+    """Raise Unavailable unless all constructs in the spec, the instance and the goals are on the list."""
+    instance = problem.interpreter.instance
+    if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.evaluated):
+        raise Unavailable(obstacle)
+
+
+@frozen
+class ReducedAnswer(Answer):
+    """The result of a search in which one state represents many. `taken` and `bounds` count only zero or one.
+
+    `unconfirmed` has the subjects that were found with more runs than the instance has, and could not be replayed.
+    """
+
+    unconfirmed: frozenset[int] = frozenset()
+
+
+@frozen
+class ReducedProgress(Progress):
+    """The progress of a search in which one state stands for many. It has no depth."""
+
+
+@frozen
+class Engine:
+    """An engine. `explore` solves a problem within the limits of the options, and reports progress from time to time.
+
+    It always `preserves` these things, and an answer can have more. An engine that preserves fairness also has
+    `fair_runs`, whose last argument is the answer of `explore`. `explore_variant` searches a changed spec afterwards,
+    and leaves the stored states of the first search alone.
+    """
+
+    name: str
+    explore: Callable[[Problem, Options, OnProgress], Answer]
+    preserves: Preserves
+    accepts: Accepts = Accepts.NOTHING
+    fair_runs: Callable[[FairSteps, Options, OnProgress, Answer], FairRuns] | None = None
+    explore_variant: Callable[[Problem, Options, OnProgress], Answer] | None = None
+
+    def suits(self, problem: Problem, options: Options) -> bool:
+        """Whether the engine gives everything that was asked for. Without hash compaction, no result is lost."""
+        reduces = problem.orbits or (options.symmetry and not problem.exact)
+        return problem.needs in self.preserves and (not reduces or Accepts.SYMMETRY in self.accepts)
+
+    def answer(self, problem: Problem, options: Options, progress: OnProgress = None) -> Answer:
+        """The result of `explore`, with the engine that did the search. This engine may have chosen another one."""
+        if problem.view is not None and Accepts.VIEW not in self.accepts:
+            found = self.answer(replace(problem, view=None), options, progress)
+            ignored = f"the view is not used: the engine `{self.name}` does not support it"
+            return replace(found, notes=(*found.notes, ignored))
+        found = self.explore(problem, options, progress)
+        if found.engine:
+            return found
+        notes = (*found.notes, *self._ignored(problem, options))
+        return replace(found, engine=self.name, preserves=self.preserves | found.preserves, notes=notes)
+
+    def _ignored(self, problem: Problem, options: Options) -> tuple[str, ...]:
+        """The reason why symmetry reduction was asked for in vain."""
+        if options.symmetry and problem.exact and Preserves.COUNTS in self.preserves:
+            return ("symmetry reduction is not used: `expect states` is the number of states without it",)
+        if options.symmetry and Accepts.SYMMETRY not in self.accepts:
+            return (f"symmetry reduction is not used: the engine `{self.name}` does not support it",)
+        return ()

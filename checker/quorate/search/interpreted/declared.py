@@ -1,0 +1,85 @@
+"""Tests of the passes: runs and answers are compared with the spec as it is declared, which has no reductions.
+
+All engines share the passes, so comparing engines cannot show a wrong one. The work is counted, as in `sample`.
+The sample shares the passes that select claims and add bounds, and tests no liveness. Maps are sparse on both sides.
+Only the random comparison of the tests covers these.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from dataclasses import replace
+
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.metered import MeteredInterpreter
+from quorate.interpret.replay import NotARun
+from quorate.interpret.restored_runs import columns, first_states, instance_of, with_known
+from quorate.language import ir
+from quorate.language.passes.pipelines import as_declared
+from quorate.search.answer import ERROR, Answer, End
+from quorate.search.engine import ReducedAnswer
+from quorate.search.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
+from quorate.search.problem import Problem
+from quorate.source import SpecError
+from quorate.support.work import Meter, TooCostly
+from quorate.verdict import PropertyResult, Trace
+from quorate.verdict.agenda import NO_ERRORS, REPEATED_LIES, Item
+
+_WORK = LEAST_WORK_UNITS // 4
+
+
+def sample_declared(
+    spec: ir.Spec, question: Problem, answer: Answer, agenda: Collection[Item], *, has_all_errors: bool
+) -> None:
+    """Raise EnginesDiffer if a random run of the declared spec shows something that a complete search did not.
+
+    If the verdict leaves repeated lies open, the runs are those of the question. They still test the reduced search.
+    """
+    found = {each.subject for each in answer.found}
+    found.update(answer.unconfirmed if isinstance(answer, ReducedAnswer) else ())
+    if answer.end is not End.COMPLETE or ERROR in found or (answer.view is not None and answer.view.doubt):
+        return
+    found.update(i for i, goal in enumerate(question.goals) if goal.kind == "probe")
+    with suppress(SpecError):  # a variable that the search leaves out can be too large
+        if REPEATED_LIES not in agenda:
+            decl = question.interpreter.instance.decl
+            question = replace(question, interpreter=Interpreter(instantiate(as_declared(spec, decl), decl)))
+            found.update(() if has_all_errors and NO_ERRORS in agenda else (ERROR,))
+        sample = SampledSteps(question, found, _WORK)
+        with sample.exploring():
+            sample.random_runs([])
+
+
+def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
+    """Raise NotARun unless the declared spec, without any bounds, has the runs of these results."""
+    meter, interpreters = Meter(0), dict[str, MeteredInterpreter]()
+    for result in results:
+        if result.trace is not None and (origin := result.trace.origin) is not None and origin.from_start:
+            meter.limit = meter.spent + _WORK
+            with suppress(TooCostly, SpecError, RecursionError):
+                if (key := repr(origin)) not in interpreters:
+                    interpreters[key] = MeteredInterpreter(Interpreter(instance_of(spec, origin)), meter)
+                _replay(interpreters[key], result.trace, is_deadlock=result.kind == "deadlock")
+
+
+def _replay(interpreter: MeteredInterpreter, trace: Trace, *, is_deadlock: bool) -> None:
+    """A step can leave the declared state as it is: in fair runs, it may change only what is in transit."""
+    spec, known = interpreter.spec, columns(interpreter.instance, trace)
+    if trace.goes_on:  # a lie that was lost is sent again, with its ghost updates
+        known = {v.name: known[v.name] for v in spec.variables if v.name in known and v.kind != "ghost"}
+    states = [*first_states(interpreter, known)]  # they differ only in variables that the run leaves out
+    if states and not any(map(interpreter.is_initial, states)):
+        raise NotARun("the reported run does not begin in an initial state of the declared spec")
+    for number, step in enumerate(trace.steps, start=1):
+        actions = [i for i, action in enumerate(spec.actions) if action.qualified == step.action]
+        expansions = [interpreter.expand_action(action, state) for state in states for action in actions]
+        if not states or any(each.has_error for each in expansions):
+            return  # an error in ghost state that the run leaves out is not a part of its claim
+        after = dict.fromkeys([*(state for each in expansions for _, state in each.steps), *states])
+        states = [each for each in after if each == with_known(spec, known, each, number)]
+        if not states:
+            raise NotARun(f"the declared spec does not have step {number} of the reported run")
+    if is_deadlock and states and not any(map(interpreter.is_stuck, states)):
+        raise NotARun("the reported state is not a deadlock of the declared spec")

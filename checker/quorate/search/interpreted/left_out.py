@@ -1,0 +1,79 @@
+"""The initial states that a constraint leaves out. The interpreter checks them for all engines, before the search."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language.analyses.expressions import Analysis
+from quorate.search.answer import Answer, End
+from quorate.search.capabilities import Preserves
+from quorate.search.interpreted.reference import INTERPRETER, GivenModel, watch
+from quorate.search.interpreted.search import Limits, Watch, search
+from quorate.search.problem import Options, Problem
+from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
+
+
+def with_left_out(problem: Problem, options: Options, solve: Callable[[], Answer]) -> Answer:
+    """The answer of `solve`, with the findings in the initial states that constraints leave out.
+
+    These states are not counted. If they end the search, or use up a limit, there is no other search.
+    """
+    first = left_out(problem, options)
+    runs = {each.subject: each.run for each in first.found}
+    if first.end is not End.COMPLETE or problem.last_level(runs) is not None:
+        end = End.FOUND if first.end is End.COMPLETE else first.end
+        return replace(first, end=end, states=0, frontier=0, engine=INTERPRETER.name, preserves=Preserves.EVERYTHING)
+    answer = solve()
+    return replace(answer, found=(*first.found, *(each for each in answer.found if each.subject not in runs)))
+
+
+def left_out(problem: Problem, options: Options) -> Answer:
+    """The result of checking the invariants and lemmas in these states. Raises SpecError if there are too many."""
+    outside = problem.interpreter.beyond
+    checked = [goal for goal in problem.goals if goal.is_violation and goal.kind != "step"]
+    if outside is None or not checked or problem.starts:
+        return Answer(End.COMPLETE, 0, 0, 0, 0, (), (), {}, ())
+    analysis = Analysis(outside.spec)
+    read = frozenset[str]().union(*(analysis.reads(clause) for goal in checked for clause in goal.clauses))
+    watches = [watch(outside, goal) if goal in checked else Watch() for goal in problem.goals]
+    limits = Limits(budget=options.budget, deadlock=False)
+    model = GivenModel(_LeftOut(problem.interpreter, outside, read).initial, lambda _: Expansion(()), lambda _: True)
+    return search(model, len(outside.spec.actions), watches, limits)
+
+
+@frozen
+class _LeftOut:
+    """The initial states of `outside`. Only the variables in `read` matter."""
+
+    inside: Interpreter
+    outside: Interpreter
+    read: frozenset[str]
+
+    def initial(self) -> Iterator[State]:
+        names = [variable.name for variable in self.outside.spec.variables]
+        for world in range(len(self.outside.instance.worlds)):
+            for pattern in self._patterns(world):
+                pools = zip(names, self.outside.machine(pattern).pools(pattern), strict=True)
+                for values in itertools.product(*(pool if name in self.read else pool[:1] for name, pool in pools)):
+                    yield (*values, world)
+
+    def _patterns(self, world: int) -> list[State]:
+        """The patterns to check. None if all initial states agree on what is read, and the search has one of them."""
+        spec = self.outside.spec
+        alike = all(v.initial is not None for v in spec.variables if v.name in self.read)
+        if alike and any(self.inside.initial_solutions(world)):
+            return []
+        try:
+            return self.outside.initial_solutions(world).listed
+        except SpecError as error:
+            if error.diagnostics[0].code != "Q0508":
+                raise
+            why = error.diagnostics[0].message
+        message = f"the constraints leave out too many initial states, in which the invariants must be checked ({why})"
+        hint = "choose the initial states with `initially`, or choose smaller sizes"
+        raise SpecError([Diagnostic("Q0508", message, spec.initially[-1].span, hint)])

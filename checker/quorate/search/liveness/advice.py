@@ -1,0 +1,123 @@
+"""The steps that could prevent the violation of a liveness property, and the line that makes them fair."""
+
+from __future__ import annotations
+
+from quorate.interpret.display import to_value
+from quorate.interpret.interpreter import Interpreter, Taken
+from quorate.language import ir
+from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.slow_steps import is_slow
+from quorate.search.liveness.replay import Loop, Violation
+from quorate.search.liveness.towards_goal import FAULTS, nearest_first
+from quorate.verdict import show
+
+_MOST = 3  # steps that a text names
+
+
+def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
+    """One sentence without a full stop, or an empty text."""
+    edges = zip(loop.enabled, loop.states[1:], strict=False)  # a run names only one of the copies of a step
+    taken = {group for found, after in edges for step, group in found.steps if step.state == after}
+    stops = len(loop.states) == 1
+    steps = [(step, group) for found in loop.enabled for step, group in found.steps]
+    added = {n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_added(a)}
+    steps = [(step, group) for step, group in steps if step.action not in added]
+    if not stops and _prolongs_round(interpreter.spec, loop):
+        return "the round never ends, because handlers or actions outside of roles always send another message"
+    if not stops and (kind := _never_first(interpreter.spec, loop)):
+        hint = "if the faults must end, write `assuming no`"
+        return f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue; {hint}"
+    if not stops and (starved := _starved(interpreter.spec, loop)):
+        return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
+    if weak := [step for step, group in steps if group is not None and group not in taken]:
+        names, verb, it = _names(interpreter, loop, nearest_first(interpreter, weak, violation))
+        hint = f"if {it} must happen, write `strongly fair` instead of `fair`"
+        return f"{names} {verb} enabled again and again, but not always; {hint}"
+    unfair = [step for step, group in steps if group is None and step.state not in loop.states]
+    if useful := [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]:
+        useful = nearest_first(interpreter, useful, violation)
+        names, verb, it = _names(interpreter, loop, useful)
+        where = "in the last state" if stops else "in the loop"
+        fix = _fix(*(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MOST]))
+        return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, {fix}"
+    idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
+    if idle and unfair and any(network.fair for network in interpreter.spec.networks):
+        return "only faults change the last state; messages that are sent or received again have no effect"
+    if not stops and _only_repeats_messages(interpreter.spec, loop):
+        return "messages that are sent or received again have no effect"
+    if stops and not unfair and any(action not in added for action, _ in interpreter.expand(loop.states[0]).steps):
+        return "no step changes the last state"
+    if stops:
+        return f"{'only faults are' if unfair else 'no step is'} enabled in the last state"
+    return ""
+
+
+def _starved(spec: ir.Spec, loop: Loop) -> str:
+    """The name of a fair step that is slow, if the loop enables no slow step. Otherwise an empty text."""
+    slow = [number for number, action in enumerate(spec.actions) if is_slow(action)]
+    if any(step.action in slow for found in loop.enabled for step, _ in found.steps):
+        return ""
+    return next((spec.actions[number].qualified for number in slow if spec.actions[number].fairness), "")
+
+
+def _never_first(spec: ir.Spec, loop: Loop) -> str:
+    """The kind of a message that the loop sends over fair-lossy links and drops with its queue, or an empty text."""
+    channels = [number for number, variable in enumerate(spec.variables) if variable.kind == "channels"]
+    queues = [[queue for number in channels for row in state[number] for queue in row] for state in loop.states]
+    waiting = [{message for queue in each for message in queue} for each in queues]
+    first = {queue[0] for each in queues for queue in each if queue}
+    dropped = set.union(*waiting) - set.intersection(*waiting) - first
+    return min((kind for kind, _ in dropped if spec.network_of(kind).fair), default="")
+
+
+def _only_repeats_messages(spec: ir.Spec, loop: Loop) -> bool:
+    """Whether a loop over fair-lossy links changes only the messages in transit."""
+    others = [number for number, variable in enumerate(spec.variables) if not _is_of_links(variable)]
+    is_fair = any(network.fair for network in spec.networks)
+    return is_fair and all(state[number] == loop.states[0][number] for state in loop.states for number in others)
+
+
+def _is_of_links(variable: ir.VariableDecl) -> bool:
+    return variable.holds_messages or variable.origin is ir.Origin.ARRIVALS
+
+
+def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
+    """Whether a loop receives messages, all within one synchronous round."""
+    actions = [spec.actions[step.action] for step in loop.steps]
+    is_synchronous = spec.network is not None and spec.network.synchronous
+    return (
+        is_synchronous
+        and any(a.handles for a in actions)
+        and all(a.origin is not ir.Origin.NEXT_ROUND for a in actions)
+    )
+
+
+def _fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:
+    """How to make an action fair. The line outside of the step also works for a step of a base, and for `heal`."""
+    if action.fairness is not None and action.fairness.choice is not None:
+        span = action.fairness.span
+        return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
+    if action.fairness is not None:
+        return f"weaken the condition after `fair where` for `{action.qualified}`"
+    lines = dict.fromkeys(f"`fair {each.qualified}`" for each in (action, *others) if each.fairness is None)
+    return f"add the line {' or '.join(lines)} at the end of the spec"
+
+
+def _names(interpreter: Interpreter, loop: Loop, steps: list[Taken]) -> tuple[str, str, str]:
+    """The first step of each action, the verb, and the pronoun for them."""
+    first: dict[int, str] = {}
+    for step in steps:
+        first.setdefault(step.action, _name(interpreter, loop, step))
+    *others, last = list(first.values())[:_MOST]
+    if not others:
+        return last, "is", "it"
+    return f"{', '.join(others)} and {last}", "are", "one of them"
+
+
+def _name(interpreter: Interpreter, loop: Loop, step: Taken) -> str:
+    """The step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
+    action, domains = interpreter.spec.actions[step.action], interpreter.domains(loop.states[0])
+    chosen = step.choices[: len(action.parameters) - (action.handles or action.releases)]
+    values = [show(to_value(domains, binder.type, value)) for binder, value in chosen]
+    node = f"{values.pop(0)} " if action.role and values else ""
+    return f"`{node}{action.label}" + (f"({', '.join(values)})`" if values else "`")

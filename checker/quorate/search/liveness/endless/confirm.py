@@ -1,0 +1,209 @@
+"""Confirmation of a candidate by a real run, which the interpreter replays and checks for fairness."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Literal
+
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.replay import NotARun
+from quorate.interpret.runs import Run
+from quorate.search.liveness.advice import advice
+from quorate.search.liveness.endless.forever import Period, period
+from quorate.search.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
+from quorate.search.liveness.endless.loops import candidates
+from quorate.search.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
+from quorate.search.liveness.endless.view import ClauseChoice, ClauseView
+from quorate.search.liveness.fair_steps import Group
+from quorate.search.liveness.longer.headroom import headroom
+from quorate.search.liveness.longer.resizing import retaken
+from quorate.search.liveness.replay import loop_of
+from quorate.source import SpecError
+from quorate.support.budget import Budget
+from quorate.support.frozen import frozen
+
+ROUNDS, MOST_ROUNDS = 12, 80
+"""The number of times that a loop must repeat to be reported, and the most rounds to show that it does so forever."""
+
+_MOST = 400  # elements of an order
+_TRIES = 12  # candidates of one graph
+
+
+@frozen
+class EndlessRun:
+    """A run whose steps from the state `start` on repeat. `uses` has the bounds of which each round needs more.
+
+    `repeats`: whether it comes back to the same state, goes on forever with a shift of orders, or has only been
+    repeated for a number of rounds. Without `is_fair_with_more`, it may owe its fairness to the end of an order.
+    `invented` names the constants of which it may use entries that the instance does not give.
+    """
+
+    target: ClauseChoice
+    interpreter: Interpreter
+    execution: Run
+    start: int
+    uses: tuple[str, ...]
+    repeats: Literal["exactly", "shifted", "so far"]
+    advice: str
+    is_fair_with_more: bool = True
+    invented: tuple[str, ...] = ()
+
+
+class Trials:
+    """Tries the fair loops of a graph, which may grow between two attempts."""
+
+    def __init__(self, graph: OutlineGraph, budget: Budget) -> None:
+        self._graph, self._budget = graph, budget
+        self._refuted: set[int] = set()
+        self._tries = 0
+
+    def run(self, *, last: bool) -> EndlessRun | None:
+        """A real run that follows a loop. Raises Stopped.
+
+        Only the `last` attempt has steps that forget a fair one, or endless faults, which say least about a protocol.
+        """
+        graph = self._graph
+
+        def usable(node: Node, edge: ShiftEdge) -> bool:
+            action = edge.step.taken.action
+            if action in graph.view.violation.excluded or id(edge) in self._refuted:
+                return False
+            return last or (set(graph.limits[action]) <= {"timeouts"} and not graph.forgets(node, edge))
+
+        while self._tries < _TRIES and (candidate := next(candidates(graph, usable), None)):
+            for stem in candidate.stems:
+                with suppress(Stuck, NotARun, EvaluationError, SpecError):
+                    return _Confirmation(graph.view, stem, candidate.loop, self._budget).result()
+            self._tries += 1
+            self._refuted.update(map(id, [edge for edge in candidate.loop if edge.grows][:1] or candidate.loop[:1]))
+        return None
+
+
+def _loop_start(run: RepeatedRun) -> int:
+    """The number of the state to which a run comes back, or in which it stops. Raises Stuck if there is none."""
+    start = next(number for number in run.rounds if run.states[number] == run.states[-1])
+    if len(run.rounds) > 1 and start == len(run.steps):
+        raise Stuck
+    return start
+
+
+@frozen
+class _Confirmation:
+    source: ClauseView
+    stem: Sequence[Node]
+    loop: Sequence[ShiftEdge]
+    budget: Budget
+
+    def result(self) -> EndlessRun:
+        """Raises Stuck if the loop cannot repeat, and NotARun if the run is not fair."""
+        run = self.unrolled(ROUNDS, self.source.system.sizes)
+        ends = [run.states[number] for number in run.rounds]
+        if not self.loop or ends[-1] in ends[:-1]:
+            return self.closed(run)
+        found = period(run)
+        if found is not None and found.rounds <= MOST_ROUNDS and found.headroom <= MOST_ROUNDS:
+            with suppress(NotARun, SpecError):
+                if (proved := self.forever(run, found)) is not None:
+                    return proved
+        start, before, after = run.rounds[-4], run.view.outline(ends[-4]), run.view.outline(ends[-1])
+        if after.extent == before.extent:
+            raise Stuck
+        front = [top if top < later else math.inf for top, later in zip(before.tops, after.tops, strict=True)]
+        hint = self.check_fair(run, start, front)
+        first, last = (run.rounds[0], run.rounds[1]) if found is None else self.first_round(run, found)
+        return self.shown(run, first, last, "so far", hint)
+
+    def closed(self, run: RepeatedRun) -> EndlessRun:
+        """The result for a run that stops or comes back to a state. It must be fair with enough unused elements."""
+        bounds, sizes = run.system.bounds, run.system.sizes
+        hint = self.check_fair(run, _loop_start(run), None)
+        more = headroom(bounds.spec, bounds.orders)
+        if more is not None:
+            tops = map(max, zip(*(run.view.outline(state).tops for state in run.states), strict=True))
+            enough = tuple(max(top + 1 + more, size) for top, size in zip(tops, sizes, strict=True))
+            if enough != sizes:
+                longer = self.unrolled(ROUNDS, enough)
+                self.check_fair(longer, _loop_start(longer), None)
+        found = self.shown(run, _loop_start(run), len(run.steps), "exactly", hint)
+        given = found.interpreter.instance.worlds[0].domains.sizes.items() >= bounds.orders.items()
+        invented = () if given else run.system.tables
+        return replace(found, is_fair_with_more=more is not None and not bounds.counted, invented=invented)
+
+    def forever(self, short: RepeatedRun, guess: Period) -> EndlessRun | None:
+        """The run, if it is periodic and fair for so many rounds that it is forever."""
+        rounds, tops = int(guess.rounds), short.view.outline(short.states[-1]).tops
+        sizes = [top + rounds * by + int(guess.headroom) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
+        run = self.unrolled(ROUNDS + rounds, [*map(max, sizes, self.source.system.sizes)])
+        found, tops = period(run), run.view.outline(run.states[-1]).tops
+        if (
+            found is None
+            or found.rounds
+            or any(t + found.headroom >= n for t, n in zip(tops, run.system.sizes, strict=True))
+        ):
+            return None
+        hint = self.check_fair(run, len(run.steps) - found.length, found.front)
+        return self.shown(run, *self.first_round(run, found), "shifted", hint)
+
+    def unrolled(self, rounds: int, sizes: Sequence[int]) -> RepeatedRun:
+        """The run with this many rounds, or up to its first loop, in orders with at least these sizes."""
+        known = self.source.system
+        system = known if tuple(sizes) == known.sizes else known.with_sizes(sizes)
+        try:
+            run = RepeatedRun(ClauseView(system, self.source.target), self.stem, self.source)
+            for _ in range(rounds if self.loop else 0):
+                self.budget.check()
+                run.repeat(self.loop)
+                if run.states[-1] in (run.states[number] for number in run.rounds[:-1]):
+                    break
+        except NoRoom as short:
+            if sizes[short.order] >= _MOST:
+                raise Stuck from None
+            return self.unrolled(rounds, [size * (1 + (order == short.order)) for order, size in enumerate(sizes)])
+        return run
+
+    def check_fair(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> str:
+        """Checks that the run violates the property, and is fair from a state on. Returns advice.
+
+        Steps about elements from `front` on can still be taken later, unless a parameter is a table that extends to
+        the end of an order: no run gets past that. Raises NotARun.
+        """
+        system = run.system
+
+        def is_due(group: Group) -> bool:
+            elements, action = system.parameters(group).elements, system.bounds.spec.actions[group[0]]
+            if front is None or all(at < front[order] for order, at in elements):
+                return True
+            has_table = any(system.start.is_table(parameter.type) for parameter in action.fair_parameters)
+            return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
+
+        loop = loop_of(run.system.steps, Run(run.states[0], tuple(run.steps)), start, run.view.violation, is_due)
+        return advice(run.system.interpreter, loop, run.view.violation)
+
+    def first_round(self, run: RepeatedRun, found: Period) -> tuple[int, int]:
+        """The first and last state of the first periodic round in which the goal is pending."""
+        start, violation = run.rounds[0], run.view.violation
+        while violation.premise is None and start > found.start and violation.assumed(run.states[start - 1]):
+            start -= 1
+        start = max(start, found.start)
+        return start, start + found.length
+
+    def shown(
+        self, run: RepeatedRun, start: int, end: int, repeats: Literal["exactly", "shifted", "so far"], hint: str
+    ) -> EndlessRun:
+        """The run up to the state `end`, in orders that are no longer than it needs."""
+        system, states, bounds = run.system, run.states[: end + 1], run.system.bounds
+        first, last = (run.view.outline(run.states[run.rounds[at]]) for at in (len(run.rounds) // 2, -1))
+        uses = [name for name, a, b in zip(bounds.orders, first.tops, last.tops, strict=True) if a < b]
+        uses += dict.fromkeys(name for step in run.steps[start:end] for name in bounds.limits_of(step.action))
+        uses += ["messages"] if first.extent[-1] < last.extent[-1] else []
+        tops = map(max, zip(*(run.view.outline(state).tops for state in states), strict=True))
+        small = system.with_sizes([max(top + 1, size) for top, size in zip(tops, bounds.orders.values(), strict=True)])
+        shown = Run(states[0], tuple(run.steps[:end]))
+        again = retaken(shown, small.interpreter)
+        if again is not None and (repeats != "exactly" or again.states[start] == again.states[end]):
+            system, shown = small, again
+        return EndlessRun(run.view.target, system.interpreter, shown, start, tuple(uses), repeats, hint)

@@ -1,0 +1,83 @@
+"""A heuristic search for runs that violate a liveness property beyond the bounds of an instance."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import cached_property
+
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.runs import Run
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import counted_types
+from quorate.search.liveness.endless.confirm import EndlessRun
+from quorate.search.liveness.endless.graph import SPARE
+from quorate.search.liveness.endless.leads import Follower
+from quorate.search.liveness.endless.near import MOST_WORK, near_start, with_longer_orders
+from quorate.search.liveness.endless.system import System
+from quorate.search.liveness.endless.view import ClauseChoice
+from quorate.search.liveness.longer.bounds import Bounds
+from quorate.search.liveness.questions import Lead
+from quorate.source import SpecError
+from quorate.support.budget import Budget
+
+_LEAST = 5  # elements of an order
+_FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the states of their graph that add one to it
+
+
+class EndlessRuns:
+    """Finds such runs for the properties of one instance. Finding none does not show that a property holds."""
+
+    def __init__(self, bounds: Bounds, budget: Budget) -> None:
+        self.bounds, self.budget = bounds, budget
+
+    @cached_property
+    def _system(self) -> System:
+        return System(self.bounds, [max(size + 1, _LEAST) + SPARE for size in self.bounds.orders.values()])
+
+    def can_search(self, property_: ir.Liveness) -> bool:
+        """Whether a bound can hide an endless run, and the property means the same with longer orders."""
+        if not self.bounds.names or self.bounds.obstacle or property_.clauses[0].form == "always":
+            return False
+        return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
+
+    def find(self, property_: ir.Liveness, leads: Iterable[Lead] = (), states: int = 0) -> EndlessRun | None:
+        """A run that begins to repeat near the initial states, after one of the instance's `leads` (see `follow`), or
+        after more rounds than the first search has room for. Raises Stopped."""
+        try:
+            near = near_start(self._system, property_, self.budget) if self.can_search(property_) else []
+        except (SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
+            near = []
+        if isinstance(near, EndlessRun):
+            return near
+        return self.follow(property_, leads, self.bounds.instance, states) or with_longer_orders(near, self.budget)
+
+    def follow(
+        self,
+        property_: ir.Liveness,
+        leads: Iterable[Lead],
+        source: Interpreter,
+        states: int,
+        on_loop: Callable[[], None] = lambda: None,
+    ) -> EndlessRun | None:
+        """A run that continues one of the best leads. Raises Stopped.
+
+        They come from a graph with so many `states` of the `source`, which is the instance or has longer orders.
+        `on_loop` is called before a loop is confirmed, which can take seconds.
+        """
+        if not self.can_search(property_):
+            return None
+        given = source.instance.worlds[0].domains.sizes
+        sizes = tuple(max(given[name] + 1, _LEAST) + 2 * SPARE for name in self.bounds.orders)
+        follower = Follower(self.bounds, sizes, self.budget, on_loop)
+        for lead in sorted(leads, key=lambda each: -each.passes):
+            run = Run.from_states(source, [*lead.states])
+            target = ClauseChoice(property_, lead.clause, source.world(run.start), lead.names)
+            with suppress(SpecError, EvaluationError):
+                if found := follower.follow(target, run):
+                    return found
+            if follower.work >= min(_FOR_LEADS + states // _STATES_PER_WORK, MOST_WORK):
+                break
+        return None

@@ -1,0 +1,134 @@
+"""Whether steps that repeat up to a shift of orders can do so forever.
+
+Let each round make the changes of the round before, shifted by the same distance. Then the state after k rounds is a
+word u v...v w over the positions of the orders, with k copies of v, up to a constant. That a round is possible, is
+fair, and keeps the goal pending, is a first-order sentence about this word. A sentence with q nested quantifiers cannot
+tell 2^q copies from more (Ehrenfeucht and Fraisse), or r times as many if it sees r copies from each element. So what
+is true for that many rounds is true for all.
+
+This needs that `Reach` can measure the steps and the formulas, and that the part of the word which the run has not
+reached has only one letter. A run shows nothing about that part, so the constants and initial states must be uniform.
+
+These words are finite. So the argument assumes that the spec does not test whether an order has a last element.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Iterator
+from typing import NamedTuple
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import binders, children, reached
+from quorate.search.liveness.endless.facts import Element, StatePart
+from quorate.search.liveness.endless.unrolling import RepeatedRun
+from quorate.search.liveness.longer.reach import Reach
+from quorate.search.liveness.longer.start import Start
+from quorate.support.frozen import frozen
+
+
+class _Change(NamedTuple):
+    """What a step does: its action and choices, and the facts that it removes and adds."""
+
+    action: int
+    choices: frozenset[StatePart]
+    removed: frozenset[StatePart]
+    added: frozenset[StatePart]
+
+    @property
+    def elements(self) -> set[Element]:
+        return {element for fact in self.choices | self.removed | self.added for element in fact.elements}
+
+    def shifted(self, shift: Callable[[Element], Element]) -> _Change:
+        def of(facts: Iterable[StatePart]) -> frozenset[StatePart]:
+            return frozenset(fact._replace(elements=tuple(map(shift, fact.elements))) for fact in facts)
+
+        return _Change(self.action, of(self.choices), of(self.removed), of(self.added))
+
+
+@frozen
+class Period:
+    """From the state `start` on, each `length` steps of a run repeat those before them, with a `shift` of each order.
+
+    No later step is about the moving elements below `front`. The run goes on like this forever if it does so for
+    `rounds` more rounds, with `headroom` unused elements at the end of each order.
+    """
+
+    start: int
+    length: int
+    shift: tuple[int, ...]
+    front: tuple[float, ...]
+    rounds: float
+    headroom: float
+
+
+def period(run: RepeatedRun) -> Period | None:
+    """The period of a run, if its last rounds differ only by a shift."""
+    view, end = run.view, len(run.steps)
+    length = end - run.rounds[-2]
+    tops = [view.system.outline(state, frozenset()).tops for state in run.states]
+    shift = tuple(after - before for before, after in zip(tops[end - length], tops[end], strict=True))
+    changes = _changes(run)
+    last = set[Element]().union(*(change.elements for change in changes[-length:]))
+    staying = last.intersection(e for change in changes[: end // 2] for e in change.elements)
+    cuts = [max((at for of, at in staying if of == order), default=-1) for order in range(len(shift))]
+
+    def shifted(element: Element) -> Element:
+        order, at = element
+        return order, at + shift[order] * (at > cuts[order])
+
+    start = end - length
+    while start > 0 and changes[start - 1].shifted(shifted) == changes[start - 1 + length]:
+        start -= 1
+    moving = {order: [at for of, at in last - staying if of == order] for order, by in enumerate(shift) if by}
+    if not moving or min(shift) < 0 or not all(moving.values()) or end - start < 3 * length:
+        return None
+    window = max(math.ceil((max(at) - min(at) + 1) / shift[order]) for order, at in moving.items())
+    passed = [max([tops[start][order], *(at for of, at in view.fixed if of == order)]) for order in range(len(shift))]
+    done = min((min(at) - passed[order] - 1) // shift[order] for order, at in moving.items())
+    needed, headroom = _needed(run, [view.system.facts.orders[order] for order in moving], window)
+    front = tuple(min(moving[order]) - by if by else math.inf for order, by in enumerate(shift))
+    return Period(start, length, shift, front, max(0, needed - done), headroom)
+
+
+def _changes(run: RepeatedRun) -> list[_Change]:
+    facts = run.system.facts
+    return [
+        _Change(step.action, frozenset([facts.of_choices(step)]), *facts.changed(before, step.state))
+        for step, before in zip(run.steps, run.states, strict=False)
+    ]
+
+
+def _needed(run: RepeatedRun, moving: list[str], window: int) -> tuple[float, float]:
+    """The rounds and the unused elements from which on no formula can tell a difference. One round changes facts
+    about the elements of `window` rounds."""
+    system, target = run.system, run.view.target
+    spec, start = system.bounds.spec, system.start
+    if system.bounds.counted or not start.is_uniform:
+        return math.inf, math.inf
+    assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
+    formulas = [target.clause.goal, *target.property_.assumed, *assumed]
+    if _asks_for_the_last(start, (spec.actions, formulas)):
+        return math.inf, math.inf
+    near, every = Reach(spec, formulas, moving), Reach(spec, formulas, system.facts.orders)
+    rounds = (window + near.neighbours()) * 2 ** near.quantifiers() + 2 * window
+    return rounds, (1 + every.neighbours()) * 2 ** every.quantifiers()
+
+
+def _asks_for_the_last(start: Start, root: object) -> bool:
+    """Whether a `max`, or a quantifier within another one, ranges over all elements and only compares them."""
+
+    def over_all(within: object) -> Iterator[ir.Expr]:
+        parts = (part for part in reached(start.spec, within) if isinstance(part, ir.Expr))
+        return (part for part in parts if any(b.domain is None and start.has_elements(b.type) for b in binders(part)))
+
+    def only_compares(expr: ir.Expr) -> bool:
+        parts = (part for part in reached(start.spec, expr) if isinstance(part, ir.Expr))
+        return not any(isinstance(part.type, ty.Set | ty.Map | ty.Seq | ty.Bag) for part in parts if part is not expr)
+
+    return any(
+        (isinstance(outer, ir.Extreme) and outer.kind == "max" and only_compares(outer))
+        or any(map(only_compares, over_all(tuple(children(outer)))))
+        for outer in over_all(root)
+    )

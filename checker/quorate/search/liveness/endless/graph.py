@@ -1,0 +1,173 @@
+"""The graph of states up to a shift of orders.
+
+A state is merged into a known one that has the same outline and has used up no more than it. So a run that uses ever
+higher ballots becomes a loop, while one that counts down to some element does not. As in the coverability graph of Karp
+and Miller (1969), the graph is finite.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Hashable, Iterator
+from dataclasses import dataclass, field
+from operator import ge
+from typing import NamedTuple
+
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.runs import Run
+from quorate.search.liveness.endless.view import ClauseView, Key
+from quorate.search.liveness.fair_steps import FairStep
+from quorate.search.liveness.longer.resizing import initial_states
+
+SPARE = 2
+"""The number of elements of each order that the search never uses, so that no step sees the end."""
+
+
+class ShiftEdge(NamedTuple):
+    """A step. It `grows` if its state has used up more than the one into which it is merged."""
+
+    step: FairStep
+    target: Node
+    grows: bool
+
+
+@dataclass(eq=False)
+class Node:
+    """A reachable state, with the steps that each limit has counted. `inside`: it is within the bounds.
+
+    `edges` is None until its steps are known. `failed`: one of them is undefined.
+    """
+
+    state: State
+    key: Key
+    extent: tuple[int, ...]
+    used: tuple[int, ...]
+    inside: bool
+    parent: Node | None
+    edges: list[ShiftEdge] | None = field(default=None, repr=False)
+    failed: bool = False
+
+
+class OutlineGraph:
+    """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits.
+
+    `has_lost_states`: a graph with more detail could have others.
+    """
+
+    def __init__(self, view: ClauseView, extra: float) -> None:
+        self.view, self.system, self.bounds = view, view.system, view.system.bounds
+        self.nodes: list[Node] = []
+        self.has_lost_states = self._has_cut_pending = False
+        self._alike: dict[Key, list[Node]] = {}
+        self._inside: deque[Node] = deque()
+        self._outside: deque[Node] = deque()
+        self._is_spare: dict[Hashable, bool] = {}
+        self.limits = [self.bounds.limits_of(action) for action in range(len(self.bounds.spec.actions))]
+        self.initial: list[Node] = []
+        self._begun = False
+        self._extra = extra
+
+    @property
+    def has_left_bounds(self) -> bool:
+        """Whether all states within the bounds are explored."""
+        return self._begun and all(node.edges is not None for node in self._inside)
+
+    @property
+    def ended(self) -> bool:
+        return self.has_left_bounds and all(node.edges is not None for node in self._outside)
+
+    @property
+    def lacks_room(self) -> bool:
+        """Whether the goal is pending in a state that was left out, or has only spare elements left."""
+        if self._has_cut_pending:
+            return True
+        tops = (self.view.outline(node.state).tops for node in self.nodes if node.key.assumed)
+        return any(top + 1 + SPARE >= size for each in tops for top, size in zip(each, self.system.sizes, strict=True))
+
+    def forgets(self, node: Node, edge: ShiftEdge) -> bool:
+        """Whether a fair step stays enabled, but falls below all marks. The target of the edge need not show it."""
+        after = edge.step.taken.state
+        here, there = self.view.outline(node.state), self.view.outline(after)
+        if here.marks == there.marks or after == edge.target.state:
+            return False
+        about = ((group, self.system.parameters(group).elements) for group in self.system.enabled(node.state).groups)
+        fallen = {group for group, elements in about if any(here.ranks(elements)) and not any(there.ranks(elements))}
+        try:
+            return bool(fallen and fallen & self.system.enabled(after).groups)
+        except EvaluationError:
+            return True
+
+    def in_order(self) -> Iterator[None]:
+        """Explores breadth first, and the states within the bounds before the others. Yields after each state."""
+        for state in initial_states(self.system.interpreter, self.view.target.world):
+            if (found := self._add(state, None, (0,) * len(self.bounds.limits))) is not None:
+                self.initial.append(found[0])
+            yield
+        self._begun = True
+        while self._inside or self._outside:
+            self.expand((self._inside or self._outside).popleft())
+            yield
+
+    def begin_after(self, stem: Run) -> Node:
+        """Adds the last state of a run as an initial node. The other states are only its ancestors."""
+        node, used = None, (0,) * len(self.bounds.limits)
+        for state, step in zip(stem.states, (*stem.steps, None), strict=True):
+            key = self.view.key(state, None if node is None else node.key)
+            node = Node(state, key, (*self.view.outline(state).extent, *used), used, False, node)
+            used = used if step is None else self._counted(node, step) or used
+        assert node is not None
+        self.initial.append(node)
+        return node
+
+    def expand(self, node: Node) -> list[ShiftEdge]:
+        if node.edges is None:
+            node.edges = []
+            try:
+                for step in self.system.enabled(node.state).steps:
+                    used = self._counted(node, step.taken)
+                    if used is not None and (found := self._add(step.taken.state, node, used)) is not None:
+                        node.edges.append(ShiftEdge(step, *found))
+            except EvaluationError:
+                node.edges, node.failed = [], True
+        return node.edges
+
+    def _counted(self, node: Node, step: Taken) -> tuple[int, ...] | None:
+        """The counts after a step. None if a limit of 0 excludes it, or if it chooses a spare element."""
+        limits, label = self.limits[step.action], (step.action, *[(b.uid, value) for b, value in step.choices])
+        if label not in self._is_spare:
+            chosen = self.system.facts.of_choices(step).elements
+            self._is_spare[label] = any(at >= self.system.sizes[order] - SPARE for order, at in chosen)
+        if self._is_spare[label] or self.bounds.excludes(step.action):
+            return None
+        return tuple(used + (name in limits) for name, used in zip(self.bounds.limits, node.used, strict=True))
+
+    def _add(self, state: State, parent: Node | None, used: tuple[int, ...]) -> tuple[Node, bool] | None:
+        """The node for a state, and whether the state has used up more. None if the search does not go there."""
+        key, outline = self.view.key(state, None if parent is None else parent.key), self.view.outline(state)
+        if not key.pending and self.view.violation.premise is None:
+            return None
+        extent = (*outline.extent, *used)
+        for known in self._alike.setdefault(key, []):
+            if all(map(ge, extent, known.extent)):
+                self.has_lost_states |= outline.omitted != self.view.outline(known.state).omitted
+                return known, extent != known.extent
+        over = {name: count - most for (name, most), count in zip(self.bounds.limits.items(), used, strict=True)}
+        messages = self.bounds.excess(self.system.interpreter, state)
+        if any(more > 0 for name, more in over.items() if name != "timeouts"):
+            return None  # that would be another model of failures, in which the property need not hold
+        if (
+            over.get("timeouts", 0) > self._extra
+            or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
+            or (messages > self._extra and self.bounds.spec.has_transit)
+        ):
+            self.has_lost_states = True
+            self._has_cut_pending |= key.assumed
+            return None
+        inside = all(more <= 0 for more in (messages, *over.values()))
+        inside &= all(top < size for top, size in zip(outline.tops, self.bounds.orders.values(), strict=True))
+        node = Node(state, key, extent, used, inside and (parent is None or parent.inside), parent)
+        self._alike[key].append(node)
+        self.nodes.append(node)
+        (self._inside if node.inside else self._outside).append(node)
+        return node, False

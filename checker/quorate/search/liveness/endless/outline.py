@@ -1,0 +1,101 @@
+"""Outlines of states: states with the same outline are alike, apart from a shift of orders and from old messages.
+
+Outlines only guide the search. No verdict of a violation depends on them.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
+from typing import NamedTuple
+
+from quorate.search.liveness.endless.facts import Element, Kept, StatePart
+
+
+class StateOutline(NamedTuple):
+    """The `pattern` of a state has its facts, with ranks in place of elements.
+
+    `marks` are the elements by which the ranks are counted, for each order: those in variables, and the greatest one.
+    `extent` has the distances between them, and last the number of messages in transit. `omitted` is what the
+    pattern would have in addition with more detail.
+    """
+
+    pattern: Hashable
+    marks: tuple[tuple[int, ...], ...]
+    extent: tuple[int, ...]
+    omitted: Hashable
+
+    def ranks(self, elements: Iterable[Element]) -> tuple[int, ...]:
+        """For each element, an odd number if it is a mark, and otherwise the even number of the gap that it is in."""
+        return tuple(_rank(self.marks[order], position) for order, position in elements)
+
+    def moves(self, order: int, rank: int, after: StateOutline) -> bool:
+        """Whether the mark with this rank, or the greatest one below it, is another element afterwards."""
+        count = (rank + 1) // 2
+        return self.marks[order][:count][-1:] != after.marks[order][:count][-1:]
+
+    def is_old(self, elements: Iterable[Element]) -> bool:
+        """Whether one of the elements is below a mark, and no variable has it any more."""
+        return any(p not in self.marks[order] and p < self.tops[order] for order, p in elements)
+
+    @property
+    def tops(self) -> tuple[int, ...]:
+        """The greatest element of each order that the state mentions, or -1."""
+        return tuple(marks[-1] if marks else -1 for marks in self.marks)
+
+
+class VariableFacts:
+    """The facts of one value of a variable. A step changes few variables, so many states share them."""
+
+    def __init__(self, facts: Sequence[StatePart], detail: int) -> None:
+        self._facts, self._detail = facts, detail
+        self.held = {element for fact in facts if fact.kept is Kept.HELD for element in fact.elements}
+        self.elements = {element for fact in facts for element in fact.elements}
+        self.numbers = [fact.number for fact in facts if fact.number]
+        self._ranked: dict[tuple[int, ...], tuple[Hashable, Hashable]] = {}
+
+    def ranked(self, rank: Callable[[Element], int]) -> tuple[Hashable, Hashable]:
+        """Its part of the pattern, and what that omits."""
+        key = tuple(map(rank, self.elements))
+        if key not in self._ranked:
+            pattern, omitted = set(), set()
+            for shape, elements, kept, number in self._facts:
+                ranks = tuple(map(rank, elements))
+                if self._detail or kept is not Kept.STORED or any(ranks):
+                    pattern.add((shape, ranks, min(number, 2 + self._detail)))
+                else:
+                    omitted.add(shape)
+            self._ranked[key] = frozenset(pattern), frozenset(omitted)
+        return self._ranked[key]
+
+
+def outline(
+    variables: Sequence[VariableFacts], fixed: frozenset[Element], stepped: Sequence[bool], detail: int
+) -> StateOutline:
+    """The outline of a state. `fixed` are marks in each state. For the orders that are `stepped`, the pattern also
+    records which marks are neighbours.
+
+    If `detail` is above 0, it includes the values below all marks, and distinguishes more distances and copies.
+    """
+    held = fixed.union(*[each.held for each in variables])
+    every = held.union(*[each.elements for each in variables])
+    marks = tuple(_marks(order, held, every) for order in range(len(stepped)))
+    rank = {(order, position): _rank(marks[order], position) for order, position in every}.__getitem__
+    ranked, most = [each.ranked(rank) for each in variables], 2 + detail
+    numbers = [number for each in variables for number in each.numbers]
+    gaps = [[b - a for a, b in zip((0, *each), each, strict=False)] for each in marks]
+    near = (tuple(min(gap, most if exact else 1) for gap in each) for each, exact in zip(gaps, stepped, strict=True))
+    extent = (*(gap for each in gaps for gap in each), sum(numbers))
+    far = (tuple(gap > most for gap in each) for each, exact in zip(gaps, stepped, strict=True) if exact)
+    omitted = hash((*(part for _, part in ranked), max(numbers, default=0) > most, *far))
+    return StateOutline((*(part for part, _ in ranked), *near), marks, extent, omitted)
+
+
+def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:
+    top = [position for of, position in every if of == order]
+    return tuple(sorted({position for of, position in held if of == order}.union([max(top)] if top else [])))
+
+
+def _rank(marks: Sequence[int], position: int) -> int:
+    below = bisect_left(marks, position)
+    return 2 * below + (below < len(marks) and marks[below] == position)

@@ -1,0 +1,107 @@
+"""The system without the bounds of an instance, as far as a search or a run needs it."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable
+from functools import cached_property, lru_cache
+
+from quorate.interpret.closures import Env
+from quorate.interpret.interpreter import State
+from quorate.interpret.metered import MeteredInterpreter
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import stepped_orders
+from quorate.search.liveness.endless.facts import Element, Facts, StatePart
+from quorate.search.liveness.endless.outline import StateOutline, VariableFacts, outline
+from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.search.liveness.longer.bounds import Bounds
+from quorate.search.liveness.longer.start import Start
+from quorate.support.work import Meter
+
+_CACHED = 4096  # values of variables
+_PER_STEP = 30  # metered work for the facts, the outline and the group of a step
+
+
+class System:
+    """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
+    counts this as `work`. `detail` is that of its outlines. With a `meter`, each evaluation can raise TooCostly."""
+
+    def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
+        self.bounds, self.sizes, self.detail, self._meter = bounds, tuple(sizes), detail, meter
+        lifted = bounds.lifted(self.sizes)
+        self.interpreter = lifted if meter is None else MeteredInterpreter(lifted, meter)
+        self.steps = FairSteps(self.interpreter)
+        self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.orders))
+        self.start = Start(bounds.spec, self.facts.orders)
+        self.work = 0
+        readers = self.facts.variables
+        self._variable = lru_cache(_CACHED)(lambda number, value: VariableFacts(readers[number](value), detail))
+        self._enabled: dict[State, Enabled] = {}
+        self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
+        self._groups: dict[Group, StatePart] = {}
+        self._patterns: dict[Hashable, int] = {}
+
+    def with_sizes(self, sizes: Iterable[int]) -> System:
+        """The system for orders of other sizes. Outlines of both can be compared."""
+        other = System(self.bounds, sizes, self.detail, self._meter)
+        other._patterns = self._patterns
+        return other
+
+    def finer(self) -> System:
+        """The system with longer orders and more detail."""
+        return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, self._meter)
+
+    def longer(self, meter: Meter) -> System:
+        """The system with longer orders and the same detail."""
+        return System(self.bounds, [2 * size for size in self.sizes], self.detail, meter)
+
+    @property
+    def tables(self) -> tuple[str, ...]:
+        """The constants with an entry for each element of an order."""
+        return tuple(c.name for c in self.bounds.spec.constants if self.start.is_table(c.type))
+
+    @cached_property
+    def _per_step(self) -> int:
+        """The metered work for a step. Its state is hashed several times, with all entries of its maps."""
+
+        def entries(type_: ty.Type) -> int:
+            return self.facts.domains.size(type_.key) * entries(type_.value) if isinstance(type_, ty.Map) else 1
+
+        return _PER_STEP + sum(entries(variable.type) for variable in self.bounds.spec.variables)
+
+    @cached_property
+    def _stepped(self) -> list[bool]:
+        stepped = stepped_orders(self.bounds.spec)
+        return [name in stepped for name in self.facts.orders]
+
+    def enabled(self, state: State) -> Enabled:
+        """The steps from a state. Raises EvaluationError."""
+        if state not in self._enabled:
+            self._enabled[state] = self.steps.enabled(state)
+            self.work += 1
+            if self._meter is not None:
+                self._meter.spend(self._per_step * len(self._enabled[state].steps))
+        return self._enabled[state]
+
+    def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
+        found = self._outlines.get((state, fixed))
+        if found is None:
+            variables = [self._variable(number, value) for number, value in enumerate(state[:-1])]
+            found = outline(variables, fixed, self._stepped, self.detail)
+            found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
+            self._outlines[state, fixed] = found
+            self.work += 1
+        return found
+
+    def parameters(self, group: Group) -> StatePart:
+        """The parameters of a fairness group."""
+        if group not in self._groups:
+            self._groups[group] = self.facts.of_values(self.bounds.spec.actions[group[0]].fair_parameters, group[1])
+        return self._groups[group]
+
+    def fixed(self, world: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:
+        """The elements that constants and the names of a clause denote."""
+        constants, spec = self.interpreter.instance.worlds[world].constants, self.bounds.spec
+        values = [(c.type, constants[c.name]) for c in spec.constants if not self.start.is_table(c.type)]
+        values += [(binder.type, names[binder.uid]) for binder in binders]
+        return frozenset(e for type_, value in values for f in self.facts.reader(type_)(value) for e in f.elements)

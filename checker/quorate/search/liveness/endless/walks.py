@@ -1,0 +1,77 @@
+"""Walks that explore a graph. They try to be fair and to avoid the goal."""
+
+from __future__ import annotations
+
+from collections import Counter, deque
+from collections.abc import Callable, Iterator, Sequence
+from random import Random
+
+from quorate.search.liveness.endless.graph import Node, OutlineGraph, ShiftEdge
+from quorate.search.liveness.fair_steps import Group
+from quorate.support.frozen import frozen
+
+_WALK, _LONG_WALK = 80, 240  # steps from an initial state, and after a stem
+_PATIENCE = 8  # steps after a stem that pass over the same oldest fair step
+_VISITS = 4  # of one node after a stem
+
+
+def random_walks(graph: OutlineGraph) -> Iterator[object]:
+    """Explores along random runs from the initial nodes. Yields after each state."""
+    scheduler = _Scheduler(graph, Random(0), 0.7, lambda _: False)
+    while graph.initial:
+        yield from scheduler.walk(scheduler.chance.choice(graph.initial), _WALK)
+
+
+def onwards(graph: OutlineGraph, start: Node) -> Iterator[Node]:
+    """Explores along one run, until it meets the goal, is unfair or goes in circles.
+
+    It always takes the step that has waited longest, so it soon repeats itself.
+    """
+    if not start.key.assumed:
+        return
+    visits, oldest = Counter[Node](), deque[Group | None](maxlen=_PATIENCE)
+    for at, group in _Scheduler(graph, Random(0), 1, graph.system.steps.strong).walk(start, _LONG_WALK):
+        visits[at] += 1
+        oldest.append(group)
+        if not at.key.assumed or visits[at] > _VISITS or (group and oldest.count(group) == _PATIENCE):
+            return
+        yield at
+
+
+@frozen
+class _Scheduler:
+    """With the probability `strictness`, it takes the step that has waited longest, of those that avoid the goal.
+
+    A group that `keeps_waiting` does not lose its turn while it is disabled.
+    """
+
+    graph: OutlineGraph
+    chance: Random
+    strictness: float
+    keeps_waiting: Callable[[Group], bool]
+
+    def walk(self, node: Node, steps: int) -> Iterator[tuple[Node, Group | None]]:
+        """The nodes of a run, each with the enabled group that has waited longest, if one has waited."""
+        waiting: list[Group] = []
+        for _ in range(steps):
+            edges = self.graph.expand(node)
+            groups = dict.fromkeys(edge.step.group for edge in edges if edge.step.group is not None)
+            yield node, next((group for group in waiting if group in groups), None)
+            if not edges:
+                return
+            kept = (group for group in waiting if group in groups or self.keeps_waiting(group))
+            waiting = [*dict.fromkeys([*kept, *groups])]
+            edge = self._choice(node, edges, waiting)
+            node, waiting = edge.target, [group for group in waiting if group != edge.step.group]
+
+    def _choice(self, node: Node, edges: Sequence[ShiftEdge], waiting: Sequence[Group]) -> ShiftEdge:
+        excluded = self.graph.view.violation.excluded
+        good = [edge for edge in edges if edge.target.key.assumed and edge.step.taken.action not in excluded]
+        if node.key.assumed and self.chance.random() < self.strictness:
+            oldest = next((edge for group in waiting for edge in good if edge.step.group == group), None)
+            if oldest is not None:
+                return oldest
+        among = good if good and (node.key.assumed or self.chance.random() < 0.5) else edges
+        action = self.chance.choice([*dict.fromkeys(edge.step.taken.action for edge in among)])
+        of_action = [edge for edge in among if edge.step.taken.action == action]
+        return min(self.chance.choices(of_action, k=3), key=lambda edge: sum(edge.target.extent))

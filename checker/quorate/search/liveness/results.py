@@ -1,0 +1,114 @@
+"""The result for a liveness property, from the run that violates it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.interpret.closures import Env
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.reads import deciding_parts
+from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
+from quorate.interpret.runs import Run
+from quorate.language import ir
+from quorate.language.analyses.liveness import originals
+from quorate.language.passes.limits import LIMITED
+from quorate.language.passes.observers import CHOSEN
+from quorate.language.passes.recurrences import is_added
+from quorate.search.liveness.endless.confirm import ROUNDS, EndlessRun
+from quorate.search.liveness.replay import check_steps
+from quorate.verdict import Clause, PropertyResult, Repetition, Status
+from quorate.verdict.check import ERROR_NAMES
+
+_MOST_EXPLAINED = 20  # states of a loop
+
+
+def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
+    return PropertyResult(property_.name, property_.kind, status, place(property_.span), message=message)
+
+
+def why_undecided(result: PropertyResult) -> str:
+    """The message of an undecided result without its advice. A verdict stores both as one text: `reason; advice`."""
+    return result.message.partition("; ")[0]
+
+
+def doubt_reason(names: Sequence[str]) -> str:
+    """Why a search has ended that has a run for each of these properties, but no violation."""
+    return f"the search ended with a run that may violate {', '.join(names)} (`--continue` searches on)"
+
+
+def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
+    """The result for a run that ends with an undefined operation or a value outside its range."""
+    name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)
+    return PropertyResult(
+        name, error.kind, Status.VIOLATED, place(error.span), trace, message=error.message, code=error.code
+    )
+
+
+def violated(
+    interpreter: Interpreter,
+    property_: ir.Liveness,
+    clause: ir.LeadsTo,
+    names: Env,
+    run: Run,
+    loop_from: int | None,
+) -> PropertyResult:
+    """The result with the trace of a run. Raises NotARun if the interpreter does not confirm its steps."""
+    check_steps(interpreter, run)
+    if loop_from is not None and run.states[loop_from] != run.states[-1]:
+        raise NotARun("the loop does not return to its first state")
+    shown_from = None if loop_from is None else len(_as_declared(interpreter.spec, run.steps[:loop_from]))
+    trace = trace_of_steps(
+        interpreter, run.start, _as_declared(interpreter.spec, run.steps), (clause.goal,), shown_from
+    )
+    domains = interpreter.domains(run.start)
+    values = zip(interpreter.spec.variables, run.start, strict=False)
+    observers = [(v, value) for v, value in values if v.kind == "observer"]
+    chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.origin is ir.Origin.CHOSEN]
+    if all(v.origin is not ir.Origin.TOGGLE for v, _ in observers):  # with it, the clause binds no name of the user
+        chosen += [(b.name, b.type, names[b.uid]) for b in clause.binders]
+    witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
+    last = run.states[-1 if loop_from is None else loop_from :][-_MOST_EXPLAINED:]
+    reads = dict.fromkeys(part for state in last for part in deciding_parts(interpreter, clause.goal, state, names))
+    failed = Clause(text(clause.span), witnesses, place(clause.span), reads=tuple(reads))
+    return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
+
+
+def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
+    """The steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
+    first, found = originals(spec), []
+    for step in steps:
+        action = spec.actions[step.action]
+        if not is_added(action):
+            found.append(step)
+        elif (original := first[action.qualified]) != step.action:
+            choices = tuple(each for each in step.choices if each[0] not in action.fair_parameters)
+            found.append(Taken(original, choices, step.state))
+    return found
+
+
+def beyond_bounds(run: EndlessRun) -> PropertyResult:
+    """The result for a run that the bounds of the instance hide. It is undecided unless the run goes on forever."""
+    target, exactly = run.target, run.repeats == "exactly"
+    loop_from = run.start if exactly else None
+    found = violated(run.interpreter, target.property_, target.clause, target.names, run.execution, loop_from)
+    assert found.trace is not None
+    if not run.uses:
+        larger = "the run was found beyond the bounds of this instance"
+        return replace(found, message=f"{run.advice}; {larger}" if run.advice else larger)
+    uses = " and ".join(f"more {name}" if name in (*LIMITED, "messages") else f"a higher {name}" for name in run.uses)
+    start = len(_as_declared(run.interpreter.spec, run.execution.steps[: run.start]))
+    counted = (step for step in found.trace.steps[start:] if step.kind in ("crash", "partition", "timeout"))
+    line = next((f"`assuming no {step.action}`" for step in counted), "`assuming`")
+    advice = f"if the real system ends it, say so with {line}"
+    message = f"each round takes {uses}, so only the bounds of the instance end this run; {advice}"
+    if exactly:
+        return replace(found, message=message)
+    forever = run.repeats == "shifted"
+    trace = replace(found.trace, repeats=Repetition(start, uses, forever))
+    if forever:
+        return replace(found, trace=trace, message=message)
+    message = f"a fair run misses the goal for {ROUNDS} rounds, and may do so forever: {message}"
+    return replace(found, status=Status.UNKNOWN, trace=trace, message=message)

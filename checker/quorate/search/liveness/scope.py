@@ -1,0 +1,52 @@
+"""The scope of a liveness property that no run of an instance violates: all fair runs, or those within the bounds.
+
+Take a run of the system without limits and with longer orders. It begins in an initial state of the instance, and has
+the same steps and formulas, until a bound stops one of its steps. This needs that there is no constraint, and that the
+spec meets the end of an order only in this way. So if no bound stops a step before the run has satisfied the property,
+the instance has each run that violates it.
+"""
+
+from __future__ import annotations
+
+from quorate.bounds import EQUAL_LIES
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
+from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.passes.lies import has_bound
+from quorate.search.liveness.questions import FairRuns
+
+ALLOWED = Allowlist(
+    "the test for bounds that do not matter",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
+"""Of these, only `whole_types` has constructs that depend on the size of an order and do not stop a step."""
+
+
+def bound_names(spec: ir.Spec, decl: ir.InstanceDecl) -> list[str]:
+    """The orders, limits and constraints of an instance that can exclude runs."""
+    nodes, stepped = node_types(spec), stepped_orders(spec)
+    orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
+    limits = [name for name, _ in decl.limits] + [EQUAL_LIES.name] * has_bound(spec)
+    return [*orders, *unbounded_types(spec), *limits, *(["constraints"] if decl.constraints else [])]
+
+
+def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Whether each effect of a bound is a stopped step. An order of nodes is finite, like a sort."""
+    nodes = node_types(spec)
+    whole = (
+        part
+        for type_ in whole_types(spec, (in_use(spec), decl.constants, decl.quorums))
+        for part in ty.types_in(type_, spec)
+    )
+    if decl.constraints or ALLOWED.obstacle(spec, decl):
+        return False
+    return all(part in nodes for part in whole if isinstance(part, ty.Order) or unbounded_in(part))
+
+
+def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:
+    """Whether a bound stops a run that can still violate the clause. Only `eventually` is satisfied once and for all:
+    a premise can also become true beyond the bound."""
+    return runs.meets_bound(clause if clause.premise is None and clause.form == "eventually" else None)

@@ -1,0 +1,263 @@
+"""The input of a search: an instance, the goals to look for, and the limits. Its result is an `Answer`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from math import inf
+from typing import Literal
+
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.witness import error_in_step
+from quorate.language import ir
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.branches import Marked
+from quorate.language.passes.views import AppliedView
+from quorate.search.agenda import checked_claims
+from quorate.search.answer import DEADLOCK, ERROR
+from quorate.search.capabilities import Preserves
+from quorate.search.reporting.vacuity import probes
+from quorate.search.visited import Visited
+from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.budget import UNLIMITED, Budget
+from quorate.support.frozen import frozen
+from quorate.verdict.agenda import NO_DEADLOCK
+
+
+@frozen
+class Goal:
+    """Something to find: a violation of an invariant, lemma or step property, a witness of a `reachable`, a state in
+    which the premise of an implication is true (`probe`), or one that a steered search must pass (`waypoint`).
+
+    In a violation some of the `clauses` are false; in the others all are true.
+    """
+
+    name: str
+    kind: Literal["invariant", "lemma", "step", "reachable", "probe", "waypoint"]
+    clauses: tuple[ir.Expr, ...]
+    span: Span
+
+    @property
+    def is_violation(self) -> bool:
+        """Whether the goal is a violation of a property."""
+        return self.kind in ("invariant", "lemma", "step")
+
+    def is_partial(self, analysis: Analysis) -> bool:
+        """Whether it is a property that may be undefined. Each search evaluates it also after it is found."""
+        return (self.is_violation or self.kind == "reachable") and not all(map(analysis.total, self.clauses))
+
+
+@frozen
+class Problem:
+    """The input of one search. A *subject* is something to find: an index into `goals`, `DEADLOCK` or `ERROR`."""
+
+    interpreter: Interpreter
+    goals: tuple[Goal, ...] = ()
+    deadlock: bool = False
+    """Whether the search looks for deadlocks."""
+    stop_on: frozenset[int] = frozenset()
+    """The search ends when it finds any of these subjects."""
+    enough: frozenset[int] = frozenset()
+    """The search also ends when it has found all of these subjects, unless there are none."""
+    exact: bool = False
+    """Whether states must be counted without symmetry reduction."""
+    whole: bool = False
+    """Whether liveness is checked after the search."""
+    starts: tuple[State, ...] = ()
+    """If there are any, they replace the initial states."""
+    target: int | None = None
+    """The only waypoint that is looked for. It is in `stop_on`, and the answer can have several runs to it."""
+    orbits: bool = False
+    """Whether states must be counted with symmetry reduction."""
+    view: AppliedView | None = None
+    """Only the first state that is found with each view is counted, checked and expanded."""
+    marked: Marked | None = None
+    """With it, a plain search in memory also reports the branches that it takes, and the spread of its states."""
+
+    @property
+    def evaluated(self) -> tuple[Goal, ...]:
+        """The goals, and the values of the view as further ones, for analyses of all that a search evaluates."""
+        values = self.view.values if self.view else ()
+        return (*self.goals, *(Goal("view", "probe", (value,), value.span) for value in values))
+
+    def view_of(self, state: State) -> tuple[Value, ...] | None:
+        """The visible variables, the values of the view, and the world. None if a value is undefined."""
+        if self.view is None:
+            return state
+        try:
+            values = [self.interpreter.evaluate(value, state) for value in self.view.values]
+        except EvaluationError:
+            return None
+        return (*(state[i] for i in self.view.visible), *values, state[-1])
+
+    @property
+    def subjects(self) -> tuple[int, ...]:
+        """All subjects, in the order in which compiled code numbers its findings."""
+        return DEADLOCK, ERROR, *range(len(self.goals))
+
+    def initial(self) -> Iterator[State]:
+        """The states in which the search begins."""
+        return iter(self.starts) if self.starts else self.interpreter.initial()
+
+    def ignores(self, subject: int) -> bool:
+        """Whether the subject is a waypoint of another search. All searches have the same goals, to compile once."""
+        return subject >= 0 and subject != self.target and self.goals[subject].kind == "waypoint"
+
+    def findings(self, run: Sequence[State], goals: Iterable[int]) -> Iterator[int]:
+        """Those of these goals that the last state or step of a run shows, and `ERROR` for each that is undefined."""
+        for subject in goals:
+            goal = self.goals[subject]
+            if goal.kind == "step" and len(run) == 1:
+                continue
+            try:
+                holds = self.interpreter.holds(goal.clauses, run[-1], run[-2] if goal.kind == "step" else None)
+            except EvaluationError:
+                yield ERROR
+            else:
+                if holds is not goal.is_violation:
+                    yield subject
+
+    def cut_findings(self, before: State, after: State) -> Iterator[int]:
+        """The `findings` of a step that a constraint may cut. So they include no `reachable`."""
+        return self.findings((before, after), (i for i, goal in enumerate(self.goals) if goal.is_violation))
+
+    def shows(self, subject: int, run: Sequence[State]) -> bool:
+        """Whether the end of a run shows a subject. An undefined goal is not shown."""
+        if subject == ERROR:
+            return self.error_after(run) is not None
+        if subject != DEADLOCK:
+            return subject in self.findings(run, (subject,))
+        try:
+            return self.interpreter.is_stuck(run[-1]) and not self.interpreter.may_stop(run[-1])
+        except EvaluationError:
+            return False
+
+    def error_after(self, run: Sequence[State]) -> EvaluationError | None:
+        """The undefined operation at the end of a run, in a formula or a step that a search evaluates there.
+
+        Outside of a constraint, a search looks only for violations. It needs `terminal` only to decide a deadlock.
+        """
+        interpreter, last, old = self.interpreter, run[-1], run[-2] if len(run) > 1 else None
+        kinds = ("invariant", "lemma", *(() if old is None else ("step",)))
+        is_explored = not interpreter.is_cut_off(run)
+        try:
+            for goal in self.goals:
+                if goal.kind in kinds or (goal.kind == "reachable" and is_explored):
+                    interpreter.holds(goal.clauses, last, old)
+            if is_explored and self.deadlock and interpreter.is_stuck(last):
+                interpreter.may_stop(last)
+            for value in self.view.values if self.view and is_explored else ():
+                interpreter.evaluate(value, last)
+        except EvaluationError as error:
+            return error
+        return error_in_step(interpreter, last) if is_explored else None
+
+    def step_shows(self, subject: int, before: State, after: State) -> bool:
+        """Like `shows`, for a step that a constraint may cut. So it looks at no `reachable`, and at no next step."""
+        if subject == ERROR:
+            return ERROR in self.cut_findings(before, after)
+        return self.goals[subject].is_violation and self.shows(subject, (before, after))
+
+    @property
+    def needs(self) -> Preserves:
+        """What an engine must preserve to decide all properties and expectations."""
+        expected = self.interpreter.instance.decl.expected
+        needed = {
+            Preserves.COUNTS: self.exact or self.orbits,
+            Preserves.SHORTEST_RUNS: any(isinstance(e, ir.ExpectViolated) and e.steps is not None for e in expected),
+            Preserves.DEADLOCKS: self.deadlock,
+            Preserves.FAIRNESS: self.whole,
+        }
+        return Preserves(sum(each.value for each in needed if needed[each]))
+
+    def last_level(self, found: Mapping[int, Sequence[object]]) -> int | None:
+        """The last level of a search that has found these subjects, each with its run; None if the search continues."""
+        levels = [len(found[subject]) - 1 for subject in self.stop_on & found.keys()]
+        if self.enough and self.enough <= found.keys():
+            levels.append(max(len(found[subject]) - 1 for subject in self.enough))
+        return min(levels, default=None)
+
+
+@frozen
+class Options:
+    """The limits of a search: `depth` in steps, the `budget` that all of its parts share, `threads` (None: all cores).
+
+    `stop_at_first`: end after the level of the first violation that is neither expected by the instance nor in `known`;
+    otherwise continue and find a violation of each property. `deadlock`: look for deadlocks. `symmetry`: use symmetry
+    reduction or say why not; with None, an engine uses it if it can. `hash_compact`: store hashes instead of states.
+    `states`: stop after about this number of states.
+    """
+
+    depth: int | None = None
+    budget: Budget = UNLIMITED
+    stop_at_first: bool = True
+    known: frozenset[str] = frozenset()
+    deadlock: bool = True
+    threads: int | None = None
+    symmetry: bool | None = None
+    hash_compact: bool = False
+    states: int | None = None
+    interpreted_fair_states: float = inf
+    """A further limit for a search for fair runs that the much slower interpreter has to do."""
+    reduced_work: float = inf
+    """The most passes through the loops of a reduced search. With more, it raises TooCostly."""
+    keep_states: Callable[[Visited], None] | None = None
+    """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
+    coverage: bool = False
+    unread_ghosts: Literal["trial", "stored", "omitted"] = "trial"
+    """How to treat ghost state that no checked property reads, if an error can depend on it; see `history_errors`."""
+    ends_early: bool = True
+    """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
+
+    @property
+    def inspects_states(self) -> bool:
+        """Whether the caller needs the steps or states of the plain search, and not only its verdict."""
+        return self.coverage or self.keep_states is not None
+
+
+def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:
+    """The search problem for an instance and options. With `whole`, the search covers all states unless it finds an
+    unexpected violation. Raises SpecError (Q0512) if there is no initial state."""
+    spec, decl = interpreter.spec, interpreter.instance.decl
+    first_state(interpreter)
+    goals = [
+        Goal(p.name, p.kind, p.clauses, p.span)
+        for p in spec.properties
+        if p.kind in ("invariant", "lemma", "step", "reachable")
+    ]
+    goals += [Goal(probe.property, "probe", (probe.condition,), probe.span) for probe in probes(spec)]
+    deadlock = NO_DEADLOCK in checked_claims(spec, decl, deadlock=options.deadlock)
+    counted = [expected.up_to_symmetry for expected in decl.expected if isinstance(expected, ir.ExpectStates)]
+    exact, orbits = False in counted, True in counted
+    exhaustive = Problem(interpreter, tuple(goals), deadlock=deadlock, exact=exact, whole=whole, orbits=orbits)
+    if not options.stop_at_first:
+        return exhaustive
+    violations = {goal.name: i for i, goal in enumerate(goals) if goal.is_violation}
+    if deadlock:
+        violations["Deadlock"] = DEADLOCK
+    expected = options.known | decl.expected_violations
+    unexpected = frozenset(subject for name, subject in violations.items() if name not in expected)
+    # If every violation is expected, the search ends when all violations and all witnesses are found.
+    # Freedom from errors is then still open, and gets a follow-up search.
+    witnesses = (i for i, goal in enumerate(goals) if goal.kind == "reachable")
+    continues = unexpected or counted or whole or not violations
+    enough = frozenset() if continues else frozenset((*violations.values(), *witnesses))
+    return replace(exhaustive, stop_on=unexpected | {ERROR}, enough=enough)
+
+
+def first_state(interpreter: Interpreter) -> State:
+    """The first initial state. Raises SpecError (Q0512) if there is none."""
+    for state in interpreter.initial():
+        return state
+    spec, name = interpreter.spec, interpreter.instance.decl.name
+    domains = interpreter.instance.worlds[0].domains
+    empty = next((v for v in spec.variables if v.initial is None and not domains.size(v.type)), None)
+    if empty is None:
+        constrained = " and the constraints" if interpreter.instance.decl.constraints else ""
+        message = f"`{spec.name}` has no initial state in `{name}`: no state satisfies `initially`{constrained}"
+        hint = "a variable that these formulas choose must be declared with `= any`, and its type must have the value"
+        raise SpecError([Diagnostic("Q0512", message, spec.initially[0].span, hint)])
+    message = f"`{spec.name}` has no initial state in `{name}`: `{empty.name}` has no possible initial value"
+    raise SpecError([Diagnostic("Q0512", message, empty.span, "change the type or the sizes that it depends on")])

@@ -1,0 +1,48 @@
+"""The branches that the steps of a search take: how the interpreter records them, and the result for a verdict."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.replay import place, text
+from quorate.language import ir
+from quorate.language.analyses.written_branches import WrittenBranch, WrittenBranches
+from quorate.language.passes.branches import Marked
+from quorate.search.answer import ERROR, Answer, End
+from quorate.verdict.coverage import BranchCoverage, Coverage
+
+
+class BranchRecorder:
+    """Expands states like the interpreter, and keeps the numbers of the branches that were `taken`."""
+
+    def __init__(self, interpreter: Interpreter, marks: Marked) -> None:
+        self.taken: set[int] = set()
+        spec = replace(marks.spec, actions=tuple(filter(marks.flags, marks.spec.actions)))
+        instance = instantiate(marks.spec, interpreter.instance.decl)
+        self._real, self._marked = interpreter, Interpreter(replace(instance, spec=spec))
+        self._cleared = (False,) * len(marks.branches)
+
+    def expand(self, state: State) -> Expansion:
+        if len(self.taken) < len(self._cleared):
+            for step in self._marked.taken((*state[:-1], *self._cleared, state[-1])):
+                self.taken.update(i for i, flag in enumerate(step.state[len(state) - 1 : -1]) if flag)
+        return self._real.expand(state)
+
+
+def coverage_of(spec: ir.Spec, searched: Marked, answer: Answer) -> Coverage:
+    """The coverage of all branches of the spec. Those without an exact flag in the search are not measured."""
+    taken = {searched.branches[number] for number in answer.branches}
+    measured = (set(searched.branches) - searched.inexact) | taken
+
+    def result(branch: WrittenBranch) -> BranchCoverage:
+        was_taken = branch in taken if branch in measured else None
+        return BranchCoverage(branch.kind, text(branch.condition), place(branch.span), was_taken)
+
+    written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
+    branches = sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column))
+    is_whole = answer.end is End.COMPLETE and all(each.subject != ERROR for each in answer.found)
+    # Even a view that hides no behaviour can hide a branch that assigns only hidden variables.
+    return Coverage(is_whole and answer.view is None, tuple(branches), answer.spread)

@@ -1,0 +1,92 @@
+"""The forecast that a search will not finish, from the growth of its levels.
+
+The levels of a finite instance grow, reach a peak and shrink. The peak is not known in advance, so the forecast assumes
+an early one, and then allows for a wide margin. It only adds advice, and never changes a search or its result.
+"""
+
+from __future__ import annotations
+
+import math
+import shlex
+from collections.abc import Sequence
+from dataclasses import dataclass
+from itertools import pairwise
+
+from quorate.language import ir
+from quorate.search.answer import Answer, End
+from quorate.search.problem import Options
+from quorate.search.progress import Growth, Progress
+from quorate.support import machine
+
+PEAK, SLOWING, MARGIN = 10, 3, 10
+"""The peak is assumed within `PEAK` levels, or earlier if the growth slows down `SLOWING` times as fast as it does now.
+The resulting states are divided by `MARGIN`. This keeps the estimate too low in the gallery's largest instances."""
+
+WARM_UP = 3.0
+"""The seconds of a search before the first forecast. Small levels often grow much faster than later ones."""
+
+SENSIBLE = 3600.0
+"""The seconds that a search without a time limit is expected to take at most."""
+
+
+def states_ahead(levels: Sequence[int], depth: int, options: Options) -> float:
+    """A low estimate of the states after these levels, which end at `depth`. It is 0 unless the levels grow."""
+    rates = [math.log(after / before) for before, after in pairwise(levels)]
+    if len(rates) < 2 or (rate := min(rates[-2:])) <= 0:
+        return 0.0
+    observed = max(rates[-2] - rates[-1], (rates[0] - rates[-1]) / (len(rates) - 1))
+    slowing = max(rate / PEAK, SLOWING * observed)
+    size, total = float(levels[-1]), 0.0
+    for _ in range(2 * PEAK if options.depth is None else min(options.depth - depth, 2 * PEAK)):
+        rate -= slowing
+        size *= math.exp(rate)
+        total += size
+    return total / MARGIN
+
+
+def shortage(now: Progress, growth: Growth, options: Options) -> str:
+    """The limit that the search will exceed, as in `within the time limit`. Empty if that is not clear."""
+    factor = states_ahead(growth.levels, now.depth, options) / max(1, now.states)
+    if growth.seconds < WARM_UP or factor < 1:
+        return ""
+    if factor * growth.bytes > (options.budget.memory or machine.memory()):
+        return "within the memory"
+    if options.budget.seconds is None:
+        return "within an hour" if factor * growth.seconds > SENSIBLE else ""
+    return "within the time limit" if factor * growth.seconds > options.budget.seconds else ""
+
+
+def command_line(command: str, spec: ir.Spec, instance: str | None, arguments: Sequence[str] = ()) -> str:
+    """A command for an instance, if the spec declares it, with more arguments."""
+    selected = ["-i", instance] if instance and instance in [decl.name for decl in spec.instances] else []
+    return shlex.join(["quorate", command, spec.source.name, *selected, *arguments])
+
+
+@dataclass
+class Forecast:
+    """Follows the progress of one search, and recommends a `command` if it will not finish."""
+
+    options: Options
+    command: str
+    warning: str = ""
+    levels: tuple[int, ...] = ()
+    depth: int = 0
+
+    def warning_after(self, now: Progress) -> str:
+        """The advice for a search that has come this far. It is empty at first, and stays once it is given."""
+        if now.growth is not None:
+            self.levels, self.depth = now.growth.levels, now.depth
+            if not self.warning and (limit := shortage(now, now.growth, self.options)):
+                self.warning = self._advice(f"this search will probably not finish {limit}")
+        return self.warning
+
+    def note(self, answer: Answer) -> str:
+        """The advice for a search that was stopped far from its end, or else nothing."""
+        stopped = answer.end in (End.TIME, End.MEMORY) or (answer.end is End.INTERRUPTED and self.warning)
+        if stopped and states_ahead(self.levels, self.depth, self.options) > answer.states / 4:
+            return self._advice("the search was far from its end")
+        return ""
+
+    def _advice(self, outlook: str) -> str:
+        growth = f"the last level is {self.levels[-1] / self.levels[-2]:.2g} times as large as the one before"
+        return f"{outlook}: {growth}. To look for deeper violations, run: {self.command}"

@@ -1,0 +1,43 @@
+"""Advice for a deadlock that may be the intended end of a run: how to declare it `terminal`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.search.answer import DEADLOCK, Answer
+from quorate.verdict import Verdict
+
+
+def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) -> Iterator[str]:
+    """A note if the verdict has an unexpected deadlock."""
+    found = next((each for each in answer.found if each.subject == DEADLOCK), None)
+    if found is None or all(result.kind != "deadlock" for result in verdict.failures):
+        return
+    if (goal := _last_reached(interpreter, found.run)) is None:
+        yield (
+            "if the deadlock is an intended end, add a line `terminal`, and indent a formula for such states below it; "
+            "`allow deadlock` in an instance accepts every end"
+        )
+    else:
+        lines = ", then ".join(f"`{clause.span.text}`" for clause in goal.clauses)
+        yield (
+            f"{goal.name} is true in the deadlock; if a run may end in every such state, add a line `terminal`, "
+            f"and indent below it: {lines}"
+        )
+
+
+def _last_reached(interpreter: Interpreter, run: Sequence[State]) -> ir.Property | None:
+    """The `reachable` that becomes true latest in the run, among those that are true at its end but not at first."""
+    by_step: dict[int, ir.Property] = {}
+    for goal in interpreter.spec.properties:
+        has_comment = any("#" in clause.span.text for clause in goal.clauses)  # it would hide the rest of the line
+        if goal.kind == "reachable" and not has_comment:
+            with suppress(EvaluationError):
+                values = [interpreter.holds(goal.clauses, state) for state in run]
+                if values[-1] and not values[0]:
+                    by_step[values.index(True)] = goal
+    return by_step[max(by_step)] if by_step else None

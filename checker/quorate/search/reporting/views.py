@@ -1,0 +1,138 @@
+"""The effect of a view on an answer and its verdict.
+
+If a view may hide behaviour, the interpreter also explores the first states without it. This can show that the view
+hides something, but never that it does not. The work is counted, so the result is repeatable.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Hashable, Iterable
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from itertools import islice
+
+from quorate.interpret.interpreter import State
+from quorate.interpret.metered import MeteredInterpreter
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.interpreted.sample import LEAST_WORK_UNITS
+from quorate.search.problem import Problem
+from quorate.source import SpecError
+from quorate.support.plurals import count
+from quorate.support.work import Meter, TooCostly
+from quorate.verdict import Assurance, Status, Verdict
+
+_STARTS = 200  # initial states
+_STEP = 20  # the work to record a step
+
+
+def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
+    """The answer with notes about its view, and with the findings that the view is seen to hide."""
+    if answer.view is None or answer.view.doubt is None or answer.end not in (End.COMPLETE, End.DEPTH):
+        return answer
+    if ERROR in (known := {each.subject for each in answer.found}):
+        return answer
+    first, meter = _FirstStates(known), Meter(LEAST_WORK_UNITS)
+    with suppress(TooCostly, SpecError, RecursionError):
+        metered = replace(problem, interpreter=MeteredInterpreter(problem.interpreter, meter))
+        first.explore(metered, meter, answer.depth if answer.end is End.DEPTH else None)
+    found, seen = [*answer.found], []
+    for subject, run in first.missed.items():
+        when = f"after {count(len(run) - 1, 'step')}"
+        error = problem.error_after(run) if subject == ERROR else None
+        found.append(Found(subject, run))
+        what = error.message if error else _finding(problem, subject)
+        seen.append(f"the view hides behaviour: without it, {when}, {what}")
+        if error is not None and error.kind == "range":
+            seen.append("if the view hides a counter without a bound, give it a wide range, such as `0..1000000`")
+    if first.differing is not None:
+        action = problem.interpreter.spec.actions[first.differing].qualified
+        seen.append(f"the view merges states that behave differently: `{action}` takes them to different views")
+    doubt = f"the view is an assumption: {answer.view.doubt}"
+    return replace(answer, found=tuple(found), notes=(*answer.notes, doubt, *seen), view_hides=bool(seen))
+
+
+def _finding(problem: Problem, subject: int) -> str:
+    if subject == DEADLOCK:
+        return "there is a deadlock"
+    goal = problem.goals[subject]
+    if goal.kind == "probe":
+        return f"a premise in `{goal.name}` is true"
+    return f"`{goal.name}` is {'violated' if goal.is_violation else 'reached'}"
+
+
+@dataclass
+class _FirstStates:
+    """A breadth-first search without the view. `missed` has a run to each subject that is not `known`.
+
+    `differing` is an action that leads from some state to a view to which the first state with its view has no step.
+    """
+
+    known: set[int]
+    missed: dict[int, tuple[State, ...]] = field(default_factory=dict)
+    differing: int | None = None
+
+    def explore(self, problem: Problem, meter: Meter, depth: int | None) -> None:
+        of_steps = [i for i, goal in enumerate(problem.goals) if goal.kind == "step"]
+        of_states = [i for i, goal in enumerate(problem.goals) if goal.kind != "step"]
+        runs = deque[tuple[State, ...]]((state,) for state in islice(problem.initial(), _STARTS))
+        reached = {run[0] for run in runs}
+        next_views: dict[Hashable, set[Hashable]] = {}
+        while runs:
+            run = runs.popleft()
+            self._note(problem, problem.findings(run, of_states), run)
+            if len(run) - 1 == depth:
+                continue
+            expansion = problem.interpreter.expand(state := run[-1])
+            meter.spend((1 + len(expansion.steps)) * (_STEP + len(state) + len(run) // 8))
+            self._note(
+                problem, [ERROR] * expansion.has_error + [DEADLOCK] * (problem.deadlock and expansion.stuck), run
+            )
+            for after in expansion.beyond:
+                self._note(problem, problem.cut_findings(state, after), (*run, after))
+            own, views = problem.view_of(state), {problem.view_of(after): action for action, after in expansion.steps}
+            usual = next_views.setdefault(own, {own, *views})
+            if self.differing is None:
+                self.differing = next((action for view, action in views.items() if view not in usual), None)
+            for _, after in expansion.steps:
+                self._note(problem, problem.findings(longer := (*run, after), of_steps), longer)
+                if after not in reached:
+                    reached.add(after)
+                    runs.append(longer)
+
+    def _note(self, problem: Problem, subjects: Iterable[int], run: tuple[State, ...]) -> None:
+        for subject in subjects:
+            if subject not in self.known and subject not in self.missed and problem.shows(subject, run):
+                self.missed[subject] = run
+
+
+def under_view(verdict: Verdict, answer: Answer) -> Verdict:
+    """The verdict with the view of its search. If that is an assumption, each claim about all states names it."""
+    if answer.view is None:
+        return verdict
+    verdict = replace(verdict, view=answer.view.text, assumes_view=answer.view.doubt is not None)
+    results = (
+        replace(p, message=", ".join(filter(None, (p.message, verdict.assumption))))
+        if p.status in (Status.HOLDS, Status.UNREACHED)
+        else p
+        for p in verdict.properties
+    )
+    verdict = replace(verdict, properties=tuple(results))
+    return with_refuted_view(verdict) if answer.view_hides else verdict
+
+
+def with_refuted_view(verdict: Verdict) -> Verdict:
+    """The verdict without its claims about all states, which assume that the view hides nothing."""
+    assumed = {p.name for p in verdict.properties if p.status in (Status.HOLDS, Status.UNREACHED)}
+    verdict = replace(
+        verdict,
+        properties=tuple(
+            replace(p, status=Status.UNKNOWN, message="") if p.name in assumed and not p.is_error else p
+            for p in verdict.properties
+        ),
+        expectations=tuple(replace(e, met=None) if e.about in assumed else e for e in verdict.expectations),
+        error_free=None,
+    )
+    if verdict.failures:
+        return verdict
+    return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=f"`{verdict.view}` hides behaviour")

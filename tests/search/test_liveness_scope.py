@@ -1,0 +1,124 @@
+"""A liveness property holds on all fair runs only if no bound of the instance can hide a violation."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from quorate.engines import engine
+from quorate.report.findings import findings
+from quorate.report.formats.github import summary
+from quorate.report.formats.gitlab import gitlab
+from quorate.report.formats.json import document
+from quorate.report.formats.junit import junit
+from quorate.report.formats.sarif import sarif
+from quorate.report.html.page import html
+from quorate.report.results import PLAIN, Report, of_verdict
+from quorate.report.text.verdicts import answer, report
+from quorate.search.liveness import scope
+from quorate.verdict import Outcome
+
+from tests.edits import replaced
+from tests.fuzz.case import Case
+from tests.fuzz.checks.liveness import larger_bounds_agree
+from tests.search.exploring import result, verdict_of
+
+
+def job(claim: str = "eventually done", more: str = "", bound: str = "") -> str:
+    """One step finishes a job. Only afterwards, a clock runs into its bound."""
+    return f"""
+order Time from zero
+state clock: Time = zero
+state done: Bool = false
+action finish
+    fair
+    require not done
+    clock := clock.next
+    done := true
+action tick
+    require done
+    clock := clock.next
+{more}
+liveness L
+    {claim}
+instance small
+    Time = 3
+    allow deadlock
+    {bound}
+"""
+
+
+NO_TICKS = replaced(job("clock == zero leads to done"), ("require done", "require false"))
+
+ALL_RUNS = {
+    "a bound after the goal": job(),
+    "no step at a bound": NO_TICKS,
+    "a limit after the goal": job(more="timeout ring\n    require done\n    clock := zero", bound="timeouts <= 1"),
+    "an unused count": job(more="define room = size(Time)\ninvariant Room\n    room > 0"),
+}
+
+WITHIN = {
+    "a premise after the bound": job("done leads to done"),
+    "again and again": job("always eventually done"),
+    "forever": job("eventually always done"),
+    "always": job("initially true: always done or clock == zero"),
+    "a step that is not fair": job(more="action hurry\n    require clock == zero\n    clock := clock.next.next.next"),
+    "a limit of 0": job(more="timeout ring\n    clock := clock.next", bound="timeouts <= 0"),
+    "a constraint on initial states": job(more="state x: Bool = any", bound="constraint not x"),
+    "a choice": job(more="action jump(t in Time)\n    require t < clock\n    clock := t"),
+    "a quantifier": job("eventually done or forall t in Time: t <= clock"),
+    "a name of the clause": job("forall t in Time: eventually done"),
+    "a count": job("eventually done and size(Time) < 9"),
+    "a constant": job(more="constant deadline: Time"),
+    "an initial value": job(more="state start: Time = any"),
+}
+
+
+def cases(texts):
+    return pytest.mark.parametrize(
+        ("text", "name"),
+        [pytest.param(text, "interpreter", id=about) for about, text in texts.items()]
+        + [
+            pytest.param(texts[about], "native", id=f"{about}, native", marks=pytest.mark.slow)
+            for about in [*texts][:6]
+        ],
+    )
+
+
+@cases(ALL_RUNS)
+def test_a_property_holds_on_all_runs_if_no_bound_stops_a_run_before_its_goal(text: str, name: str) -> None:
+    verdict = verdict_of(text, engine(name))
+    assert not result(verdict, "L").only_within_bounds and "holds on all fair runs" in report(verdict, PLAIN)
+
+
+@cases(WITHIN)
+def test_any_other_property_holds_only_within_the_bounds(text: str, name: str) -> None:
+    verdict = verdict_of(text, engine(name))
+    assert verdict.outcome is Outcome.PASSED and result(verdict, "L").only_within_bounds
+    assert "all fair runs" not in report(verdict, PLAIN)
+
+
+def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> None:
+    verdict = verdict_of(job("done and clock == zero leads to false"))
+    assert result(verdict, "L").message.endswith("is never true; only within the bounds of Time")
+    rules = {finding.rule for finding in findings(Report((of_verdict(verdict, "a.spec"),)))}
+    assert {"vacuous-liveness", "only-within-bounds"} <= rules
+
+
+def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypatch: pytest.MonkeyPatch) -> None:
+    stall = "action stall\n    require clock == zero.next.next\n    clock := clock.next\n    done := false"
+    text = "spec Stall" + replaced(job("eventually always done", stall), ("require not done", "require clock == zero"))
+    assert result(verdict_of(text.removeprefix("spec Stall")), "L").only_within_bounds and not larger_bounds_agree(
+        Case(text)
+    )
+    monkeypatch.setattr(scope, "is_stopped", lambda *_: False)
+    assert larger_bounds_agree(Case(text)).said.startswith("`L` holds on all fair runs")
+
+
+def test_each_format_shows_the_scope() -> None:
+    verdict = verdict_of(WITHIN["again and again"])
+    whole, said = Report((of_verdict(verdict, "a.spec"),)), "only within the bounds of Time"
+    assert answer(verdict)[0].endswith(f"; L: {said}") and f"liveness  {said}" in report(verdict, PLAIN)
+    for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
+        assert said in text
+    assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes
