@@ -229,7 +229,7 @@ class Spec:
             options = suggesting(options)
         verdict = prove(self.typed, options)
         if hunt and not patterns and verdict.outcome is not Outcome.PASSED:
-            from quorate.hunt.suspects import with_hunt
+            from quorate.failed_proofs.suspects import with_hunt
 
             verdict = with_hunt(self.typed, verdict, options.total, options.jobs, engine=options.engine)
         return with_suggestions(self.typed, verdict, options) if suggest else verdict

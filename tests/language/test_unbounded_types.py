@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from quorate.conform.conformance import conform
-from quorate.hunt.growing import ShortSearches
+from quorate.failed_proofs.growing import ShortSearches
 from quorate.interpret.instance import instantiate, selected_instances
 from quorate.interpret.watching import Watcher
 from quorate.language import ir

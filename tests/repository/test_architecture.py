@@ -15,7 +15,7 @@ CHECKER = ROOT / "checker" / "quorate"
 
 # The packages of `quorate` that each package may import, besides itself, `support`, `bounds` and `files`.
 SEMANTICS = {"source", "verdict", "language", "interpret"}
-CHECKING = SEMANTICS | {"search", "engines", "checking", "hunt", "prove", "report"}
+CHECKING = SEMANTICS | {"search", "engines", "checking", "hunt", "prove", "failed_proofs", "report"}
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
@@ -30,13 +30,14 @@ MAY_IMPORT = {
     "interpret": SEMANTICS,
     "search": SEMANTICS,
     "native": SEMANTICS | {"search"},
-    "hunt": SEMANTICS | {"search", "native", "steering", "prove"},
+    "hunt": SEMANTICS | {"search", "native", "steering"},
+    "failed_proofs": SEMANTICS | {"search", "native", "hunt", "prove"},
     "reduction": SEMANTICS | {"search", "native", "hunt"},
     "engines": SEMANTICS | {"search", "native", "reduction", "prove"},
     "portfolio": SEMANTICS | {"search", "engines", "hunt", "native", "reduction"},
     "checking": SEMANTICS | {"search", "engines", "portfolio", "native", "hunt", "steering"},
     "prove": SEMANTICS | {"search"},
-    "infer": SEMANTICS | {"search", "engines", "native", "reduction", "hunt", "prove", "formatting"},
+    "infer": SEMANTICS | {"search", "engines", "native", "reduction", "hunt", "prove", "failed_proofs", "formatting"},
     "conform": SEMANTICS | {"search"},
     "scenarios": SEMANTICS | {"search", "conform", "prove"},
     "export": SEMANTICS,
@@ -125,7 +126,11 @@ SINGLE_PASSES = {
     "without_guessed_cuts": {"search/interpreted/greater_choices.py"},
     "with_limits": {"search/liveness/check.py", "search/liveness/confirmation.py", "export/tla.py"},
     "with_fair_copies": {"export/temporal.py"},
-    "with_any_bounds": {"prove/planning/constraints.py", "prove/validation/cross_check.py", "hunt/impossible_step.py"},
+    "with_any_bounds": {
+        "prove/planning/constraints.py",
+        "prove/validation/cross_check.py",
+        "failed_proofs/impossible_step.py",
+    },
     "with_only_cut_steps": {"interpret/interpreter.py"},
     "with_sent_for_flying": {"conform/match/successors.py"},
 }

@@ -144,7 +144,7 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
             verdict = prove(loaded.spec, options, progress)
             is_open = not verdict.cut and verdict.assurance is not Assurance.PROVED
             if request.solver["hunt"] and not options.only and is_open:
-                from quorate.hunt.suspects import with_hunt
+                from quorate.failed_proofs.suspects import with_hunt
 
                 with options.profile.phase("exploration"):
                     verdict = with_hunt(

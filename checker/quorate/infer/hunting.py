@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from quorate.hunt.growing import ShortSearches
-from quorate.hunt.suspects import PATIENCE, refutation
+from quorate.failed_proofs.growing import ShortSearches
+from quorate.failed_proofs.suspects import PATIENCE, refutation
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 

@@ -12,7 +12,7 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from functools import partial
 
-from quorate.hunt.growing import ROUNDS
+from quorate.failed_proofs.growing import ROUNDS
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage

@@ -7,10 +7,10 @@ from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
-from quorate.hunt.growing import ShortSearches
-from quorate.hunt.spurious import SpuriousSearch
-from quorate.hunt.suspects import lost, on_both_networks, suspects
-from quorate.hunt.unproved_liveness import liveness_refutation
+from quorate.failed_proofs.growing import ShortSearches
+from quorate.failed_proofs.spurious import SpuriousSearch
+from quorate.failed_proofs.suspects import lost, on_both_networks, suspects
+from quorate.failed_proofs.unproved_liveness import liveness_refutation
 from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions

@@ -6,7 +6,7 @@ import json
 
 import pytest
 import quorate
-from quorate.hunt.impossible_step import impossible_step
+from quorate.failed_proofs.impossible_step import impossible_step
 from quorate.report.findings import PLAIN
 from quorate.report.formats.json import read_document
 from quorate.report.text.proof import report

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property
 
-from quorate.hunt.growing import ShortSearches
-from quorate.hunt.impossible_step import impossible_step
+from quorate.failed_proofs.growing import ShortSearches
+from quorate.failed_proofs.impossible_step import impossible_step
 from quorate.language import ir
 from quorate.prove.planning.known_start import counts_copies, is_start_known
 from quorate.prove.prove import for_every_size

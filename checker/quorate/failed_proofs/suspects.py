@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from quorate.hunt.growing import ROUNDS, ShortSearches
-from quorate.hunt.spurious import SpuriousSearch, with_spurious_runs
-from quorate.hunt.unproved_liveness import liveness_refutation
+from quorate.failed_proofs.growing import ROUNDS, ShortSearches
+from quorate.failed_proofs.spurious import SpuriousSearch, with_spurious_runs
+from quorate.failed_proofs.unproved_liveness import liveness_refutation
 from quorate.interpret.replay import place, text
 from quorate.language import ir
 from quorate.language.analyses.unbounded import given_bounds

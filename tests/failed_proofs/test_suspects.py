@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 import quorate
-from quorate.hunt import growing, suspects
+from quorate.failed_proofs import growing, suspects
 from quorate.infer.hunting import seconds_at_end, seconds_due
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget as ProofBudget
