@@ -21,14 +21,14 @@ from pathlib import Path
 from statistics import median
 
 import click
-from quorate.engines import engine
+from quorate.check.engines import engine
+from quorate.check.portfolio.policy import Policy
+from quorate.check.portfolio.turns import take_turns
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load, load_source
-from quorate.portfolio.policy import Policy
-from quorate.portfolio.turns import take_turns
 from quorate.search.interpreted.simulate import Walks, simulate
 from quorate.search.problem import Options
 from quorate.search.progress import Progress

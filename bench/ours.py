@@ -53,7 +53,7 @@ def clocked(spent: list[float]) -> Iterator[None]:
 
 def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int, int]:
     """Search all states. Returns the numbers of states and transitions."""
-    from quorate.engines import engine
+    from quorate.check.engines import engine
     from quorate.interpret.instance import instantiate
     from quorate.interpret.interpreter import Interpreter
     from quorate.language.passes.pipelines import for_safety

@@ -23,9 +23,9 @@ from quorate.verdict import Outcome, Trace, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
+    from quorate.check.steering.route import Route
     from quorate.infer.results import RepairProgress
     from quorate.search.progress import Progress
-    from quorate.steering.route import Route
 
 EngineName: TypeAlias = ir.EngineChoice
 
@@ -120,7 +120,7 @@ class Spec:
         `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
         With `coverage`, the verdict has the `coverage` that `--coverage` shows.
         """
-        from quorate.checking import Invocation, check_instance
+        from quorate.check.instance import Invocation, check_instance
         from quorate.search.problem import Options
 
         options = Options(
@@ -172,7 +172,7 @@ class Spec:
         decl = self._instance(instance, sizes)
         if start is None and not via:
             return hunt(self.typed, decl, plan, options, progress)
-        from quorate.hunt.steered import hunt_along
+        from quorate.check.steering.hunting import hunt_along
 
         return hunt_along(self.typed, decl, _route(decl, start, via), plan, options, progress)
 
@@ -215,7 +215,7 @@ class Spec:
         proof that fails. `hunt` first looks for a run that violates a property that is not proved. Raises SpecError if
         the spec uses constructs that proofs do not support.
         """
-        from quorate.engines import engine
+        from quorate.check.engines import engine
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
@@ -276,9 +276,9 @@ class Spec:
 
 
 def _route(decl: ir.InstanceDecl, start: Trace | Verdict | str | os.PathLike[str] | None, via: Sequence[str]) -> Route:
-    from quorate.steering.route import Route
-    from quorate.steering.saved_runs import chosen_run, read_run, runs_in
-    from quorate.steering.waypoints import of_texts
+    from quorate.check.steering.route import Route
+    from quorate.check.steering.saved_runs import chosen_run, read_run, runs_in
+    from quorate.check.steering.waypoints import of_texts
 
     run = None
     if isinstance(start, Trace | Verdict):

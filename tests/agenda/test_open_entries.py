@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 import quorate
+from quorate.check.engines import engine
+from quorate.check.portfolio import follow_up
+from quorate.check.portfolio.members import REDUCED, Question
 from quorate.ci.plan import plan
 from quorate.ci.settings import find_settings
-from quorate.engines import engine
-from quorate.portfolio import follow_up
-from quorate.portfolio.members import REDUCED, Question
 from quorate.prove.instance.induction import prove_instance
 from quorate.report.findings import remarks
 from quorate.report.formats.cache import VerdictCache, is_answer
@@ -243,7 +243,7 @@ instance i
 @pytest.mark.slow
 @pytest.mark.parametrize("interpreted", [False, True])
 def test_the_follow_up_ends_if_the_fair_runs_have_very_many_states(interpreted, few_states, monkeypatch):
-    monkeypatch.setattr("quorate.engines._has_few_states", lambda _: interpreted)
+    monkeypatch.setattr("quorate.check.engines._has_few_states", lambda _: interpreted)
     verdict = quorate.loads(LOSSY).check()
     assert (verdict.outcome, verdict.cut) == (Outcome.PASSED, "") and "Ends" in verdict.unchecked
 

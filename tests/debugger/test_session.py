@@ -6,12 +6,12 @@ from textwrap import dedent
 
 import pytest
 from quorate.bounds import EndOf
+from quorate.check.steering.saved_runs import run_of
 from quorate.debugger.session import Session
 from quorate.interpret.instance import default_instance
 from quorate.language.load import load_source
 from quorate.search.answer import End
 from quorate.source import Source, SpecError
-from quorate.steering.saved_runs import run_of
 from quorate.verdict import PropertyResult, Status
 
 from tests.edits import replaced

@@ -4,8 +4,8 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.checking import check_instance
-from quorate.engines import has_compiler
+from quorate.check.engines import has_compiler
+from quorate.check.instance import check_instance
 from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.execute import Executor
 from quorate.interpret.interpreter import Interpreter, Machine, reads

@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.language import ir

@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from quorate.check.engines import engine
 from quorate.ci.plan import find_specs, plan
 from quorate.ci.run_job import perform
 from quorate.ci.settings import find_settings
-from quorate.engines import engine
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import everything

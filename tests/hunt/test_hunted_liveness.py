@@ -6,7 +6,7 @@ import subprocess
 from dataclasses import replace
 
 import pytest
-from quorate.checking import check_instance
+from quorate.check.instance import check_instance
 from quorate.hunt import fair_walker
 from quorate.hunt.hunt import as_expected, hunt
 from quorate.hunt.liveness import LivenessHunt

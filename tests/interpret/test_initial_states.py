@@ -7,7 +7,7 @@ from random import Random
 from textwrap import dedent
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret.initial_steps import Tries
 from quorate.verdict import Conforms, Status
 

@@ -7,7 +7,7 @@ from math import comb
 from random import Random
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret import initial_solutions, initial_states
 from quorate.source import SpecError
 from quorate.verdict import Status

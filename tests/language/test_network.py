@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.types import show

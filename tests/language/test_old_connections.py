@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language.load import reload
 from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event

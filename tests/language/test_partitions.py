@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language.types import show
 from quorate.search.check import check
 from quorate.verdict import Assurance, Status

@@ -4,7 +4,7 @@ rounds."""
 from __future__ import annotations
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret.instance import default_instance
 from quorate.language.passes.lies import with_waiting_lies
 from quorate.language.types import show

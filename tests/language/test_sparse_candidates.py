@@ -1,7 +1,7 @@
 """A sparse map evaluates and enumerates only what the total one does."""
 
 import pytest
-from quorate.checking import check_instance
+from quorate.check.instance import check_instance
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter

@@ -8,16 +8,16 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate import engines
-from quorate.engines import EVALUATOR, engine
+from quorate.check import engines
+from quorate.check.engines import EVALUATOR, engine
+from quorate.check.portfolio.policy import Policy
+from quorate.check.portfolio.turns import take_turns
 from quorate.language.load import load
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, SOURCES, find_compiler
 from quorate.native.evaluator import engine as evaluator
 from quorate.native.evaluator import expressions, hand_over
 from quorate.native.evaluator.code import Op
 from quorate.native.evaluator.library import SOURCE
-from quorate.portfolio.policy import Policy
-from quorate.portfolio.turns import take_turns
 from quorate.search.answer import Answer, End
 from quorate.search.check import check
 from quorate.search.engine import Unavailable
@@ -178,7 +178,7 @@ def test_limits_end_the_work_on_the_formulas_of_fair_runs() -> None:
 
 
 def test_no_other_engine_starts_during_a_brief_search(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("quorate.portfolio.team.Attempt", None)
+    monkeypatch.setattr("quorate.check.portfolio.team.Attempt", None)
     run, spec, reports = evaluator.Search.run, spec_of(GRID + INSTANCE), []
     monkeypatch.setattr(evaluator.Search, "run", lambda search, watch, every: watch() or run(search, watch, every))
     verdict = take_turns(spec, first(spec), Options(), reports.append, engine("auto"), Policy(moment=0))

@@ -1,7 +1,7 @@
 """The names that compiled code adds to a state are not those of a spec."""
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.search.check import check
 
 from tests.prove.proving import spec

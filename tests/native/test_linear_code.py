@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from quorate.checking import check_instance
+from quorate.check.instance import check_instance
 from quorate.language.ir import Spec
 from quorate.language.load import load
 from quorate.native.compiler.program import generate

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from quorate.check.engines import engine
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
-from quorate.engines import engine
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import reads
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts

@@ -8,7 +8,7 @@ from __future__ import annotations
 from textwrap import indent
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.native.engine import explore
 from quorate.search.interpreted.reference import explore as interpreted
 from quorate.search.problem import Options

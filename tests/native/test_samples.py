@@ -6,7 +6,7 @@ from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
 from quorate.native import engine as native

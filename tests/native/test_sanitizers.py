@@ -41,7 +41,7 @@ print("clean")
 
 EVALUATE = """
 import os, sys
-from quorate.engines import EVALUATOR
+from quorate.check.engines import EVALUATOR
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.language.load import load

@@ -2,10 +2,10 @@
 
 import pytest
 import quorate
-from quorate.engines import engine
+from quorate.check.engines import engine
+from quorate.check.portfolio.members import REDUCED
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
-from quorate.portfolio.members import REDUCED
 from quorate.reduction import deadlock
 from quorate.reduction.enabling import enabling_conditions
 from quorate.search.check import check
@@ -14,9 +14,9 @@ from quorate.search.problem import Options
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
+from tests.check.portfolio.portfolios import in_turns, late
 from tests.edits import replaced
 from tests.fuzz.campaign import KINDS, Campaign
-from tests.portfolio.portfolios import in_turns, late
 
 HEAD = """spec S
 order Node

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.reduction.native.engine import search

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.verdict import Outcome
 
 from tests.search.exploring import verdict_of

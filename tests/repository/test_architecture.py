@@ -15,7 +15,7 @@ CHECKER = ROOT / "checker" / "quorate"
 
 # The packages of `quorate` that each package may import, besides itself, `support`, `bounds` and `files`.
 SEMANTICS = {"source", "verdict", "language", "interpret"}
-CHECKING = SEMANTICS | {"search", "engines", "checking", "hunt", "prove", "failed_proofs", "report"}
+CHECKING = SEMANTICS | {"search", "check", "hunt", "prove", "failed_proofs", "report"}
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
@@ -30,32 +30,29 @@ MAY_IMPORT = {
     "interpret": SEMANTICS,
     "search": SEMANTICS,
     "native": SEMANTICS | {"search"},
-    "hunt": SEMANTICS | {"search", "native", "steering"},
+    "hunt": SEMANTICS | {"search", "native"},
     "failed_proofs": SEMANTICS | {"search", "native", "hunt", "prove"},
     "reduction": SEMANTICS | {"search", "native", "hunt"},
-    "engines": SEMANTICS | {"search", "native", "reduction", "prove"},
-    "portfolio": SEMANTICS | {"search", "engines", "hunt", "native", "reduction"},
-    "checking": SEMANTICS | {"search", "engines", "portfolio", "native", "hunt", "steering"},
+    "check": SEMANTICS | {"search", "native", "reduction", "hunt", "prove", "report"},
     "prove": SEMANTICS | {"search"},
-    "infer": SEMANTICS | {"search", "engines", "native", "reduction", "hunt", "prove", "failed_proofs", "formatting"},
+    "infer": SEMANTICS | {"search", "check", "native", "reduction", "hunt", "prove", "failed_proofs", "formatting"},
     "conform": SEMANTICS | {"search"},
     "scenarios": SEMANTICS | {"search", "conform", "prove"},
     "export": SEMANTICS,
-    "steering": SEMANTICS | {"search", "report"},
-    "debugger": SEMANTICS | {"search", "engines", "steering", "conform", "report"},
+    "debugger": SEMANTICS | {"search", "check", "conform", "report"},
     "formatting": {"source", "language"},
     "highlighting": {"source", "language"},
     "lsp": {"source", "verdict", "language", "formatting", "report", "bundle"},
     "history": {"source", "verdict"},
     "report": {"source", "verdict", "explain"},
-    "playground": CHECKING | {"portfolio"},
-    "api": CHECKING | {"native", "steering", "infer"},
+    "playground": CHECKING,
+    "api": CHECKING | {"native", "infer"},
     "ci": CHECKING,
     "pytest_items": CHECKING | {"ci"},
     "pytest_plugin": {"source", "api", "ci", "pytest_items"},
     "cli": CHECKING
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
-    | {"bundle", "installation", "steering", "infer"},
+    | {"bundle", "installation", "infer"},
 }
 EVERYWHERE = ("support", "bounds", "files")
 OUTSIDE = {
@@ -64,7 +61,7 @@ OUTSIDE = {
     "cvc5": {"prove"},
     "click": {"cli"},
     "rich": {"cli"},
-    "greenlet": {"portfolio"},
+    "greenlet": {"check"},
     "jinja2": {"report"},
     "markdown": {"playground"},
     "pygments": {"highlighting"},
@@ -212,7 +209,7 @@ ALLOWED_IO = (
     "cli",
     "__main__",
     "prove/solver/process/worker.py",  # a separate process, which returns results through its stdout
-    "portfolio/child.py",  # the same
+    "check/portfolio/child.py",  # the same
 )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.export.tla import export
 from quorate.language.load import load_source
 from quorate.search.check import check

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.engines import EVALUATOR, engine
+from quorate.check.engines import EVALUATOR, engine
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.results import PLAIN
 from quorate.report.text.verdicts import answer, report

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 import quorate
-from quorate.engines import engine, first_of
+from quorate.check.engines import engine, first_of
 from quorate.search.capabilities import Preserves
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.verdict import Outcome, Status

@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from quorate.check.engines import engine
+from quorate.check.steering.saved_runs import run_of
 from quorate.debugger.session import Session
-from quorate.engines import engine
 from quorate.explain import page
 from quorate.export.tla import export
 from quorate.interpret.instance import instantiate
@@ -25,7 +26,6 @@ from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.state_space import state_space
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
-from quorate.steering.saved_runs import run_of
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Status, show
 
@@ -149,8 +149,8 @@ def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> Non
 
 @pytest.mark.slow
 def test_many_fair_states_are_compiled_although_the_search_is_small(monkeypatch) -> None:
-    monkeypatch.setattr("quorate.engines.SMALL", 5)
-    monkeypatch.setattr("quorate.engines.reference_runs", None)
+    monkeypatch.setattr("quorate.check.engines.SMALL", 5)
+    monkeypatch.setattr("quorate.check.engines.reference_runs", None)
     found = verdict(RETRY, "auto")
     assert (found.census.states, result(found).status) == (4, Status.HOLDS)
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from quorate.check.engines import engine
 from quorate.cli import run
-from quorate.engines import engine
 from quorate.export.tla import export
 from quorate.language.load import load_source
 from quorate.search.check import check

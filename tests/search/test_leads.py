@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.engines import EVALUATOR, engine
+from quorate.check.engines import EVALUATOR, engine
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.search.liveness.endless import find

@@ -6,7 +6,7 @@ from random import Random
 from typing import Literal
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language.load import load_source
 from quorate.native.fair_runs import NativeRuns, native_runs
 from quorate.report.results import PLAIN

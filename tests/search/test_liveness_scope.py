@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.report.findings import findings
 from quorate.report.formats.github import summary
 from quorate.report.formats.gitlab import gitlab

@@ -6,8 +6,10 @@ from dataclasses import replace
 
 import pytest
 import quorate
+from quorate.check.engines import engine
+from quorate.check.steering.route import Route, follow
+from quorate.check.steering.saved_runs import run_of
 from quorate.debugger.session import Session
-from quorate.engines import engine
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.language.load import load_source
@@ -20,8 +22,6 @@ from quorate.search.interpreted.simulate import Walks, interpreted, simulate
 from quorate.search.interpreted.state_graph import state_graph
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
-from quorate.steering.route import Route, follow
-from quorate.steering.saved_runs import run_of
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.verdict import Status
 
 from tests.edits import replaced

@@ -2,7 +2,7 @@
 
 import pytest
 import quorate
-from quorate.checking import check_instance
+from quorate.check.instance import check_instance
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage

@@ -2,7 +2,7 @@
 
 import pytest
 import quorate
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.verdict import Status
 
 from tests.search.exploring import result, verdict_of

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import pytest
+from quorate.check.engines import engine
+from quorate.check.steering.saved_runs import run_of
 from quorate.debugger.session import Session
-from quorate.engines import engine
 from quorate.export.tla import export
 from quorate.language.load import load_source
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source
-from quorate.steering.saved_runs import run_of
 from quorate.verdict import Status
 
 from tests.edits import replaced

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from quorate.check.steering.saved_runs import run_of
 from quorate.export.tla import export
 from quorate.formatting.formatter import arranged
 from quorate.search.liveness.check import check_liveness
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.source import Source
-from quorate.steering.saved_runs import run_of
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import Status
 

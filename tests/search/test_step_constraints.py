@@ -5,10 +5,10 @@ from __future__ import annotations
 import random
 
 import pytest
+from quorate.check.steering.saved_runs import SavedRun
 from quorate.debugger.session import Session
 from quorate.search.problem import Options, problem
 from quorate.source import SpecError
-from quorate.steering.saved_runs import SavedRun
 from quorate.verdict import Status
 
 from tests.search.exploring import interpreter_of, result, spec_of, verdict_of

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any, Literal
 
 import pytest
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret.replay import NotARun
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.search.capabilities import Preserves

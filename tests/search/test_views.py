@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 import quorate
-from quorate.checking import check_instance
+from quorate.check.instance import check_instance
 from quorate.export.tla import export
 from quorate.language.load import load_source
 from quorate.language.passes.views import applied_view

@@ -1,6 +1,6 @@
 """The states that a plain search hands to its caller."""
 
-from quorate.checking import check_instance
+from quorate.check.instance import check_instance
 from quorate.language.load import load
 from quorate.search.problem import Options
 

@@ -20,7 +20,7 @@ from quorate.verdict.check import ERROR_NAMES
 
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),
-    "instance": ("quorate.language.load", "quorate.checking", "quorate.native.engine"),
+    "instance": ("quorate.language.load", "quorate.check.instance", "quorate.native.engine"),
 }
 """The large modules that each kind of job imports. For a small job, this takes longer than the job itself."""
 
@@ -53,7 +53,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
 
         jobs = threads or cores()
         return prove(spec, ProofOptions(explore=0.0, total=Budget(limits.timeout), jobs=jobs))
-    from quorate.checking import check_instance
+    from quorate.check.instance import check_instance
     from quorate.search.problem import Options
 
     decl = find_instance(spec, job.name)

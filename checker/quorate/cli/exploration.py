@@ -20,10 +20,10 @@ from quorate.support.resource_limits import ResourceGuard
 from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
-    from quorate.checking import Invocation
+    from quorate.check.instance import Invocation
+    from quorate.check.steering.route import Route
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.search.progress import Progress
-    from quorate.steering.route import Route
 
 Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Budget, Callable[[Progress], None]], Verdict]"
 
@@ -49,7 +49,7 @@ class Exploration:
 
     def invocation(self, decl: InstanceDecl) -> Invocation:
         """The arguments that give a recommended command the same instance, sizes and steering."""
-        from quorate.checking import Invocation
+        from quorate.check.instance import Invocation
 
         sizes = [word for name, value in self.overrides.items() for word in ("--set", f"{name}={value}")]
         arguments = [*sizes, *([] if self.deadlock else ["--no-deadlock"]), *self.route_options]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
+from quorate.check.steering.saved_runs import SavedRun, run_of
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
@@ -23,7 +24,6 @@ from quorate.report.text.style import Cell, printable, table
 from quorate.report.text.trace import View, effects, event, render_trace, state_lines
 from quorate.search.answer import ERROR, Answer, End
 from quorate.source import SpecError, did_you_mean
-from quorate.steering.saved_runs import SavedRun, run_of
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import PropertyResult, Status, Trace

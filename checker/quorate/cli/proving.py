@@ -41,7 +41,7 @@ def proof_options(
     timeout: float | None, jobs: int | None, smt2: str | None, suggest: bool, profile: bool, **others: Any
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
-    from quorate.engines import engine
+    from quorate.check.engines import engine
     from quorate.prove.solver.budget import Budget as Effort
     from quorate.prove.solver.discharge import ProofOptions
 

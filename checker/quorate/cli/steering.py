@@ -43,9 +43,9 @@ def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
     ) -> Exit:
         check_run_option(saved, about)
         if saved is not None or via or waypoints is not None:
-            from quorate.steering.route import Route
-            from quorate.steering.saved_runs import read_run
-            from quorate.steering.waypoints import of_texts, read_waypoints
+            from quorate.check.steering.route import Route
+            from quorate.check.steering.saved_runs import read_run
+            from quorate.check.steering.waypoints import of_texts, read_waypoints
 
             start = None if saved is None else read_run(saved, about, run.instances)
             listed = () if waypoints is None else read_waypoints(waypoints)

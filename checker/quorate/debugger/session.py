@@ -10,6 +10,8 @@ from functools import cached_property
 from itertools import islice
 
 from quorate.bounds import Bound
+from quorate.check.steering.saved_runs import SavedRun, repeat
+from quorate.check.steering.waypoints import unrecorded
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named, matching, notation_of
 from quorate.debugger.until import nearest
@@ -31,8 +33,6 @@ from quorate.search.answer import Answer
 from quorate.search.problem import first_state
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError
-from quorate.steering.saved_runs import SavedRun, repeat
-from quorate.steering.waypoints import unrecorded
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Step, Trace
 

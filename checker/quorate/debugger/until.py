@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.engines import engine, has_compiler
+from quorate.check.engines import engine, has_compiler
+from quorate.check.steering.route import interpreter_for
+from quorate.check.steering.waypoints import names_elements
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
@@ -12,8 +14,6 @@ from quorate.language import ir
 from quorate.search.answer import Answer
 from quorate.search.problem import Goal, Options, Problem
 from quorate.search.progress import OnProgress
-from quorate.steering.route import interpreter_for
-from quorate.steering.waypoints import names_elements
 
 COMPILED_STATES, INTERPRETED_STATES = 10_000_000, 100_000
 """The default limits, with and without a C compiler. Both take about a minute for a large spec."""

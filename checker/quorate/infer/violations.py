@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from dataclasses import replace
 
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language import ir
 from quorate.search.check import check
 from quorate.search.problem import Options

@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from typing import Any, Literal
 
+from quorate.check.portfolio.follow_up import follow_up
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
-from quorate.portfolio.follow_up import follow_up
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, clean

@@ -1,4 +1,4 @@
-"""The interface of engines. `quorate.engines` has the engines by name."""
+"""The interface of engines. `quorate.check.engines` has the engines by name."""
 
 from __future__ import annotations
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.bounds import EndOf
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret.interpreter import CutStep
 from quorate.language.analyses.endless import node_orders
 from quorate.language.passes.claims import without_liveness

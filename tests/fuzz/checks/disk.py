@@ -9,7 +9,7 @@ from random import Random
 from tempfile import TemporaryDirectory
 
 import pytest
-from quorate.engines import engine, with_storage
+from quorate.check.engines import engine, with_storage
 from quorate.native.disk.storage import Storage
 from quorate.search.check import check
 from quorate.support.budget import UNLIMITED, Budget

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.engines import EVALUATOR
+from quorate.check.engines import EVALUATOR
 from quorate.language.passes.claims import without_liveness
 from quorate.native.build import BuildError
 from quorate.search.engine import Unavailable

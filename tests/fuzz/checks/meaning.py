@@ -9,7 +9,7 @@ from itertools import islice
 from random import Random
 
 from quorate.bounds import EndOf
-from quorate.engines import engine, has_compiler
+from quorate.check.engines import engine, has_compiler
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken

@@ -5,19 +5,19 @@ from __future__ import annotations
 from dataclasses import replace
 from random import Random
 
+from quorate.check.portfolio.members import REDUCED
 from quorate.language import ir
-from quorate.portfolio.members import REDUCED
 from quorate.search.check import check
 from quorate.search.interpreted.reference import up_to
 from quorate.search.problem import Options
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
+from tests.check.portfolio.portfolios import SHORT_HUNT, in_turns, late
 from tests.fuzz.case import INCOMPLETE, MANY_STATES, Case, Finding
 from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import liveness_text
 from tests.fuzz.protocol_specs import protocol_text
-from tests.portfolio.portfolios import SHORT_HUNT, in_turns, late
 
 _REDUCED = replace(
     REDUCED,

@@ -8,7 +8,7 @@ from itertools import product
 from unittest.mock import patch
 
 from quorate.bounds import Bound, Limit
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State

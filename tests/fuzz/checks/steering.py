@@ -6,18 +6,18 @@ from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
 
-from quorate.engines import engine
+from quorate.check.engines import engine
+from quorate.check.steering.hunting import hunt_along
+from quorate.check.steering.route import Route, follow
+from quorate.check.steering.saved_runs import run_of
+from quorate.check.steering.waypoints import of_texts
 from quorate.hunt.rounds import Hunt
-from quorate.hunt.steered import hunt_along
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.interpret.replay import trace_of_steps
 from quorate.language.passes.pipelines import for_instance
 from quorate.search.answer import ERROR, MOST_WITNESSES
 from quorate.search.problem import Options
-from quorate.steering.route import Route, follow
-from quorate.steering.saved_runs import run_of
-from quorate.steering.waypoints import of_texts
 from quorate.verdict import Assurance, MapValue, Status, Trace, Verdict, show
 
 from tests.fuzz.case import Case, Finding

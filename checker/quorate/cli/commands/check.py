@@ -73,7 +73,7 @@ def command(
     the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
     search that is steered by --from, --via or --waypoints covers only some states.
     """
-    from quorate.checking import check_instance, require_compatible, require_plain_search, unsteerable
+    from quorate.check.instance import check_instance, require_compatible, require_plain_search, unsteerable
     from quorate.search.problem import Options
 
     if by is not None and not (dot or graph):

@@ -50,8 +50,8 @@ def command(
     Type `help` for the commands. They can also come from a pipe; then the first wrong command ends the exploration with
     exit code 2.
     """
+    from quorate.check.steering.saved_runs import read_run
     from quorate.cli.explore_commands import Commands, Setup
-    from quorate.steering.saved_runs import read_run
 
     check_run_option(saved, about)
     run = None if saved is None else read_run(saved, about, [instance] if instance else [])

@@ -41,7 +41,7 @@ def command(
     def explore(spec: Any, decl: Any, budget: Budget, progress: Any) -> Verdict:
         options = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads)
         if run.route is not None:
-            from quorate.hunt.steered import hunt_along
+            from quorate.check.steering.hunting import hunt_along
 
             return hunt_along(spec, decl, run.route, plan, options, progress, run.witness)
         return hunt(spec, decl, plan, options, progress, run.witness)

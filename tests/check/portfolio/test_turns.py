@@ -9,13 +9,13 @@ from unittest.mock import Mock
 import jsonschema
 import pytest
 import quorate
-from quorate import checking
+from quorate.check import instance as checking
+from quorate.check.portfolio import team
+from quorate.check.portfolio.attempt import NoVerdict, Pulse
+from quorate.check.portfolio.members import HUNT, REDUCED
+from quorate.check.portfolio.merge import Contradiction, Results, harmless, wanted
+from quorate.check.portfolio.policy import Policy, needs_plain_search
 from quorate.cli import run
-from quorate.portfolio import team
-from quorate.portfolio.attempt import NoVerdict, Pulse
-from quorate.portfolio.members import HUNT, REDUCED
-from quorate.portfolio.merge import Contradiction, Results, harmless, wanted
-from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.report.formats.cache import is_answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.text.exploration import answer, report
@@ -28,7 +28,7 @@ from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
 from tests.catalogue import SPECS, loaded
-from tests.portfolio.portfolios import EAGER, AtOnce, in_turns, late
+from tests.check.portfolio.portfolios import EAGER, AtOnce, in_turns, late
 
 pytestmark = pytest.mark.compiler
 
@@ -100,7 +100,7 @@ def test_an_open_deadlock_check_prevents_a_success():
 
 def test_a_merged_verdict_is_saved_whole():
     found = verdict(line="check Small, Deadlock")
-    schema = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
+    schema = json.loads((Path(__file__).parents[3] / "docs" / "verdict.schema.json").read_text())
     jsonschema.validate(verdict_to_json(found), {"$defs": schema["$defs"], "$ref": "#/$defs/verdict"})
     assert found.contributions and verdict_from_json(verdict_to_json(found)) == found
 

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from unittest.mock import patch
 
+from quorate.check.portfolio.attempt import NoVerdict, Pulse
+from quorate.check.portfolio.members import HUNT
+from quorate.check.portfolio.policy import Policy
+from quorate.check.portfolio.turns import take_turns
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
-from quorate.portfolio.attempt import NoVerdict, Pulse
-from quorate.portfolio.members import HUNT
-from quorate.portfolio.policy import Policy
-from quorate.portfolio.turns import take_turns
 from quorate.search.answer import End
 from quorate.search.engine import Unavailable
 from quorate.search.progress import Progress
@@ -55,5 +55,5 @@ def late(engine):
 
 def in_turns(spec, decl, options, plain, *members, progress=None, attempt=AtOnce):
     """The verdict of a portfolio with these engines."""
-    with patch("quorate.portfolio.team.Attempt", attempt):
+    with patch("quorate.check.portfolio.team.Attempt", attempt):
         return take_turns(spec, decl, options, progress, plain, replace(EAGER, members=members))

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate import engines
+from quorate.check import engines
+from quorate.check.portfolio.follow_up import follow_up
+from quorate.check.portfolio.policy import Policy, needs_plain_search
 from quorate.language import ir
-from quorate.portfolio.follow_up import follow_up
-from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.search.agenda import instance_agenda
 from quorate.search.answer import Answer
 from quorate.search.check import check
@@ -22,8 +22,8 @@ from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
+    from quorate.check.steering.route import Route
     from quorate.native.disk.storage import Storage
-    from quorate.steering.route import Route
 
 POLICY = Policy()
 
@@ -64,7 +64,7 @@ def check_instance(
             raise SpecError([Diagnostic("Q0713", "`--disk` does not work with a view", decl.view.span, hint)])
         verdict = check(spec, decl, options, progress, engine=engines.with_storage(chosen, storage))
     elif route is not None:
-        from quorate.steering.route import follow
+        from quorate.check.steering.route import follow
 
         verdict = follow(spec, decl, route, [advised.answer], options, progress)
         uncounted = replace(decl, expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)))
@@ -74,7 +74,7 @@ def check_instance(
 
         verdict = as_expected(spec, decl, options, progress)
     elif may_hunt and engine == "auto" and decl.engine in (None, "auto") and not needs_plain_search(decl, options):
-        from quorate.portfolio.turns import take_turns
+        from quorate.check.portfolio.turns import take_turns
 
         verdict = take_turns(spec, decl, options, progress, chosen, POLICY.for_instance(decl, options))
     else:

@@ -5,10 +5,10 @@ from unittest.mock import patch
 
 import pytest
 import quorate
+from quorate.check.portfolio import child
+from quorate.check.portfolio.members import HUNT, REDUCED, Question
 from quorate.native import kernels
 from quorate.native.build import BuildError
-from quorate.portfolio import child
-from quorate.portfolio.members import HUNT, REDUCED, Question
 from quorate.search.check import check
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.endless.find import EndlessRuns
@@ -17,9 +17,9 @@ from quorate.search.progress import Progress
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import Outcome
 
+from tests.check.portfolio.portfolios import AtOnce, in_turns, late
+from tests.check.portfolio.test_turns import COUNTER, FINDS, LOW, PROVES, verdict
 from tests.edits import replaced
-from tests.portfolio.portfolios import AtOnce, in_turns, late
-from tests.portfolio.test_turns import COUNTER, FINDS, LOW, PROVES, verdict
 from tests.search.exploring import first, spec_of
 from tests.search.test_endless_runs import DUEL, NEXT
 

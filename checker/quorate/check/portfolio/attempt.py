@@ -14,7 +14,7 @@ import threading
 from contextlib import suppress
 from pathlib import Path
 
-from quorate.portfolio.members import Question
+from quorate.check.portfolio.members import Question
 from quorate.search.progress import Progress
 from quorate.support import processes
 from quorate.support.frozen import frozen
@@ -49,7 +49,7 @@ class Attempt:
         self._scratch = tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True)
         file = Path(self._scratch.name) / "question"
         file.write_bytes(pickled)
-        command = processes.module("quorate.portfolio.child", str(file))
+        command = processes.module("quorate.check.portfolio.child", str(file))
         self._process = processes.start(command, stdin=processes.PIPE, stdout=processes.PIPE)
         threading.Thread(target=self._listen, daemon=True).start()
 

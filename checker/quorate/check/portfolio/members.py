@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from zlib import crc32
 
-from quorate.engines import engine
+from quorate.check.engines import engine
 from quorate.language import ir
 from quorate.search.check import check
 from quorate.search.problem import Options

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.check.portfolio.members import Member
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.portfolio.members import Member
 from quorate.search.agenda import checked_claims
 from quorate.search.capabilities import Preserves
 from quorate.search.problem import Options

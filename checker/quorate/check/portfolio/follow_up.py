@@ -11,11 +11,11 @@ from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate import engines
+from quorate.check import engines
+from quorate.check.portfolio.members import REDUCED
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
-from quorate.portfolio.members import REDUCED
 from quorate.search.answer import Answer
 from quorate.search.check import check
 from quorate.search.engine import Engine, Unavailable

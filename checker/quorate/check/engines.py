@@ -76,7 +76,7 @@ class Automatic:
     3. Generated code follows. It begins if an earlier search, as in a steered series, has `compiled` the instance.
     4. If no code can be generated, the first of the `fallbacks` that is available does the whole search.
 
-    No choice depends on time, so each is reproducible. `quorate.portfolio` lets other engines take turns with it.
+    No choice depends on time, so each is reproducible. `quorate.check.portfolio` lets other engines take turns with it.
     """
 
     compiled: Interpreter | None = None

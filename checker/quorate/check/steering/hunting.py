@@ -8,6 +8,8 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
+from quorate.check.steering.route import Route, follow
+from quorate.check.steering.searches import Solve
 from quorate.hunt.hunt import concluded, question_for, uncompiled
 from quorate.hunt.rounds import Hunt, search
 from quorate.language import ir
@@ -15,8 +17,6 @@ from quorate.search.answer import Answer
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
-from quorate.steering.route import Route, follow
-from quorate.steering.searches import Solve
 from quorate.verdict import Verdict
 
 

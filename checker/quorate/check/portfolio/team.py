@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 
+from quorate.check.portfolio.attempt import Attempt, NoVerdict, Pulse
+from quorate.check.portfolio.members import Member, Question
+from quorate.check.portfolio.merge import Results
+from quorate.check.portfolio.policy import Policy
 from quorate.language import ir
-from quorate.portfolio.attempt import Attempt, NoVerdict, Pulse
-from quorate.portfolio.members import Member, Question
-from quorate.portfolio.merge import Results
-from quorate.portfolio.policy import Policy
 from quorate.support.budget import Budget, Stopwatch
 from quorate.verdict import Status, Verdict
 

@@ -13,8 +13,8 @@ import tempfile
 import threading
 from pathlib import Path
 
+from quorate.check.portfolio.attempt import NoVerdict, Pulse
 from quorate.native.build import BuildError
-from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.search.engine import Unavailable
 from quorate.search.progress import Progress
 from quorate.source import SpecError

@@ -8,10 +8,10 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate import Assurance, Outcome, SpecError, Status
+from quorate.check.steering.waypoints import read_waypoints
 from quorate.cli import run
 from quorate.interpret.interpreter import Interpreter
 from quorate.report.formats.cache import is_answer
-from quorate.steering.waypoints import read_waypoints
 from quorate.support.budget import stop_for
 
 from tests.edits import replaced

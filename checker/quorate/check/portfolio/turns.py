@@ -7,13 +7,13 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from math import inf
 
-from quorate.engines import has_compiler
+from quorate.check.engines import has_compiler
+from quorate.check.portfolio.merge import Results, harmless, wanted
+from quorate.check.portfolio.plain_search import PlainSearch
+from quorate.check.portfolio.policy import Policy
+from quorate.check.portfolio.team import Seat, Team
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
-from quorate.portfolio.merge import Results, harmless, wanted
-from quorate.portfolio.plain_search import PlainSearch
-from quorate.portfolio.policy import Policy
-from quorate.portfolio.team import Seat, Team
 from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.liveness.results import doubt_reason

@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
+from quorate.check.steering.saved_runs import Repeated, SavedRun, repeat
+from quorate.check.steering.searches import Solve, SteeredSearch
+from quorate.check.steering.waypoints import goals_of, names_elements
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -20,9 +23,6 @@ from quorate.search.liveness.check import LivenessResults, unknown
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Source, SpecError
-from quorate.steering.saved_runs import Repeated, SavedRun, repeat
-from quorate.steering.searches import Solve, SteeredSearch
-from quorate.steering.waypoints import goals_of, names_elements
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import PropertyResult, Step, Verdict

@@ -19,8 +19,8 @@ from __future__ import annotations
 from dataclasses import replace
 from math import exp, log, sqrt
 
+from quorate.check.portfolio.members import HUNT, REDUCED, Member
 from quorate.language import ir
-from quorate.portfolio.members import HUNT, REDUCED, Member
 from quorate.search.problem import Options
 from quorate.search.progress import Progress
 from quorate.search.reporting.forecast import states_ahead
