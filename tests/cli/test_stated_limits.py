@@ -18,7 +18,7 @@ LIMITS = [
     ("Q0417", "language.elaborate.formulas.expressions", "MAX_COPIES MAX_DEPTH"),
     ("Q0430", "language.elaborate.system.interruptions", "MOST_SYNCS"),
     ("Q0508", "interpret.instance", "MOST_ELEMENTS MOST_QUORUMS"),
-    ("Q0508", "interpret.initial_solutions", "MOST_VALUES MOST_TRIES"),
+    ("Q0508", "interpret.initial.solutions", "MOST_VALUES MOST_TRIES"),
     ("Q0612", "language.ir", "MOST_IN_SUBSETS"),
     ("Q0902", "prove.instance.integers", "_MOST_NAMED _MOST_COMPUTED"),
     ("Q0902", "prove.counting.thresholds", "MOST_SETS"),

@@ -8,7 +8,7 @@ from textwrap import dedent
 
 import pytest
 from quorate.check.engines import engine
-from quorate.interpret.initial_steps import Tries
+from quorate.interpret.initial.steps import Tries
 from quorate.verdict import Conforms, Status
 
 from tests.conform.checking import check

@@ -8,7 +8,8 @@ from random import Random
 
 import pytest
 from quorate.check.engines import engine
-from quorate.interpret import initial_solutions, initial_states
+from quorate.interpret.initial import solutions as initial_solutions
+from quorate.interpret.initial import states as initial_states
 from quorate.source import SpecError
 from quorate.verdict import Status
 

@@ -183,7 +183,7 @@ def test_the_search_does_not_depend_on_the_language() -> None:
 def test_the_interpreter_does_not_share_the_lowering_that_it_checks() -> None:
     native_only = ("quorate.language.control_paths", "quorate.native")
     searches = (path for path in (CHECKER / "search").rglob("*.py") if "liveness" not in path.parts)
-    for path in sorted([*(CHECKER / "interpret").glob("*.py"), *searches]):
+    for path in sorted([*(CHECKER / "interpret").rglob("*.py"), *searches]):
         assert not [name for name in imported(path) if name.startswith(native_only)], label(path)
 
 

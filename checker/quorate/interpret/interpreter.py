@@ -20,8 +20,8 @@ from quorate.interpret.evaluate import OLD, PICKS, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_error
 from quorate.interpret.expansion import Expansion
-from quorate.interpret.initial_solutions import Solutions
-from quorate.interpret.initial_states import InitialPredicate
+from quorate.interpret.initial.solutions import Solutions
+from quorate.interpret.initial.states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders

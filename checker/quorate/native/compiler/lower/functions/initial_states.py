@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from quorate.interpret.domains import Value
-from quorate.interpret.initial_steps import Enumerate, Filter, Step, with_value
+from quorate.interpret.initial.steps import Enumerate, Filter, Step, with_value
 from quorate.interpret.interpreter import Interpreter, State, free_variables
 from quorate.language import ir
 from quorate.language.traverse import subterms

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from quorate.interpret.closures import Env
-from quorate.interpret.initial_steps import Conjunct
+from quorate.interpret.initial.steps import Conjunct
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build

@@ -14,7 +14,7 @@ from typing import Protocol
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.initial_steps import Conjunct, Place, Tries, Values, with_value
+from quorate.interpret.initial.steps import Conjunct, Place, Tries, Values, with_value
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import bottom_up, children, free

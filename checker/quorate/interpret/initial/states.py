@@ -19,10 +19,10 @@ from functools import cache
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.initial_images import counted_image, prefix_tests
-from quorate.interpret.initial_sequences import SequenceSearch
-from quorate.interpret.initial_solutions import Solutions
-from quorate.interpret.initial_steps import (
+from quorate.interpret.initial.images import counted_image, prefix_tests
+from quorate.interpret.initial.sequences import SequenceSearch
+from quorate.interpret.initial.solutions import Solutions
+from quorate.interpret.initial.steps import (
     Conjunct,
     Enumerate,
     Filter,

@@ -14,7 +14,7 @@ from contextlib import suppress
 from functools import cached_property
 
 from quorate.interpret.domains import MOST_VALUES
-from quorate.interpret.initial_steps import Enumerate, Filter, OutOfTries, Step, Tries, Values, run, with_value
+from quorate.interpret.initial.steps import Enumerate, Filter, OutOfTries, Step, Tries, Values, run, with_value
 from quorate.source import Diagnostic, Span, SpecError
 
 MOST_TRIES = 4 * MOST_VALUES

@@ -1,0 +1,1 @@
+"""The initial states of an instance: the solutions of its `initially` clauses."""
