@@ -223,6 +223,13 @@ NOTICE = "action notice\n    fair\n    require x > top\n    late := true\n"
         ("", "up", True),
         ("", "no fail", True),
         ("", "x >= top", True),
+        (f"{JUMP}\n    fair\n    pick t in T where t > y\n    y := t\n", "y >= top", True),
+        (
+            "single role C\n    durable t: T = zero\n    action go\n        fair\n        t := t.next\n",
+            "C.t >= top",
+            True,
+        ),
+        (replaced(NOTICE, ("x > top", "x > top and not late")), "no notice", True),
         (NOTICE, "up", True),
         (NOTICE, "late", True),
         (NOTICE, "not late", False),
@@ -235,5 +242,5 @@ NOTICE = "action notice\n    fair\n    require x > top\n    late := true\n"
         (f"{JUMP}(t in T)\n    fair\n    require t > y and up\n    y := t\n", "y <= top", True),
     ],
 )
-def test_a_fair_run_stops_at_the_end_only_if_the_assumptions_cannot_tell(lines, assumed, possible):
+def test_a_fair_run_stops_at_the_end_only_if_it_begins_with_room(lines, assumed, possible):
     assert is_proved(f"{TICKS}{lines}liveness Done\n    assuming {assumed}\n    eventually done\n{RANKING}") is possible

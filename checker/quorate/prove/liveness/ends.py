@@ -93,21 +93,6 @@ class Ends:
         """Whether an action of this or of a derived spec can observe an end."""
         return bool(self.observed) and any(self._in_step(action, spec))
 
-    def chosen_in(self, action: ir.ActionDecl, spec: ir.Spec) -> set[str]:
-        """The orders of which more elements may enable an action, because it chooses one without a bound."""
-        guards = [action.fairness.where] if action.fairness and action.fairness.where else []
-        for statement in action.body:
-            if not isinstance(statement, ir.Require):
-                break
-            guards.append(statement.condition)
-        loose = self._finiteness.unbounded(action.parameters, build.all_of(guards) if guards else None)
-        for part in reached(spec, action):
-            if isinstance(part, ir.Pick):
-                loose += self._finiteness.unbounded((part.binder,), part.where)
-            elif isinstance(part, ir.Quantified):
-                loose += self._finiteness.unbounded(part.binders, _matters(part))
-        return {order for binder in loose for order in self._finiteness.endless_in(binder.type)}
-
     @cached_property
     def _finiteness(self) -> Finiteness:
         return Finiteness(self.spec, self.endless)

@@ -31,7 +31,7 @@ from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import stated
 from quorate.prove.witness.existence import exists
-from quorate.prove.witness.fairness import has_fair_run, reads
+from quorate.prove.witness.fairness import has_fair_run
 from quorate.prove.witness.proposals import UNCONFIRMED, Proposal, declared, from_scopes, small
 from quorate.prove.witness.start import Starts
 from quorate.search.answer import TooManyStates
@@ -125,9 +125,7 @@ class _RunSearch:
             return _Found.FAIR_RUN
         with suppress(TooManyStates, Undefined, *UNCONFIRMED):
             begun = (state for state, has_begun in self._states(interpreter, Meter(_WORK)) if has_begun)
-            spec = interpreter.spec
-            fair = ((n, action) for n, action in enumerate(spec.actions) if action.fairness and self.ends.endless)
-            room = {n: _spare(interpreter, self.ends.chosen_in(action, spec), action) for n, action in fair}
+            room = _spare(interpreter, self.ends.endless)
             return _Found.FAIR_RUN if has_fair_run(interpreter, self.property_, begun, room) else _Found.NO_FAIR_RUN
         return _Found.RUN
 
@@ -187,20 +185,14 @@ def _is_true(formula: ir.Expr) -> bool:
     return isinstance(formula, ir.Const) and formula.value is True
 
 
-def _spare(
-    interpreter: Interpreter, orders: AbstractSet[str], action: ir.ActionDecl | None = None
-) -> Callable[[State], bool]:
-    """The test that a state and its world leave the last elements of some orders unused.
-
-    With an `action`, only the variables that it reads matter.
-    """
+def _spare(interpreter: Interpreter, orders: AbstractSet[str]) -> Callable[[State], bool]:
+    """The test that a state and its world leave the last elements of some orders unused."""
     spec = interpreter.spec
-    names = {v.name for v in spec.variables} if action is None else reads(spec, action)
 
     def is_spare(state: State) -> bool:
         world = interpreter.instance.worlds[state[-1]]
         values = [(c.type, world.constants[c.name]) for c in spec.constants]
-        values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False) if v.name in names]
+        values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False)]
         return all(
             world.domains.sizes[name] > 1 and not any(_has_last(world.domains, name, *each) for each in values)
             for name in orders
