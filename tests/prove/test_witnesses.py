@@ -244,3 +244,8 @@ NOTICE = "action notice\n    fair\n    require x > top\n    late := true\n"
 )
 def test_a_fair_run_stops_at_the_end_only_if_it_begins_with_room(lines, assumed, possible):
     assert is_proved(f"{TICKS}{lines}liveness Done\n    assuming {assumed}\n    eventually done\n{RANKING}") is possible
+
+
+def test_an_instance_without_room_is_no_evidence_against_a_fair_run():
+    instance = f"assume top > zero\n{COUNTER.format(30)}instance tight\n    T = 2\n    top = 1\n"
+    assert is_proved(f"{TICKS}liveness Done\n    assuming up\n    eventually done\n{RANKING}{instance}")

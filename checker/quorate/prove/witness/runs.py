@@ -126,7 +126,9 @@ class _RunSearch:
         with suppress(TooManyStates, Undefined, *UNCONFIRMED):
             begun = (state for state, has_begun in self._states(interpreter, Meter(_WORK)) if has_begun)
             room = _spare(interpreter, self.ends.endless)
-            return _Found.FAIR_RUN if has_fair_run(interpreter, self.property_, begun, room) else _Found.NO_FAIR_RUN
+            if has_fair_run(interpreter, self.property_, begun, room):
+                return _Found.FAIR_RUN
+            return _Found.NO_FAIR_RUN if any(map(room, interpreter.initial())) else _Found.UNDECIDED
         return _Found.RUN
 
     # --- single states
