@@ -26,7 +26,7 @@ class EarlyResults:
             return None
 
         def report(now: Progress) -> None:
-            found = [self.problem.subjects[number] for number in now.found]
+            found = [each for i, each in enumerate(self.problem.subjects) if i in now.found]  # later ones are branches
             progress(replace(now, results=self._decisions(found, found, "native")))
 
         return report
