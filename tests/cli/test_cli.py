@@ -377,7 +377,7 @@ def test_an_early_interrupt_is_also_reported_in_files(
     def interrupt(*_: object, **__: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(f"quorate.{'checking.check' if verb == 'check' else 'prove.prove.prove'}", interrupt)
+    monkeypatch.setattr(f"quorate.{'check.instance.check' if verb == 'check' else 'prove.prove.prove'}", interrupt)
     code, out, _ = quorate(verb, toggle, "--json")
     jsonschema.validate(json.loads(out), SCHEMA)
     assert code == 130
