@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import os
-import resource
 import signal
 import subprocess
 import time
@@ -90,14 +89,10 @@ def test_all_reports_are_written(ten: tuple[Project, Ran]) -> None:
     assert trace.name == "Broken-two-Alone.itf.json" and len(read.states) == 3 and len(read.meta["digest"]) == 32
 
 
-def test_the_second_run_uses_the_cache_and_takes_less_than_a_second(ten: tuple[Project, Ran]) -> None:
-    """This is processor time, which equals the elapsed time on an idle machine."""
+def test_the_second_run_uses_the_cache_and_starts_no_job(ten: tuple[Project, Ran]) -> None:
     project, first = ten
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
     ran = project.quorate("ci")
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    assert after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime < 1
-    assert ran.code == 1
+    assert (ran.code, "specs/good1.spec" in first.err, "specs/good" in ran.err) == (1, True, False)
     assert ran.out.endswith("violated; 11 from the cache\n")
     assert ran.out.partition("\n\n")[0] == first.out.partition("\n\n")[0]
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import shlex
 
 import pytest
@@ -9,7 +10,7 @@ from quorate.cli import run
 from quorate.search.problem import Options
 from quorate.search.progress import LEVELS, Growth, Progress
 from quorate.search.reporting import forecast
-from quorate.support.budget import Budget
+from quorate.support.budget import Budget, Stopwatch
 
 # The sizes of the levels in the instances of the gallery that are largest, or whose growth ends most suddenly.
 FINISHING = {
@@ -77,6 +78,9 @@ def test_progress_and_verdict_name_the_hunt(engine, tmp_path, monkeypatch, capsy
     monkeypatch.setattr("quorate.native.engine.memory_used", lambda: 90 << 20)  # leaves 10 MiB
     monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 0)
     monkeypatch.setenv("COLUMNS", "400")
+    if engine == "interpreter":  # its clock counts the readings, so the search gets equally far on each machine
+        readings = itertools.count()
+        monkeypatch.setattr(Stopwatch, "seconds", property(lambda _: next(readings) / 8_000))
     path = tmp_path / "many words.spec"
     path.write_text(WORDS)
     limit = ("--memory", "100M") if engine == "native" else ("--timeout", "2")
