@@ -230,6 +230,11 @@ def test_encodings_cannot_be_mixed(wide):
             joined(*parts)
 
 
+def test_utf8_needs_no_line_end_to_be_noticed_in_a_wide_line():
+    with pytest.raises(SpecError, match="continues with text in UTF-8"):
+        joined("a line that is cu".encode("utf-16"), FIRST.splitlines()[0])
+
+
 @pytest.mark.parametrize(("other", "cut"), [("utf-16-be", 0), ("utf-32-le", 0), ("utf-16-le", 1)])
 def test_wide_encodings_cannot_be_mixed(other, cut):
     with pytest.raises(SpecError, match="another form of UTF-16"):

@@ -5,7 +5,7 @@ mark. All readers get UTF-8 without the mark. Bytes that are not valid UTF-8 are
 a format knows whether they matter.
 
 A file can be joined from parts. All of them are read if they are compressed, or if they are text in one encoding.
-Any other mixture is an error, because a reader of text logs would skip a part without notice.
+The usual other mixtures are errors. A reader that skips lines must ask `is_text`, to notice all others.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _PACKED = {
     "zip data": re.compile(rb"PK\x03\x04"),
 }
 _NOT_IN_UTF8 = {**_PACKED, "text in UTF-16 or UTF-32": re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")}
-_NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"\n(?<=[\r -~]{24}\n)")}
+_NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"\n(?<=[\r -~]{24}\n)|[ -~]{10}[a-z]{3}[ -~]{11}")}
 _WIDE_LINE_END = re.compile(rb"(?:[\r -~](\0|\0\0\0))(?:[\r -~]\1){3}\n")
 _OVERLAP = 32  # more bytes than any of these patterns needs
 _JOIN_HINT = "unpack each part and save it as UTF-8, and then join them; or compress each part before you join them"
@@ -48,6 +48,9 @@ _WIDE = {
     "utf-16-le": re.compile(rb"\xff\xfe|[\t-~]\0"),
     "utf-16-be": re.compile(rb"\xfe\xff|\0[\t-~]"),
 }
+
+_TEXT = re.compile(r"[^\0-\x06\x0e-\x1a\x1c-\x1f]*")
+_HOLE = re.compile(r"\0+")
 
 _Pause = TypeVar("_Pause", bytes, None)
 """None stands for "nothing new yet" in a file that is still being written."""
@@ -221,6 +224,20 @@ def _has_other_wide_line(encoding: str, data: bytes, offset: int) -> bool:
 def encoding_of(start: bytes) -> str:
     """The encoding of a text with these first four bytes."""
     return next((name for name, pattern in _WIDE.items() if pattern.match(start)), "utf-8")
+
+
+def is_text(line: str) -> bool:
+    """Whether a line was read in its own encoding, and is no other data.
+
+    It may have the control characters of a terminal, one hole of zeros as after a crash, and bytes that are not UTF-8
+    if they are fewer than half. If it has letters, it must have some ASCII: narrow text that is read as wide has none.
+    """
+    line = _HOLE.sub("", line, count=1).strip() if "\0" in line else line.strip()
+    if not _TEXT.fullmatch(line):
+        return False
+    if line.isascii():
+        return True
+    return 2 * line.count("\ufffd") < len(line) and (min(line).isascii() or not any(map(str.isalpha, line)))
 
 
 def as_utf8(parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:

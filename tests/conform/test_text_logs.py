@@ -5,6 +5,7 @@ from __future__ import annotations
 import gzip
 import json
 import re
+import zlib
 from pathlib import Path
 from typing import Any
 
@@ -67,6 +68,32 @@ def test_a_double_vote_is_found_at_its_line(form: str) -> None:
     found = check({"a.log": FORMS[form]})
     assert found.answer is Conforms.NO and found.fault is not None
     assert (found.fault.node, found.fault.line, found.fault.obstacles[0].earlier[0].line) == ("a", 5, 2)
+
+
+VOTE, AGAIN = "voted in 1\n", "voted in 1"
+HIDDEN = {
+    "utf-16 without a line end": VOTE.encode() + AGAIN.encode("utf-16"),
+    "utf-16 with cr": VOTE.encode() + f"{AGAIN}\r".encode("utf-16-be"),
+    "utf-32": VOTE.encode() + AGAIN.encode("utf-32"),
+    "utf-8 after utf-16": VOTE.encode("utf-16") + AGAIN.encode(),
+    "odd utf-8 after utf-16": VOTE.encode("utf-16") + VOTE.encode(),
+    "zlib": VOTE.encode() + zlib.compress(VOTE.encode()),
+    "ebcdic": VOTE.encode() + VOTE.encode("cp037"),
+}
+
+
+@pytest.mark.parametrize("form", HIDDEN)
+def test_a_line_that_is_not_text_is_named_as_not_checked(form: str) -> None:
+    found = check({"a.log": HIDDEN[form]})
+    assert sentence(found).startswith("conforms in part")
+    assert [each.text for each in found.not_done] == ["what is not text in a.log (line 2)"]
+
+
+@pytest.mark.parametrize(
+    "line", ["état".encode("latin-1"), "1 已连接".encode(), "═══".encode(), b"\0\0\0up", b"\x1b[2K\tup\x07", b""]
+)
+def test_an_ordinary_line_is_text(line: bytes) -> None:
+    assert check({"a.log": VOTE.encode() + line + b"\n"}).not_done == ()
 
 
 def test_a_broken_byte_in_a_value_is_an_error() -> None:

@@ -219,7 +219,7 @@ def _divided(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool
 
 
 def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
-    logs = job.trace.counts() if isinstance(job.trace, TextTrace) else ()
+    logs, not_text = (job.trace.counts(), job.trace.not_done()) if isinstance(job.trace, TextTrace) else ((), ())
     silent = [f"no pattern matches a line of {log.file}" for log in logs if finished and not log.events]
     text, is_read = job.renaming.text, finished or job.trace.follow
     not_done = tuple(text.not_done(logs)) if text and is_read else ()
@@ -253,7 +253,7 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         finished=finished,
         logs=logs,
         warnings=(*doubtful, *found.spellings.values(), *unused),
-        not_done=(*not_done, *found.not_done),
+        not_done=(*not_done, *not_text, *found.not_done),
     )
 
 

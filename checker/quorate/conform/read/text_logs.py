@@ -12,7 +12,7 @@ from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, ev
 from quorate.conform.read.line_nodes import LineNodes, NodePatterns
 from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
-from quorate.files import refused
+from quorate.files import is_text, refused
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
@@ -52,6 +52,7 @@ class _TextLog:
         self._log, self._writers, self._patterns, self._split = log, writers, format_.patterns, format_.nodes.split
         self._lines, self._matches, self._nodes = 0, Counter[int](), set[str]()
         self._unread: dict[int, UnreadLines] = {}
+        self._first_other, self._others = 0, 0
         self._held: list[Event] = []
         self._rest = self._read()
 
@@ -68,13 +69,21 @@ class _TextLog:
         unread = tuple(self._unread.values())
         return TextLogCounts(self._log.name, tuple(sorted(self._nodes)), self._lines, matches, unread)
 
+    def not_done(self) -> Iterator[CheckNotDone]:
+        """The lines that can hide events, because they are not text."""
+        if self._others:
+            more = f" and {self._others - 1:,} more" * (self._others > 1)
+            yield CheckNotDone(f"what is not text in {self._log.name} (line {self._first_other}{more})")
+
     def _read(self) -> Iterator[Event | None]:
         for line in self._log.lines(hold=False):
             if line is None:
                 yield None
                 continue
             self._lines += 1
-            for text in _BREAK.split(_NOISE.sub("", line.decode(errors="replace"))):
+            if not is_text(decoded := line.decode(errors="replace")):
+                self._first_other, self._others = self._first_other or self._lines, self._others + 1
+            for text in _BREAK.split(_NOISE.sub("", decoded)):
                 if len(text) > _LONGEST:
                     reason = f"line {self._lines} is longer than 1 MiB"
                     raise refused("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
@@ -150,6 +159,9 @@ class TextTrace(TraceFiles):
     def counts(self) -> tuple[TextLogCounts, ...]:
         """The counts of the lines read so far."""
         return tuple(text.counts() for text in self.texts.values())
+
+    def not_done(self) -> tuple[CheckNotDone, ...]:
+        return tuple(each for text in self.texts.values() for each in text.not_done())
 
 
 def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTrace:
