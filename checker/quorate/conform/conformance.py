@@ -91,8 +91,10 @@ def conform(
         progress,
     )
     answer = _as_a_whole(job) or _in_pieces(job, announce)
-    notes = (*answer.notes, *(note for each in trace.translations.values() for note in each.notes()))
-    return replace(answer, notes=(*notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
+    if (translation := trace.translation) is not None and answer.answer is Conforms.YES:
+        not_done = (*answer.not_done, *translation.not_done())
+        answer = replace(answer, notes=(*answer.notes, translation.limits), not_done=not_done)
+    return replace(answer, notes=(*answer.notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
 
 
 def _opened(spec: ir.Spec, files: Sequence[str], renaming: Renaming, options: ConformanceOptions) -> TraceFiles:

@@ -11,12 +11,14 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field
 from functools import partial, reduce
+from itertools import chain
 from typing import Any, Protocol
 
 from quorate.conform.read.log_files import LogFile
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.support.nesting import stack_limit
+from quorate.verdict import CheckNotDone
 
 Json = Any
 
@@ -58,16 +60,21 @@ JsonLine = tuple[TraceLine, dict[str, Json]]
 
 
 class Translation(Protocol):
-    """Turns the lines of a log in another format into those of a trace. The notes say what it leaves out."""
+    """Turns the lines of logs in another format into those of a trace.
+
+    `limits` says which details it never compares, and `not_done` names the lines that it has left out so far.
+    """
+
+    limits: str
 
     def translate(self, lines: Iterable[JsonLine]) -> Iterator[JsonLine]: ...
 
-    def notes(self) -> Iterator[str]: ...
+    def not_done(self) -> Iterator[CheckNotDone]: ...
 
 
 @frozen
 class Adapter:
-    """Another format. `read` translates a whole log, in which only the lines that contain `event` are events."""
+    """Another format. `read` gets the lines of all logs, of which only those that contain `event` are events."""
 
     read: Callable[[Iterable[JsonLine]], Translation]
     event: re.Pattern[bytes]
@@ -179,7 +186,7 @@ class TraceFiles:
     headers: Mapping[str, Header]  # by file
     logs: Mapping[str, LogFile]
     follow: bool = False
-    translations: Mapping[str, Translation] = field(default_factory=dict)  # by file
+    translation: Translation | None = None
     adapter: Adapter | None = None
     ignored: frozenset[str] = _LOGGER
 
@@ -190,7 +197,7 @@ class TraceFiles:
     def stream(self, file: str, hold: bool = False) -> Iterator[Event | None]:
         """Like `events`, for the last pass. None means that a followed log has no new line yet."""
         first: dict[str, Json] | None = None
-        for line in _translated(_lines(self.logs[file], hold, self.adapter, self.ignored), self.translations.get(file)):
+        for line in _translated(_lines(self.logs[file], hold, self.adapter, self.ignored), self.translation):
             if line is None:
                 yield None
                 continue
@@ -227,11 +234,11 @@ def open_trace(
     def lines(file: str) -> Iterator[JsonLine | None]:
         return _lines(logs[file], True, adapter, skipped)
 
-    translations = {file: adapter.read(filter(None, lines(file))) for file in logs if adapter}
-    headers = {file: _first_header(_translated(lines(file), translations.get(file))) for file in logs}
+    translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs)))) if adapter else None
+    headers = {file: _first_header(_translated(lines(file), translation)) for file in logs}
     header = reduce(Header.with_, headers.values()) if headers else Header()
     return TraceFiles(
-        tuple(logs), header, headers, logs, follow=follow, translations=translations, adapter=adapter, ignored=skipped
+        tuple(logs), header, headers, logs, follow=follow, translation=translation, adapter=adapter, ignored=skipped
     )
 
 
@@ -265,18 +272,24 @@ def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset
         where = TraceLine(log.name, number, text if adapter is None else text[max(0, text.find("{")) :])
         data, repeated = _object(where, line.endswith(b"\n"))
         if adapter is not None:
+            if repeated:
+                raise _repetition(where, repeated[0][1])
             yield where, data
         elif (own := _without_logger(where, data, ignored)) is not None:
             if "\ufffd" in text and text.encode() not in line:
                 _check_stray_bytes(where, own)
             for owner, name in repeated:
                 if _is_read(own, own if owner is data else owner, name):
-                    raise where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
+                    raise _repetition(where, name)
             yield where, own
     if adapter is not None and number and not events:
         hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
         hint += "see `quorate examples etcd_info`"
         raise SpecError([Diagnostic("Q1030", f"no line of `{log.name}` is an event of this format", hint=hint)])
+
+
+def _repetition(where: TraceLine, name: str) -> SpecError:
+    return where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
 
 
 def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[str]) -> dict[str, Json] | None:

@@ -19,6 +19,17 @@ _LOCAL = (
     *("InitState", "BecomeFollower", "BecomeCandidate", "BecomeLeader"),
     *("Replicate", "Commit", "ChangeConf", "ApplyConfChange", "Ready"),
 )
+_FIELDS = {
+    "MsgVote": ("index", "logTerm"),
+    "MsgVoteResp": ("reject",),
+    "MsgApp": ("index", "logTerm", "entries", "commit"),
+    "MsgAppResp": ("index", "reject"),
+    "MsgHeartbeat": ("commit",),
+    "MsgHeartbeatResp": (),
+}
+"""The fields that each type of message uses, besides its type, term and ends."""
+
+_HINTS = ("logTerm", "rejectHint")
 _MESSAGE_TYPES = {
     "AppendEntriesRequest": ("MsgApp", "MsgHeartbeat", "MsgSnap"),
     "AppendEntriesResponse": ("MsgAppResp", "MsgHeartbeatResp"),
@@ -46,6 +57,15 @@ class EtcdState(NamedTuple):
     def on_disk(self) -> tuple[object, ...]:
         return self.term, self.voted_for, self.commit, self.last
 
+    @property
+    def is_blank(self) -> bool:
+        """Whether this can be a server that has opened its log, but not yet loaded its term, vote and members."""
+        return self == EtcdState(commit=self.commit, last=self.last)
+
+    def in_term(self, term: int) -> EtcdState:
+        """The state after the server has seen this term."""
+        return self._replace(term=term, voted_for=None, mode="follower") if term > self.term else self
+
     def as_json(self) -> dict[str, Json]:
         return {**self._asdict(), "members": list(self.members)}
 
@@ -71,7 +91,11 @@ class Message:
 
 @frozen
 class Record:
-    """One line. `change` is the proposal of a `ChangeConf`, and `members` the result of an `ApplyConfChange`."""
+    """One line. `change` is the proposal of a `ChangeConf`, and `members` the result of an `ApplyConfChange`.
+
+    `to` is the receiver of the message, also if that is a request for votes. `is_regular`: the message belongs to this
+    server, and has no values in fields that its type does not use.
+    """
 
     where: TraceLine
     name: str
@@ -80,6 +104,16 @@ class Record:
     message: Message | None
     change: tuple[str, bool] | None
     members: tuple[str, ...]
+    to: str | None
+    is_regular: bool
+
+    @property
+    def is_send(self) -> bool:
+        return self.name.startswith("Send")
+
+    def is_loading(self, restarting: bool) -> bool:
+        """Whether this line is part of a restart, before the line that shows the loaded state."""
+        return self.state.is_blank and (self.name == "InitState" or (restarting and self.name == "ApplyConfChange"))
 
 
 def read_record(where: TraceLine, data: dict[str, Json]) -> Record:
@@ -88,14 +122,17 @@ def read_record(where: TraceLine, data: dict[str, Json]) -> Record:
     if "event" in data:
         event = event.part("event")
     name = event.one_of("name", (*_LOCAL, *_WITH_MESSAGE))
+    message = event.part("msg") if name in _WITH_MESSAGE else None
     return Record(
         where,
         name,
         event.get("nid", str),
         _state(event),
-        _message(event.part("msg"), _WITH_MESSAGE[name]) if name in _WITH_MESSAGE else None,
+        _message(message, _WITH_MESSAGE[name]) if message else None,
         _change(event.part("prop").part("cc")) if name == "ChangeConf" else None,
         event.ids("newconf", event.part("prop").part("cc").data.get("newconf")) if name == "ApplyConfChange" else (),
+        message.get("to", str) if message else None,
+        message is None or _is_regular(message, "from" if name.startswith("Send") else "to", event.get("nid", str)),
     )
 
 
@@ -146,6 +183,13 @@ def _message(message: _Object, types: tuple[str, ...]) -> Message:
         case _:
             hint = "record a run without log compaction, or check the lines before this one"
             raise unsupported(message.where, "snapshots that are sent to other servers", hint)
+
+
+def _is_regular(message: _Object, own_end: str, node: str) -> bool:
+    data = message.data
+    hints = _HINTS if data["type"] == "MsgAppResp" and data["reject"] else ()
+    unused = data.keys() - {"type", "term", "from", "to", *_FIELDS[data["type"]], *hints}
+    return data[own_end] == node and all(data[name] in (0, "0") for name in unused)
 
 
 def _change(proposal: _Object) -> tuple[str, bool]:

@@ -1,12 +1,22 @@
 """The steps of the spec in the lines of one server.
 
 A line shows the state at some point within a step, and a step can have several lines. The translation follows the state
-that the lines imply. If a line shows another state, an event reports it, so that no change is left unchecked.
+that the lines imply. If a line shows another state, an event reports it.
+
+Each line counts as unchecked until `_settle` is called for it. That happens if it becomes an event, or if it is one of
+these, and agrees with the events:
+
+* `Ready`, or an `InitState`, `BecomeFollower` or leader's `Commit` that changes nothing;
+* the receipt of a request, and the `BecomeFollower` that it causes, if the reply follows;
+* a candidate's request to each member, and the receipt of a reply to a heartbeat;
+* a server's own vote or acknowledgement, and its receipt;
+* the second application of an entry of `Bootstrap`;
+* the lines of a restart before the one that shows the loaded state.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from quorate.conform.read.etcd.records import EtcdState, Message, Record
 from quorate.conform.read.events import Json, JsonLine
@@ -15,65 +25,104 @@ _REQUESTS = ("RequestVote", "AppendEntries", "Heartbeat")
 
 
 class EtcdSteps:
-    """The translation for one server, whose state after the last event is `state`."""
+    """The translation for one server, whose state after the last event is `state`.
 
-    def __init__(self, node: str, state: EtcdState, repeats: bool) -> None:
-        self._node, self._state = node, state
-        self._request: Message | None = None  # received, and not answered yet
+    `posted` has the id and receiver of each request for votes and each reply to a heartbeat that any server has sent.
+    """
+
+    def __init__(self, node: str, state: EtcdState, repeats: bool, posted: Container[tuple[str, str | None]]) -> None:
+        self.unchecked: dict[int, Record] = {}  # by line
+        self._node, self._state, self._posted = node, state, posted
+        self._handling: list[Record] = []  # the receipt of a request that has no reply yet, and its `BecomeFollower`
+        self._loading: list[Record] = []  # the lines of a restart so far
         self._proposed = 0  # entries that are traced, but not in the log yet
         self._repeated = state.last * repeats  # the entries of `Bootstrap` that are applied a second time
-        self._restarting = False
         self._campaign: Record | None = None  # a `BecomeCandidate` whose request has not been seen yet
         self._asked: Message | None = None
+        self._own: set[str] = set()  # the ids of its replies to itself that have not arrived yet
 
     def of(self, record: Record) -> Iterator[JsonLine]:
         """The events that this line completes."""
-        request, self._request = self._request, None
+        self.unchecked[record.where.line] = record
         if self._campaign is not None:
-            if _to_itself(record) and record.name.startswith("Send"):
+            if record.message and _to_itself(record) and record.is_send and record.state == self._campaign.state:
+                self._reply_to_itself(record, record.message)
                 return
             yield self._election(self._campaign, record)
         if record.name not in ("Replicate", "ChangeConf"):
             self._proposed = 0
-        if record.name == "InitState" or self._restarting:
+        if self._converts(record):
+            self._handling.append(record)
+            return
+        if not _is_reply(record):
+            yield from self._unanswered()
+        if record.is_loading(bool(self._loading)):
+            self._loading.append(record)
+            return
+        if record.name == "InitState" or self._loading:
             yield from self._restart(record)
-        elif request is not None and record.name == "BecomeFollower" and self._converts(request, record.state):
-            self._request = request
-        elif record.message is not None and _is_reply(record):
-            yield self._answer(record, request, record.message)
-        elif record.name in ("BecomeFollower", "BecomeCandidate", "BecomeLeader", "Commit"):
+        if record.message is not None and _is_reply(record):
+            yield self._answer(record, record.message)
+        elif record.name in ("InitState", "Ready", "BecomeFollower", "BecomeCandidate", "BecomeLeader", "Commit"):
             yield from self._after(record)
         else:
             yield from self._catch_up(record, record.state._replace(last=record.state.last + self._proposed))
             yield from self._before(record)
 
     def end(self) -> Iterator[JsonLine]:
-        """The event that waits for a further line when the log ends."""
+        """The events that wait for a further line when the log ends."""
+        yield from self._unanswered()
         if self._campaign is not None:
             yield self._election(self._campaign, self._campaign)
 
-    def _emit(self, record: Record, action: str | None, state: EtcdState, **members: Json) -> JsonLine:
+    def _settle(self, record: Record, agrees: bool = True) -> None:
+        """Count a line as checked. Its state must be part of an event, or have been compared with one."""
+        if agrees and record.is_regular:
+            del self.unchecked[record.where.line]
+
+    def _event(self, record: Record, action: str | None, state: EtcdState, **members: Json) -> JsonLine:
         self._state = state
         return record.where, {"node": self._node, "action": action, "is": state.as_json(), **members}
+
+    def _emit(self, record: Record, action: str, state: EtcdState, **members: Json) -> JsonLine:
+        """An event that covers the whole line."""
+        self._settle(record)
+        return self._event(record, action, state, **members)
 
     def _catch_up(self, record: Record, state: EtcdState) -> Iterator[JsonLine]:
         """A change without a line of its own. The only valid one is to become a follower, as a pre-candidate does."""
         if state != self._state:
-            yield self._emit(record, "step_down", state, args={"t": state.term})
+            yield self._event(record, "step_down", state, args={"t": state.term})
 
-    def _converts(self, request: Message, state: EtcdState) -> bool:
-        """Whether the handler of the request has made the server a follower."""
-        return bool(request.fields["term"] == state.term) and state.last == self._state.last
+    def _converts(self, record: Record) -> bool:
+        """Whether the line shows how the handler of the request begins: the server follows in the request's term."""
+        request = self._handling[0].message if len(self._handling) == 1 else None
+        if request is None or record.name != "BecomeFollower":
+            return False
+        state = self._state.in_term(request.fields["term"])
+        if request.type != "RequestVote":
+            state = state._replace(mode="follower")
+        return record.state == state and (state.term, state.mode) == (request.fields["term"], "follower")
 
-    def _restart(self, record: Record) -> Iterator[JsonLine]:
-        """The events of a restart: it loads the snapshot's configuration, then the rest, and becomes a follower."""
-        self._restarting, self._repeated = record.name in ("InitState", "ApplyConfChange"), 0
-        if self._restarting:
-            return
-        yield self._emit(record, "crash", record.state._replace(members=()))
-        if record.state.members:
-            yield self._emit(record, "restore_members", record.state)
-        yield from self.of(record)
+    def _unanswered(self) -> Iterator[JsonLine]:
+        """A request without a reply is not a step, so it stays unchecked. Its `BecomeFollower` is a step of its own."""
+        handling, self._handling = self._handling, []
+        for record in handling[1:]:
+            yield from self._after(record)
+
+    def _restart(self, loaded: Record) -> Iterator[JsonLine]:
+        """The events of a restart. It opens the log, loads the snapshot's configuration, and then the rest."""
+        state, opened = loaded.state, None
+        for record in self._loading:
+            if record.name == "InitState":
+                opened, snapshot = record.state, state.commit if state.members else 0
+                self._settle(record, opened.last == state.last and opened.commit <= snapshot)
+            else:
+                self._settle(record, record.state == opened and record.members == state.members)
+        self._loading, self._repeated, self._own = [], 0, set()
+        yield self._event(loaded, "crash", state._replace(members=()))
+        if state.members:
+            yield self._event(loaded, "restore_members", state)
 
     def _election(self, campaign: Record, following: Record) -> JsonLine:
         """The event of an election. The spec sends one request to all, and etcd one to each other member, if any."""
@@ -82,27 +131,34 @@ class EtcdSteps:
         request = self._asked or Message("RequestVote", self._node, None, {"term": campaign.state.term})
         return self._emit(campaign, "start_election", campaign.state, sent=[request.as_json()])
 
-    def _answer(self, record: Record, request: Message | None, reply: Message) -> JsonLine:
-        """The event of a reply. A request without one has been ignored, which is the same as a lost message."""
-        state = record.state
-        if reply.type == "Vote" and reply.fields["granted"]:
-            state = state._replace(voted_for=reply.receiver)  # the line is written before the vote is stored
+    def _answer(self, record: Record, reply: Message) -> JsonLine:
+        """The event of a request and its reply."""
+        handling, self._handling = self._handling, []
+        state, request = record.state, handling[0].message if handling else None
         sent = [] if reply.type == "HeartbeatReply" else [reply.as_json()]
         if request is None:
-            return self._emit(record, None, state, received="a request for this reply", sent=sent)
-        return self._emit(record, f"on {request.type}", state, received=request.id, sent=sent)
+            return self._event(record, None, state, received="a request for this reply", sent=sent)
+        if reply.type == "Vote" and reply.fields["granted"] and state == self._state.in_term(request.fields["term"]):
+            state = state._replace(voted_for=reply.receiver)  # the line is written before the vote is stored
+        self._settle(handling[0], request.type != "RequestVote" or (request.id, self._node) in self._posted)
+        for each in handling[1:]:
+            self._settle(each)
+        self._settle(record, bool(sent) or (reply.receiver, reply.fields["term"]) == (request.sender, state.term))
+        return self._event(record, f"on {request.type}", state, received=request.id, sent=sent)
 
     def _after(self, record: Record) -> Iterator[JsonLine]:
-        """The events of a line that shows the state after its step."""
+        """The events of a line that shows the state after its step, if it has one."""
         state = record.state
         if record.name == "BecomeCandidate":
             self._campaign = record
         elif record.name == "BecomeLeader":
             yield self._emit(record, "become_leader", state)
-        elif record.name == "Commit" and state.commit != self._state.commit:
+        elif record.name == "Commit" and (state != self._state or state.mode != "leader"):
             yield self._emit(record, "advance_commit", state, args={"n": state.commit})
+        elif state != self._state or (record.name == "BecomeFollower" and state.mode != "follower"):
+            yield self._emit(record, "step_down", state, args={"t": state.term})
         else:
-            yield from self._catch_up(record, state)
+            self._settle(record)
 
     def _before(self, record: Record) -> Iterator[JsonLine]:
         """The events of a line that shows the state before its step."""
@@ -111,10 +167,13 @@ class EtcdSteps:
         elif record.name == "ApplyConfChange":
             if self._repeated and record.members == self._state.members:
                 self._repeated -= 1
+                self._settle(record)
             else:
                 yield self._emit(record, "apply_change", self._state._replace(members=record.members))
-        elif record.message is not None and not _to_itself(record):
-            yield from (self._send if record.name.startswith("Send") else self._receive)(record, record.message)
+        elif record.message is not None and _to_itself(record):
+            self._reply_to_itself(record, record.message)
+        elif record.message is not None:
+            yield from (self._send if record.is_send else self._receive)(record, record.message)
 
     def _proposal(self, record: Record) -> JsonLine:
         self._proposed += 1
@@ -124,25 +183,40 @@ class EtcdSteps:
         server, voter = record.change
         return self._emit(record, "change_membership", state, args={"s": server, "voter": voter})
 
+    def _reply_to_itself(self, record: Record, reply: Message) -> None:
+        state = record.state
+        if not record.is_send:
+            self._settle(record, reply.id in self._own)
+            self._own.discard(reply.id)
+            return
+        allowed = {
+            "candidate": ("Vote", {"term": state.term, "granted": True}),
+            "leader": ("AppendReply", {"term": state.term, "success": True, "matched": state.last}),
+        }
+        self._settle(record, (reply.type, reply.fields) == allowed.get(state.mode))
+        self._own.add(reply.id)
+
     def _send(self, record: Record, message: Message) -> Iterator[JsonLine]:
-        fields, sent = message.fields, [message.as_json()]
+        state, fields, sent = self._state, message.fields, [message.as_json()]
         if message.type == "AppendEntries":
             args = {"s": message.receiver, "from_index": fields["prev_index"], "to_index": fields["last_index"]}
-            yield self._emit(record, "send_entries", self._state, args=args, sent=sent)
+            yield self._emit(record, "send_entries", state, args=args, sent=sent)
         elif message.type == "Heartbeat":
             args = {"s": message.receiver, "n": fields["commit"]}
-            yield self._emit(record, "send_heartbeat", self._state, args=args, sent=sent)
-        elif message != self._asked:
-            yield self._emit(record, "start_election", self._state, sent=sent)
+            yield self._emit(record, "send_heartbeat", state, args=args, sent=sent)
+        elif message == self._asked and (state.mode, state.term) == ("candidate", fields["term"]):
+            self._settle(record, record.to in state.members and record.to != self._node)
+        else:
+            yield self._emit(record, "start_election", state, sent=sent)
 
     def _receive(self, record: Record, message: Message) -> Iterator[JsonLine]:
+        term = message.fields["term"]
         if message.type in _REQUESTS:
-            self._request = message
-        elif message.type != "HeartbeatReply":
-            state, term = self._state, message.fields["term"]
-            if term > state.term:
-                state = state._replace(term=term, voted_for=None, mode="follower")
-            yield self._emit(record, f"on {message.type}", state, received=message.id)
+            self._handling = [record]
+        elif message.type == "HeartbeatReply":
+            self._settle(record, (message.id, self._node) in self._posted and term <= self._state.term)
+        else:
+            yield self._emit(record, f"on {message.type}", self._state.in_term(term), received=message.id)
 
 
 def _to_itself(record: Record) -> bool:
@@ -152,4 +226,4 @@ def _to_itself(record: Record) -> bool:
 
 
 def _is_reply(record: Record) -> bool:
-    return record.name.startswith("Send") and record.name.endswith("Response") and not _to_itself(record)
+    return record.is_send and record.name.endswith("Response") and not _to_itself(record)
