@@ -150,7 +150,7 @@ def assert_reported(fault: Fault, events: Events, directory: Path) -> None:
 @pytest.mark.slow
 def test_the_published_example_conforms(example: Path) -> None:
     found = check(example)
-    assert (found.answer, found.steps) == (Conforms.YES, 2402)
+    assert (found.answer, found.steps, found.not_done) == (Conforms.YES, 2402, ())
 
 
 @pytest.mark.slow
@@ -171,6 +171,7 @@ def test_each_server_can_have_its_own_file(window: int, tmp_path: Path) -> None:
     events = recorded()
     found = check(*(saved(tmp_path / n, [e for e in events if e["nid"] == n]) for n in "1234"), window=window)
     assert (found.answer, found.steps) == (Conforms.YES, 686)
+    assert all(each.text.startswith("steps that a crash has undone") for each in found.not_done)
 
 
 @pytest.mark.parametrize(
@@ -217,7 +218,7 @@ def test_options_that_do_not_fit_the_format_are_refused(options: dict[str, Any])
 @pytest.mark.parametrize(("version", "events"), [("11c1991", 1000), ("1dbfdc5", 1900)])
 def test_a_public_log_that_begins_after_the_bootstrap_conforms(version, events, example) -> None:
     answer = check(example.with_name(f"etcd-raft-{version}.ndjson.xz"))
-    assert answer.answer is Conforms.YES and answer.events > events
+    assert answer.answer is Conforms.YES and answer.events > events and not answer.not_done
 
 
 def test_other_lines_of_the_program_are_skipped(tmp_path: Path) -> None:

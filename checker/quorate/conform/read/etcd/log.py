@@ -19,8 +19,8 @@ class EtcdLog:
     """The translation of all files. Each has all lines of its servers. Raises SpecError (Q1030, Q1031)."""
 
     limits = (
-        "the spec does not have the content of entries, pre-candidates, learners, hints in rejections, `match` and "
-        "`next`, or the timing of replies to heartbeats, so these were not compared"
+        "outside the spec, and not compared: the content of entries, PreVote, learners, hints in rejections, `match` "
+        "and `next`, and the timing of replies to heartbeats or to oneself"
     )
 
     def __init__(self, lines: Iterable[JsonLine]) -> None:
