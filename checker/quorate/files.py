@@ -49,8 +49,8 @@ _WIDE = {
     "utf-16-be": re.compile(rb"\xfe\xff|\0[\t-~]"),
 }
 
-_TEXT = re.compile(r"[^\0-\x06\x0e-\x1a\x1c-\x1f]*")
-_HOLE = re.compile(r"\0+")
+_CONTROL = re.compile(r"[\0-\x08\x0e-\x1f]")
+_ESCAPE = re.compile(r"\x1b(?:\[[0-?]{0,40}[@-~]|[()][0-~])")
 
 _Pause = TypeVar("_Pause", bytes, None)
 """None stands for "nothing new yet" in a file that is still being written."""
@@ -226,16 +226,20 @@ def encoding_of(start: bytes) -> str:
     return next((name for name, pattern in _WIDE.items() if pattern.match(start)), "utf-8")
 
 
-def is_text(line: str) -> bool:
-    """Whether a line was read in its own encoding, and is no other data.
+def shown_text(line: bytes) -> str:
+    """A line of a log without the escape sequences of a terminal, such as colours."""
+    return _ESCAPE.sub("", line.decode(errors="replace"))
 
-    It may have the control characters of a terminal, one hole of zeros as after a crash, and bytes that are not UTF-8
-    if they are fewer than half. If it has letters, it must have some ASCII: narrow text that is read as wide has none.
+
+def is_text(line: str) -> bool:
+    """Whether a `shown_text` was read in its own encoding, and is no other data.
+
+    Its only control characters are white space, and fewer than half of its bytes are not UTF-8. If it has letters, it
+    has some ASCII: narrow text that is read as wide has none.
     """
-    line = _HOLE.sub("", line, count=1).strip() if "\0" in line else line.strip()
-    if not _TEXT.fullmatch(line):
+    if _CONTROL.search(line):
         return False
-    if line.isascii():
+    if (line := line.strip()).isascii():
         return True
     return 2 * line.count("\ufffd") < len(line) and (min(line).isascii() or not any(map(str.isalpha, line)))
 

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from quorate.conform.read.etcd.log import EtcdLog
 from quorate.conform.read.events import TraceLine
+from quorate.conform.read.unchecked_lines import UncheckedLines
 from quorate.report.text.conform import sentence
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -115,10 +116,10 @@ def translated(events: Events) -> object:
     """All that the check gets from these lines."""
     lines = [(TraceLine("trace", number, ""), event) for number, event in enumerate(events, start=1)]
     try:
-        log = EtcdLog(lines)
+        log = EtcdLog(lines, unchecked := UncheckedLines())
     except SpecError:
         return None
-    return [data for _, data in log.translate(lines)], list(log.not_done())
+    return [data for _, data in log.translate(lines)], list(unchecked.not_done())
 
 
 @pytest.mark.slow
@@ -131,3 +132,9 @@ def test_a_change_to_the_state_in_any_kind_of_line_reaches_the_check() -> None:
         for change in (*changes, {"log": 77}, {"conf": [["4"], []]}):
             after = events[len(before) + 1 :]
             assert translated([*before, event | change, *after]) != translated(events), (event, change)
+
+
+def test_binary_data_between_the_events_is_named(tmp_path: Path) -> None:
+    saved(path := tmp_path / "trace", elected())
+    path.write_bytes(path.read_bytes() + bytes(99) + b'"log":1}\n')
+    assert [each.text for each in check(str(path)).not_done] == [f"data that is not text (line 5 of {path})"]

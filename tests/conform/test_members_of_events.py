@@ -1,5 +1,7 @@
 """Each member of an event is compared with the spec, or is an error. None is ignored."""
 
+import json
+
 import pytest
 from quorate.conform.conformance import conform
 from quorate.record import Recorder
@@ -148,3 +150,34 @@ def test_messages_without_a_handler_are_compared_in_pieces(last, expected, tmp_p
     answers = [receipt("m1", sent=done(1)), receipt("m2", sent=[{**done(last)[0], "id": "d2"}])]
     lines = [{**ALL, "ordered": True}, PING, answers[0], second, answers[1]]
     assert check(tmp_path, spec_of(PINGS.format("fifo")), lines, window=3).answer is expected
+
+
+def starting(**counts):
+    return {**HEAD, "start": {node: {"count": count} for node, count in counts.items()}}
+
+
+BY_A, BY_B = ({"node": node, "action": "ping"} for node in "ab")
+ORDERED = {**HEAD, "ordered": True}
+SEVERAL_HEADERS = {
+    "ordered files": ("`ordered`", [ORDERED, BY_A, BY_B], [ORDERED]),
+    "ordered files of one node": ("", [ORDERED, BY_A], [ORDERED, BY_B]),
+    "a start in each file": ("", [starting(a=1), BY_A], [starting(b=1), BY_B]),
+    "the same start twice": ("", [starting(a=1), BY_A, starting(a=1)], [starting(a=1), BY_B]),
+    "a start after the events": ("", [HEAD, BY_A], [starting(a=1)]),
+    "a start in a joined file": ("a later `start` (line 3", [starting(a=1), BY_A, starting(b=2), BY_B]),
+    "a start that overlaps": ("a later `start` (line 1", [starting(a=1), BY_A], [starting(a=1, b=2), BY_B]),
+    "a wrapped event": ("an event inside", [BY_A], [{"level": "info", "message": BY_B}]),
+    "an event as text": ("an event inside", [BY_A, {"msg": json.dumps(BY_B)}]),
+}
+
+
+@pytest.mark.parametrize("name", SEVERAL_HEADERS)
+def test_what_a_reader_leaves_out_is_named(name, tmp_path):
+    named, *logs = SEVERAL_HEADERS[name]
+    found = unchecked(check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs))
+    assert found.startswith(named) and bool(found) == bool(named)
+
+
+def test_a_start_cannot_lie_between_the_events_of_its_node(tmp_path):
+    with pytest.raises(SpecError, match="not the first state of `a`"):
+        check(tmp_path, spec_of(PINGS.format("lossy, reordering")), [HEAD, BY_A], [starting(a=1), BY_A])

@@ -58,6 +58,7 @@ FORMS = {
     "utf-16": TWICE.decode().encode("utf-16"),
     "gzip": gzip.compress(TWICE),
     "colours": TWICE.replace(b"12", b"\x1b[1;31m12\x1b[0m "),
+    "tput": TWICE.replace(b"12", b"12\x1b(B\x1b[m"),
     "broken bytes": TWICE.replace(b"\n", b"\xff\n\0\0").replace(b"voted", b"vo\xc3ted"),
     "long lines": TWICE.replace(b"voted", b"x" * 1000 + b"voted"),
 }
@@ -77,6 +78,8 @@ HIDDEN = {
     "utf-32": VOTE.encode() + AGAIN.encode("utf-32"),
     "utf-8 after utf-16": VOTE.encode("utf-16") + AGAIN.encode(),
     "odd utf-8 after utf-16": VOTE.encode("utf-16") + VOTE.encode(),
+    "a hole": VOTE.encode() + b"vo" + bytes(99) + b"n 1\n",
+    "an unknown escape": VOTE.encode() + b"voted in 1\x1b=\n",
     "zlib": VOTE.encode() + zlib.compress(VOTE.encode()),
     "ebcdic": VOTE.encode() + VOTE.encode("cp037"),
 }
@@ -86,12 +89,10 @@ HIDDEN = {
 def test_a_line_that_is_not_text_is_named_as_not_checked(form: str) -> None:
     found = check({"a.log": HIDDEN[form]})
     assert sentence(found).startswith("conforms in part")
-    assert [each.text for each in found.not_done] == ["what is not text in a.log (line 2)"]
+    assert [each.text for each in found.not_done] == ["data that is not text (line 2 of a.log)"]
 
 
-@pytest.mark.parametrize(
-    "line", ["état".encode("latin-1"), "1 已连接".encode(), "═══".encode(), b"\0\0\0up", b"\x1b[2K\tup\x07", b""]
-)
+@pytest.mark.parametrize("line", ["état".encode("latin-1"), "1 已连接".encode(), "═══".encode(), b"\x1b[2K\tup", b""])
 def test_an_ordinary_line_is_text(line: bytes) -> None:
     assert check({"a.log": VOTE.encode() + line + b"\n"}).not_done == ()
 

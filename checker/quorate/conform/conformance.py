@@ -91,9 +91,10 @@ def conform(
         progress,
     )
     answer = _as_a_whole(job) or _in_pieces(job, announce)
-    if (translation := trace.translation) is not None and answer.answer is Conforms.YES:
-        not_done = (*answer.not_done, *translation.not_done())
-        answer = replace(answer, notes=(*answer.notes, translation.limits), not_done=not_done)
+    if answer.answer is Conforms.YES:
+        limits = () if trace.translation is None else (trace.translation.limits,)
+        not_done = (*answer.not_done, *trace.unchecked.not_done())
+        answer = replace(answer, notes=(*answer.notes, *limits), not_done=not_done)
     return replace(answer, notes=(*answer.notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
 
 
@@ -221,7 +222,7 @@ def _divided(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool
 
 
 def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
-    logs, not_text = (job.trace.counts(), job.trace.not_done()) if isinstance(job.trace, TextTrace) else ((), ())
+    logs = job.trace.counts() if isinstance(job.trace, TextTrace) else ()
     silent = [f"no pattern matches a line of {log.file}" for log in logs if finished and not log.events]
     text, is_read = job.renaming.text, finished or job.trace.follow
     not_done = tuple(text.not_done(logs)) if text and is_read else ()
@@ -255,7 +256,7 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         finished=finished,
         logs=logs,
         warnings=(*doubtful, *found.spellings.values(), *unused),
-        not_done=(*not_done, *not_text, *found.not_done),
+        not_done=(*not_done, *found.not_done),
     )
 
 

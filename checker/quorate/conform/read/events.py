@@ -9,16 +9,17 @@ import json
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import field
+from dataclasses import field, replace
 from functools import partial, reduce
 from itertools import chain
 from typing import Any, Protocol
 
 from quorate.conform.read.log_files import LogFile
+from quorate.conform.read.unchecked_lines import NOT_TEXT, UncheckedLines
+from quorate.files import is_text, shown_text
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.support.nesting import stack_limit
-from quorate.verdict import CheckNotDone
 
 Json = Any
 
@@ -34,6 +35,8 @@ _LOGGER = frozenset(
     ts v""".split()  # noqa: SIM905
 )
 """Members that logging libraries add to each line. They are ignored."""
+
+_WRAPPED = re.compile(r'"(?:action|node|received|sent|set)\\*"\s*:')
 
 _START = ("start", "base", "in_transit")
 _HEADER = ("trace", "spec", "nodes", "complete", "messages", "ordered", "features", "constants", *_START)
@@ -60,23 +63,18 @@ JsonLine = tuple[TraceLine, dict[str, Json]]
 
 
 class Translation(Protocol):
-    """Turns the lines of logs in another format into those of a trace.
-
-    `limits` says which details it never compares, and `not_done` names the lines that it has left out so far.
-    """
+    """Turns the lines of logs in another format into those of a trace. It never compares the `limits`."""
 
     limits: str
 
     def translate(self, lines: Iterable[JsonLine]) -> Iterator[JsonLine]: ...
-
-    def not_done(self) -> Iterator[CheckNotDone]: ...
 
 
 @frozen
 class Adapter:
     """Another format. `read` gets the lines of all logs, of which only those that contain `event` are events."""
 
-    read: Callable[[Iterable[JsonLine]], Translation]
+    read: Callable[[Iterable[JsonLine], UncheckedLines], Translation]
     event: re.Pattern[bytes]
 
 
@@ -179,7 +177,10 @@ class Header:
 
 @frozen
 class TraceFiles:
-    """The logs of a trace, with their headers. `follow`: they are still being written."""
+    """The logs of a trace, with their headers. `follow`: they are still being written.
+
+    `unchecked` has what was left out of the lines so far, and `lanes` the sources of each file's events so far.
+    """
 
     files: tuple[str, ...]
     header: Header
@@ -189,6 +190,8 @@ class TraceFiles:
     translation: Translation | None = None
     adapter: Adapter | None = None
     ignored: frozenset[str] = _LOGGER
+    unchecked: UncheckedLines = field(default_factory=UncheckedLines)
+    lanes: dict[str, set[EventSource]] = field(default_factory=dict)
 
     def events(self, file: str) -> Iterator[Event]:
         """The events of one file, in the order of its lines. Raises SpecError (Q0705, Q1001, Q1020)."""
@@ -197,7 +200,9 @@ class TraceFiles:
     def stream(self, file: str, hold: bool = False) -> Iterator[Event | None]:
         """Like `events`, for the last pass. None means that a followed log has no new line yet."""
         first: dict[str, Json] | None = None
-        for line in _translated(_lines(self.logs[file], hold, self.adapter, self.ignored), self.translation):
+        lanes = self.lanes.setdefault(file, set())
+        lines = _lines(self.logs[file], hold, self.adapter, self.ignored, self.unchecked)
+        for line in _translated(lines, self.translation):
             if line is None:
                 yield None
                 continue
@@ -205,10 +210,29 @@ class TraceFiles:
             if first is None:
                 first = _without_start(data)
             if "trace" not in data:
-                yield event_of(where, data)
+                if (event := event_of(where, data)).lane not in lanes:
+                    lanes.add(event.lane)
+                    self._check_first_event(event)
+                yield event
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
+            elif self.translation is None and not all(map(self._is_used, header_of(where, data).start)):
+                self.unchecked.add("a later `start`", file, where.line)
+
+    def _is_used(self, start: Event) -> bool:
+        return any(replace(start, where=each.where) == each for each in self.header.start)
+
+    def _check_first_event(self, event: Event) -> None:
+        """Compare the first event of a source in a file with the headers. Raises SpecError (Q1001)."""
+        file, header = event.where.file, self.headers[event.where.file]
+        if header.ordered and not self.header.ordered and len(self.lanes[file]) > 1:
+            self.unchecked.add("`ordered`, which needs a single file", file, header.where.line)
+        files = [each for each in self.files if event.lane in self.lanes.get(each, ())]
+        for start in self.header.start:
+            if start.node is not None and start.lane == event.lane and start.where.file in files[1:]:
+                message = f"this is not the first state of `{start.node}`, which has events in `{files[0]}`"
+                raise start.where.error("Q1001", message, "name the oldest file first, and join the files")
 
     def is_longer(self, lines: int) -> bool:
         """Whether the files together have more than this number of lines."""
@@ -229,17 +253,15 @@ def open_trace(
 ) -> TraceFiles:
     """Open the files of a trace and read their headers. Raises SpecError (Q0701, Q0705, Q1001, Q1020)."""
     logs = {file: LogFile(file, follow) for file in files}
-    skipped = (_LOGGER | set(ignored)) - {*MEMBERS, *_HEADER}
+    skipped, unchecked = (_LOGGER | set(ignored)) - {*MEMBERS, *_HEADER}, UncheckedLines()
 
     def lines(file: str) -> Iterator[JsonLine | None]:
-        return _lines(logs[file], True, adapter, skipped)
+        return _lines(logs[file], True, adapter, skipped, unchecked)
 
-    translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs)))) if adapter else None
+    translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs))), unchecked) if adapter else None
     headers = {file: _first_header(_translated(lines(file), translation)) for file in logs}
     header = reduce(Header.with_, headers.values()) if headers else Header()
-    return TraceFiles(
-        tuple(logs), header, headers, logs, follow=follow, translation=translation, adapter=adapter, ignored=skipped
-    )
+    return TraceFiles(tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked)
 
 
 def _first_header(lines: Iterable[JsonLine | None]) -> Header:
@@ -258,13 +280,17 @@ def _translated(lines: Iterator[JsonLine | None], translation: Translation | Non
     return lines if translation is None else translation.translate(filter(None, lines))
 
 
-def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset[str]) -> Iterator[JsonLine | None]:
+def _lines(
+    log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset[str], unchecked: UncheckedLines
+) -> Iterator[JsonLine | None]:
     number = events = 0
     for line in log.lines(hold):
         if line is None:
             yield None
             continue
         number += 1
+        if adapter is not None and not is_text(shown_text(line)):
+            unchecked.add(NOT_TEXT, log.name, number)
         if line.isspace() or (adapter is not None and not adapter.event.search(line)):
             continue
         events += 1
@@ -282,6 +308,8 @@ def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset
                 if _is_read(own, own if owner is data else owner, name):
                     raise _repetition(where, name)
             yield where, own
+        elif _WRAPPED.search(text):
+            unchecked.add("an event inside of a logger's member", log.name, number)
     if adapter is not None and number and not events:
         hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
         hint += "see `quorate examples etcd_info`"

@@ -12,13 +12,13 @@ from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, ev
 from quorate.conform.read.line_nodes import LineNodes, NodePatterns
 from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
-from quorate.files import is_text, refused
+from quorate.conform.read.unchecked_lines import NOT_TEXT, UncheckedLines
+from quorate.files import is_text, refused, shown_text
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.verdict import CheckNotDone, TextLogCounts, UnreadLines
 
-_NOISE = re.compile(r"\x1b\[[0-9;]{0,40}[mK]")  # colours
 _BREAK = re.compile(r"[\r\x00\ufeff]+")  # also the hole after a crash, and the start of a joined file
 _BROKEN = "\ufffd"
 
@@ -48,11 +48,11 @@ class TextFormat:
 class _TextLog:
     """The events of one file."""
 
-    def __init__(self, log: LogFile, format_: TextFormat, writers: LineNodes) -> None:
+    def __init__(self, log: LogFile, format_: TextFormat, writers: LineNodes, unchecked: UncheckedLines) -> None:
         self._log, self._writers, self._patterns, self._split = log, writers, format_.patterns, format_.nodes.split
         self._lines, self._matches, self._nodes = 0, Counter[int](), set[str]()
         self._unread: dict[int, UnreadLines] = {}
-        self._first_other, self._others = 0, 0
+        self._unchecked = unchecked
         self._held: list[Event] = []
         self._rest = self._read()
 
@@ -69,21 +69,15 @@ class _TextLog:
         unread = tuple(self._unread.values())
         return TextLogCounts(self._log.name, tuple(sorted(self._nodes)), self._lines, matches, unread)
 
-    def not_done(self) -> Iterator[CheckNotDone]:
-        """The lines that can hide events, because they are not text."""
-        if self._others:
-            more = f" and {self._others - 1:,} more" * (self._others > 1)
-            yield CheckNotDone(f"what is not text in {self._log.name} (line {self._first_other}{more})")
-
     def _read(self) -> Iterator[Event | None]:
         for line in self._log.lines(hold=False):
             if line is None:
                 yield None
                 continue
             self._lines += 1
-            if not is_text(decoded := line.decode(errors="replace")):
-                self._first_other, self._others = self._first_other or self._lines, self._others + 1
-            for text in _BREAK.split(_NOISE.sub("", decoded)):
+            if not is_text(shown := shown_text(line)):
+                self._unchecked.add(NOT_TEXT, self._log.name, self._lines)
+            for text in _BREAK.split(shown):
                 if len(text) > _LONGEST:
                     reason = f"line {self._lines} is longer than 1 MiB"
                     raise refused("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
@@ -160,9 +154,6 @@ class TextTrace(TraceFiles):
         """The counts of the lines read so far."""
         return tuple(text.counts() for text in self.texts.values())
 
-    def not_done(self) -> tuple[CheckNotDone, ...]:
-        return tuple(each for text in self.texts.values() for each in text.not_done())
-
 
 def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTrace:
     """Open the logs. Raises SpecError (Q0701, Q0705, Q1004)."""
@@ -171,5 +162,9 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
     nodes = [format_.nodes.of_path(file) for file in logs]
     owners: dict[str, str] = {}
-    texts = {file: _TextLog(log, format_, LineNodes(format_.nodes, file, nodes, owners)) for file, log in logs.items()}
-    return TextTrace(tuple(logs), format_.header, dict.fromkeys(logs, format_.header), logs, follow, texts=texts)
+    unchecked, headers = UncheckedLines(), dict.fromkeys(logs, format_.header)
+    texts = {
+        file: _TextLog(log, format_, LineNodes(format_.nodes, file, nodes, owners), unchecked)
+        for file, log in logs.items()
+    }
+    return TextTrace(tuple(logs), format_.header, headers, logs, follow, unchecked=unchecked, texts=texts)

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 from bisect import bisect
-from collections import defaultdict, deque
+from collections import deque
 from collections.abc import Iterable, Iterator
 
 from quorate.conform.read.etcd.records import EtcdState, Record, read_record, unsupported
 from quorate.conform.read.etcd.steps import EtcdSteps
 from quorate.conform.read.events import VERSION, Json, JsonLine, TraceLine
-from quorate.verdict import CheckNotDone
+from quorate.conform.read.unchecked_lines import UncheckedLines
 
 _ONE_FILE = "record from the first start of each server, with all of its lines in one file"
-_MOST_RANGES = 10
 
 
 class EtcdLog:
@@ -23,11 +22,11 @@ class EtcdLog:
         "and `next`, and the timing of replies to heartbeats or to oneself"
     )
 
-    def __init__(self, lines: Iterable[JsonLine]) -> None:
+    def __init__(self, lines: Iterable[JsonLine], unchecked: UncheckedLines) -> None:
         self._servers: dict[str, _Server] = {}
         self._names: set[str] = set()
         self._posted: set[tuple[str, str | None]] = set()
-        self._unchecked: dict[tuple[str, str], set[int]] = defaultdict(set)  # lines, by their description and file
+        self._unchecked = unchecked
         for line in lines:
             record = read_record(*line)
             if record.node in self._servers:
@@ -56,12 +55,8 @@ class EtcdLog:
             for record in each.unchecked.values():
                 self._skip(f"`{record.name}` that is not part of a complete step", record.where)
 
-    def not_done(self) -> Iterator[CheckNotDone]:
-        for (what, file), lines in self._unchecked.items():
-            yield CheckNotDone(f"{what} ({_listed(lines)} of {file})")
-
     def _skip(self, what: str, where: TraceLine) -> None:
-        self._unchecked[what, where.file].add(where.line)
+        self._unchecked.add(what, where.file, where.line)
 
     def _compare_bootstraps(self) -> None:
         """The check starts after `Bootstrap`, so no step would notice that the servers have different entries."""
@@ -88,15 +83,6 @@ class EtcdLog:
             "start": {name: s.first_fields() for name, s in self._servers.items() if s.started.file == file},
             "in_transit": [],
         }
-
-
-def _listed(lines: set[int]) -> str:
-    """Line numbers as text, with ranges."""
-    starts, ends = (sorted(n for n in lines if n + step not in lines) for step in (-1, 1))
-    ranges = list(zip(starts, ends, strict=True))[:_MOST_RANGES]
-    text = ", ".join(str(start) if start == end else f"{start}-{end}" for start, end in ranges)
-    more = sum(n > ranges[-1][1] for n in lines)
-    return f"line{'s' * (len(lines) > 1)} {text}" + f" and {more:,} more" * bool(more)
 
 
 def _names(record: Record) -> Iterator[str]:
