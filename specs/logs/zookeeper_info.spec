@@ -2,10 +2,13 @@
 #
 #     quorate conform zookeeper_info.spec --map zookeeper_info.toml s1.log s2.log s3.log
 #
-# The guards follow the Zab paper, but NONE of them is proved from `zab`. A history is only its
-# last zxid. The log does not show proposals, or when a write reaches the disk. A leader reports its
-# commits only when a follower joins, so the loss of later ones is not found. Quorums are not
-# checked, and neither is the history after a synchronisation that does not name it.
+# The guards follow the Zab paper, but NONE of them is proved from `zab`. A zxid counts as committed
+# if a leader reports it or begins its epoch with it, or if a follower receives it and then serves.
+#
+# Limits: a history is only its last zxid, so a hole or a transaction that nobody proposed is not
+# found. The log shows commits only when a server joins, so the loss of later ones is not found.
+# `maxCommittedLog` describes a cache, so a low value is not a fault. Quorums and the epochs of
+# followers are not checked, and neither is a snapshot that does not name its last transaction.
 #
 # If a guard in `undecided` of the map file is false, the logs do not show whether this is a fault.
 
@@ -35,16 +38,27 @@ state truncations: Set[Truncation] = {}                     # those without a re
 role Server
     durable id: Id = zero
     durable stage: Stage = unknown
-    durable proposed: Zxid = zero       # the history in its last vote
+    durable proposed: Zxid = zero       # the history in its last vote, less what it truncated
+    durable is_start: Bool = false      # that vote names the start of an epoch
     durable incoming: Zxid = zero       # the history that a leader is sending
     durable accepted: Zxid = zero       # the history that it has taken from a leader
     durable shown: Zxid = zero          # what it has reported since then, or since its vote
     durable leads: Epoch? = none
     durable committed: Map[Epoch, Zxid] = [e in Epoch -> zero]
-    durable opened: Map[Epoch, Zxid] = [e in Epoch -> zero]    # what it reported before `establish`
+    durable opened: Map[Epoch, Zxid] = [e in Epoch -> zero]    # the last commit that it inherited
+    durable learned: Set[Zxid] = {}     # the histories with which it began to serve
 
     # `accept` is logged before the history is stored and acknowledged.
     define has_acknowledged(last in Zxid) = stage != killed or accepted <= last
+
+    define has_own_commits(last in Zxid) =
+        (forall d in Epoch: committed[d] <= last) and forall z in learned: z <= last
+
+    define has_own_history(last in Zxid) = shown <= last and (proposed <= last or is_start)
+
+    # A server can apply a commit before it stores the transaction.
+    define has_stored(last in Zxid) =
+        stage not in {unknown, killed} or (has_own_history(last) and has_own_commits(last))
 
     action identify(myid in Id)
         id := myid
@@ -52,29 +66,54 @@ role Server
     action vote(last in Zxid)
         require has_acknowledged(last)
         require accepted <= last
+        require forall d in Epoch: opened[d] <= last
+        require has_stored(last)
+        require has_own_commits(last)
+        require has_own_history(last)
         proposed := last
+        is_start := false
+        incoming := zero
         shown := zero
         leads := none
         stage := voting
 
+    # A vote can name the start of an epoch that has no transactions. This zxid is not a commit.
+    action name_start
+        is_start := proposed != zero
+
     # TRUNC and SNAP can shorten the history at once.
     action synchronise(last in Zxid)
-        incoming := last
+        proposed := min(proposed, last)
         accepted := min(accepted, last)
-        shown := zero
-        leads := none
-        stage := joining
+        await(last)
 
     # The log does not name the new history.
     action join
-        incoming := zero
+        proposed := zero
+        is_start := false
         accepted := zero
+        await(zero)
+
+    define continues(last in Zxid) = has_own_history(last) and accepted <= last
+
+    # A DIFF ends at or after the follower's history.
+    action receive_diff(last in Zxid)
+        require has_own_commits(last) and forall d in Epoch: opened[d] <= last
+        require continues(last)
+
+    # A DIFF that does not name the new history keeps the old one.
+    action extend
+        await(zero)
+
+    procedure await(last in Zxid)
+        incoming := last
         shown := zero
         leads := none
         stage := joining
 
     action accept
-        accepted := incoming
+        accepted := max(accepted, incoming)
+        incoming := zero
 
     action serve
         stage := serving
@@ -95,13 +134,20 @@ define has_commits(n in Server, e in Epoch) =
 define is_inherited(commit in Zxid, d in Epoch) =
     forall e in Epoch: d < e and leader[e] != none => commit <= inherited[e]
 
+define skips(e in Epoch, commit in Zxid) = inherited[e] < commit < first[e]
+
+define is_in_histories(commit in Zxid) = forall e in unelected: not skips(e, commit)
+
+define has_learned(e in Epoch) = forall s in Server, z in s.learned: not skips(e, z)
+
 define loses(t in Truncation, commit in Zxid, d in Epoch) =
     first[d] < t.history and t.target < commit
 
 # A history can grow after the vote that shows it, and a log can begin after the server's id.
+# A leader can commit more before it sends a snapshot.
 define resembles(t in Truncation, r in Resend) =
-    r.target == t.target and t.server.id in {zero, r.follower}
-    and (r.history != t.history or r.follower != t.server.id)
+    r.target <= t.target < r.history and t.server.id in {zero, r.follower}
+    and r != Resend(t.server.id, t.history, t.target)
 
 define spares_commit(commit in Zxid, d in Epoch) =
     forall t in truncations, r in resent: resembles(t, r) => not loses(t, commit, d)
@@ -117,18 +163,26 @@ define was_kept(last in Zxid) = forall t in truncations: keeps(t, last)
 
 define spares_inherited(t in Truncation) = forall e in Epoch: keeps(t, inherited[e])
 
+define removes(t in Truncation, commit in Zxid) = t.target < commit <= t.history
+
+define was_not_truncated(commit in Zxid) = forall t in truncations: not removes(t, commit)
+
+define spares_learned(t in Truncation) = forall s in Server, z in s.learned: not removes(t, z)
+
 # The logs of different servers have no order, so each of these steps checks what the others record.
 action establish(n in Server, e in Epoch)
     require leader[e] == none
+    require forall l in Epoch: leader[l] == n => l <= e
+    let last = max(if n.stage == voting and n.is_start then zero else history(n), n.shown)
     if n.stage == voting
         require forall d in Epoch, s in Server: d < e => commits(s, d) <= n.proposed
     else
         require has_commits(n, e)
         unelected := unelected union {e}
-    require forall l in Epoch: e < l and is_elected(l) => n.shown <= inherited[l]
-    require is_inherited(n.shown, e)
+    require forall l in Epoch: e < l and is_elected(l) => last <= inherited[l]
+    require is_inherited(last, e)
     require was_kept(max(history(n), n.shown))
-    n.opened[e] := n.shown
+    n.opened[e] := last
     leader[e] := n
     inherited[e] := max(history(n), n.shown)
     n.leads := e
@@ -148,6 +202,7 @@ action report(n in Server, commit in Zxid)
 
 action truncate(n in Server, last in Zxid)
     require forall d in Epoch: commits(n, d) <= last
+    require forall z in n.learned: z <= last
     let r = Resend(n.id, history(n), last)
     if r in resent
         resent := resent minus {r}
@@ -156,12 +211,25 @@ action truncate(n in Server, last in Zxid)
         require spares_commits(t)
         require forall d in Epoch, s in Server: not loses(t, s.committed[d], d)
         require spares_inherited(t)
+        require spares_learned(t)
         truncations := truncations union {t}
+
+# A follower serves only after its leader has committed the history that it has sent.
+action learn(n in Server)
+    if n.accepted != zero
+        require forall e in Epoch: is_elected(e) => not skips(e, n.accepted)
+        require is_in_histories(n.accepted)
+        require was_not_truncated(n.accepted)
+        n.learned := n.learned union {n.accepted}
 
 action begin(n in Server, zxid in Zxid)
     if n.leads != none
-        first[the n.leads] := max(first[the n.leads], zxid)
         starts := (starts union {zxid}) minus {zero}
+        let e = the n.leads
+        require inherited[e] < zxid
+        first[e] := max(first[e], zxid)
+        require forall s in Server, z in s.learned: is_elected(e) => not skips(e, z)
+        require has_learned(e)
 
 # A follower with the history `peer` joins a leader that has committed up to `commit`. The leader
 # truncates its own proposals that are not yet committed, and then sends them again.
@@ -178,12 +246,24 @@ invariant LeadersHaveCommits
 invariant TruncationsKeepCommits
     forall t in truncations, d in Epoch, s in Server: not loses(t, s.committed[d], d)
 
+invariant HistoriesEndBeforeEpochs
+    forall e in Epoch: first[e] != zero => inherited[e] < first[e] and has_learned(e)
+
+step EpochsGrow
+    forall n in Server, d, e in Epoch:
+        old(leader[d]) == n and n.leads == e and old(n.leads) != e => d <= e
+
 step KeepsItsCommits
     forall t in truncations minus old(truncations), d in Epoch:
-        commits(t.server, d) <= t.target
+        commits(t.server, d) <= t.target and forall z in t.server.learned: z <= t.target
 
 step VotesWithItsHistory
     forall n in Server: n.proposed != old(n.proposed) => n.accepted <= n.proposed
+
+step VotesWithItsCommits
+    forall n in Server, d in Epoch:
+        n.stage == voting and old(n.stage) != voting
+        => max(commits(n, d), old(n.shown)) <= n.proposed
 
 reachable CommitIsInherited
     exists d, e in Epoch, s in Server: d < e and zero < s.committed[d] <= inherited[e]
@@ -192,9 +272,13 @@ instance small
     Server = 1
     Epoch = 2
     Zxid = 2
+    constraint forall n in Server: n.id == zero and (n.is_start => n.stage == voting)
     expect states 246960
 
 private proof
+
+lemma EpochsBeginWithLeaders
+    forall e in Epoch: leader[e] == none => first[e] == zero
 
 lemma LeadsItsEpoch
     forall n in Server, e in Epoch: n.leads == e => leader[e] == n

@@ -85,11 +85,11 @@ def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: 
 @pytest.mark.parametrize(
     ("system", "name", "events", "lines"),
     [
-        ("etcd", "etcd1", 114, []),
-        ("etcd", "etcd35_added", 155, []),
-        ("zookeeper", "zk1", 100, []),
-        ("zookeeper", "zk2", 160, [2842, 15215]),
-        ("zookeeper", "zk393_trunc", 85, [431]),
+        ("etcd", "etcd1", 151, []),
+        ("etcd", "etcd35_added", 214, []),
+        ("zookeeper", "zk1", 124, []),
+        ("zookeeper", "zk2", 198, [2842, 15215]),
+        ("zookeeper", "zk393_trunc", 103, [431]),
     ],
 )
 def test_recorded_logs_have_their_known_deviations(system: str, name: str, events: int, lines: list[int]) -> None:
@@ -141,6 +141,8 @@ SHORTENS = truncate("100000005", "100000003", 2)
 START, SERVES = "Starting quorum peer", "Learner received UPTODATE message"
 PROPOSAL = "WARN  [QuorumPeer[myid=4]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
 INHERITS, SNAP = [vote("100000009"), report("100000009"), establish(2)], "Getting a snapshot from leader"
+OPENS, FORGETS = ([vote(zxid), report("0"), establish(2)] for zxid in ("100000009", "100000003"))
+SERVED = [*HAS_COMMITS, SERVES]
 
 ZOOKEEPER = {
     "early report lost": (INHERITS, [*JOINS, vote("100000004"), establish(3)], "rejected: `forall"),
@@ -195,6 +197,40 @@ ZOOKEEPER = {
     "history lost in 3.4": (COMMITS, [*HAS_COMMITS[:2], PROPOSAL, vote("100000004")], "rejected: `accepted <= last"),
     "history lost": (COMMITS, [*HAS_COMMITS, SERVES, START, vote("0")], "rejected: `accepted <= last"),
     "killed while joining": (COMMITS, [*HAS_COMMITS, START, START, vote("0")], "inconclusive: the server may have"),
+    "inherited commit lost": (OPENS, [*JOINS, vote("100000003"), establish(3)], "rejected: `forall"),
+    "inherited commit lost without an election": (OPENS, [*JOINS, establish(3)], "inconclusive: the log shows no"),
+    "inherited commit lost in a restart": ([*OPENS, START, vote("100000003")], JOINS, "rejected: `forall d in"),
+    "inherited commit replaced": ([*OPENS, f"{SNAP} 0x100000003"], JOINS, "rejected: `forall d in"),
+    "start of an epoch is not a commit": (
+        [*OPENS, vote("200000000"), establish(3), START, vote("100000009")],
+        [*HAS_COMMITS, vote("200000000"), *diff("100000009"), vote("100000009"), establish(4)],
+        "conforms",
+    ),
+    "own commits lost": ([*COMMITS, vote("100000003")], JOINS, "rejected: `has_own_commits"),
+    "own commits lost in a snapshot": ([*COMMITS, SNAP, JOINS[2], vote("100000003")], JOINS, "`has_own_commits"),
+    "own commits replaced": ([*COMMITS, vote("100000009"), f"{SNAP} 0x100000003"], JOINS, "rejected: `forall d in"),
+    "leader killed before it stored": ([*COMMITS, START, *[vote("100000003")] * 2], JOINS, "inconclusive: the server"),
+    "commits replaced": (COMMITS, [*HAS_COMMITS, vote("100000009"), f"{SNAP} 0x100000003"], "loses"),
+    "commits missing in a diff": (COMMITS, [*HAS_COMMITS, vote("100000009"), *diff("100000003")], "inconclusive: this DIFF"),
+    "own commits missing in a diff": ([*COMMITS, *diff("100000003")], JOINS, "rejected: `has_own_commits"),
+    "proposals replaced": (COMMITS, [*JOINS, vote("10000000b"), f"{SNAP} 0x100000009"], "conforms"),
+    "snapshot and proposals": (RESENDS, [vote("100000005", 2), f"{SNAP} 0x100000004"], "inconclusive: the logs do"),
+    "vote shrinks": (COMMITS, [*JOINS, vote("100000009"), vote("100000003")], "rejected: `has_own_history"),
+    "vote shrinks after a restart": (COMMITS, [*JOINS, vote("100000009"), START, vote("0")], "inconclusive: the server"),
+    "vote below a report": ([*COMMITS, vote("100000009"), report("10000000b"), vote("100000009")], JOINS, "own_history"),
+    "less than TRUNC left": (COMMITS, [*truncate("10000000b", "100000009"), vote("0")], "rejected: `accepted <="),
+    "history lost in an empty epoch": (COMMITS, [*HAS_COMMITS, *diff("200000000"), vote("0")], "`accepted <="),
+    "epoch decreases": ([*COMMITS, vote("100000009"), establish(3), establish(2)], JOINS, "rejected: `forall l in"),
+    "history of a later epoch": ([*COMMITS, vote("300000001"), establish(2)], JOINS, "rejected: `inherited[e] < zxid"),
+    "served history lost": (FORGETS, SERVED, "skips"),
+    "served history lost without an election": ([report("0"), establish(2)], SERVED, "inconclusive: the log shows no"),
+    "served history truncated": (OPENS, [*SERVED, *truncate("100000009", "100000003")], "rejected: `forall z in"),
+    "history that another has served truncated": (
+        [*LEADS, report("0"), *truncate("100000009", "100000003")],
+        SERVED,
+        "inconclusive: the logs do",
+    ),
+    "history of a failed leader lost": (FORGETS, HAS_COMMITS, "conforms"),
     "no commits": (LEADS, JOINS, "inconclusive: not checked: leaders have all commits (no line for `report`)"),
     "unknown wording of a vote": ([*COMMITS, vote("1").replace("zxid=", "zxid ")], JOINS, "s1.log was not understood"),
     "unknown wording of TRUNC": ([*COMMITS, SHORTENS[1].replace("0x", "")], JOINS, "s1.log was not understood"),
@@ -247,6 +283,11 @@ def casts(node: str, candidate: str, term: int) -> str:
     return f"{node} [logterm: 1, index: 3, vote: 0] cast MsgVote for {candidate} [logterm: 1, index: 3] at term {term}"
 
 
+def loads(node: str, term: int, commit: int, last: int, logterm: int = 1) -> str:
+    state = f"term: {term}, commit: {commit}, applied: 0, lastindex: {last}, lastterm: {logterm}"
+    return f"newRaft {node} [peers: [], {state}]"
+
+
 ALL = "a1 b2 33"
 A, B, WINS = start("a1", ALL), start("b2", ALL), wins("a1", 2, "b2 33", "b2")
 
@@ -295,6 +336,21 @@ ETCD = {
     ),
     "lost term": ([*A, *WINS, *B, casts("b2", "a1", 2), *B], "rejected: `t >= term[n]"),
     "lost vote": ([*A, *WINS, casts("b2", "a1", 2), *start("b2", ALL, 2), casts("b2", "33", 2)], "rejected: `voted"),
+    "only member loses commits": ([*ALONE, loads("a1", 2, 9, 9, 2), loads("a1", 2, 2, 2)], "rejected: `known <="),
+    "only member loses entries": ([*ALONE, loads("a1", 2, 8, 9, 2), loads("a1", 2, 8, 8, 2)], "log ends earlier"),
+    "only member restarts": ([*A, *WINS, loads("a1", 2, 8, 9, 2), ALONE[1], *wins("a1", 3, "", "")], "conforms"),
+    "last member may lack commits": ([*ALONE, *start("b2", ALL), loads("b2", 1, 9, 9)], "shows no request"),
+    "last member may lack inherited commits": ([*ALONE, loads("b2", 2, 9, 9)], "shows no request"),
+    "commit beyond the log": ([*A, *WINS, loads("a1", 2, 9, 3, 2)], "rejected: `known <="),
+    "commit index not stored": ([*A, *WINS, loads("a1", 2, 9, 9, 2), loads("a1", 2, 5, 9, 2)], "conforms"),
+    "entries replaced": ([*A, *WINS, loads("b2", 2, 2, 9), loads("b2", 2, 4, 4, 2)], "conforms"),
+    "candidate loses commits": ([*A, loads("a1", 1, 9, 9), *WINS[:-1]], "rejected: `known <="),
+    "start in an old term": ([*A, *WINS, loads("a1", 1, 3, 3)], "rejected: `t >= term[n]"),
+    "leader lacks inherited commits": ([*A, *WINS, loads("33", 2, 9, 9)], "lacks"),
+    "leader commits its own entries": ([*A, *WINS, loads("33", 2, 9, 9, 2)], "conforms"),
+    "leader has other entries": ([*A, *wins("a1", 3, "b2 33", "b2"), loads("33", 2, 3, 3, 2)], "is_stale"),
+    "vote for a shorter log": ([*A, *WINS, casts("b2", "a1", 2).replace("3, vote", "4, vote")], "is_up_to_date"),
+    "vote for an older log": ([*A, *WINS, casts("b2", "a1", 2).replace("m: 1", "m: 2", 1)], "is_up_to_date"),
     "joint configuration": ([*A, *WINS, f"{A[1]}&&(161)"], "was not understood"),
 }
 
