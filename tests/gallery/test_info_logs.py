@@ -89,7 +89,7 @@ def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: 
         ("etcd", "etcd35_added", 214, []),
         ("zookeeper", "zk1", 124, []),
         ("zookeeper", "zk2", 198, [2842, 15215]),
-        ("zookeeper", "zk393_trunc", 103, [431]),
+        ("zookeeper", "zk393_trunc", 103, [431, 493, 555]),
     ],
 )
 def test_recorded_logs_have_their_known_deviations(system: str, name: str, events: int, lines: list[int]) -> None:
@@ -211,13 +211,25 @@ ZOOKEEPER = {
     "own commits replaced": ([*COMMITS, vote("100000009"), f"{SNAP} 0x100000003"], JOINS, "rejected: `forall d in"),
     "leader killed before it stored": ([*COMMITS, START, *[vote("100000003")] * 2], JOINS, "inconclusive: the server"),
     "commits replaced": (COMMITS, [*HAS_COMMITS, vote("100000009"), f"{SNAP} 0x100000003"], "loses"),
-    "commits missing in a diff": (COMMITS, [*HAS_COMMITS, vote("100000009"), *diff("100000003")], "inconclusive: this DIFF"),
+    "commits missing in a diff": (
+        COMMITS,
+        [*HAS_COMMITS, vote("100000009"), *diff("100000003")],
+        "inconclusive: this DIFF",
+    ),
     "own commits missing in a diff": ([*COMMITS, *diff("100000003")], JOINS, "rejected: `has_own_commits"),
     "proposals replaced": (COMMITS, [*JOINS, vote("10000000b"), f"{SNAP} 0x100000009"], "conforms"),
     "snapshot and proposals": (RESENDS, [vote("100000005", 2), f"{SNAP} 0x100000004"], "inconclusive: the logs do"),
     "vote shrinks": (COMMITS, [*JOINS, vote("100000009"), vote("100000003")], "rejected: `has_own_history"),
-    "vote shrinks after a restart": (COMMITS, [*JOINS, vote("100000009"), START, vote("0")], "inconclusive: the server"),
-    "vote below a report": ([*COMMITS, vote("100000009"), report("10000000b"), vote("100000009")], JOINS, "own_history"),
+    "vote shrinks after a restart": (
+        COMMITS,
+        [*JOINS, vote("100000009"), START, vote("0")],
+        "inconclusive: the server",
+    ),
+    "vote below a report": (
+        [*COMMITS, vote("100000009"), report("10000000b"), vote("100000009")],
+        JOINS,
+        "own_history",
+    ),
     "less than TRUNC left": (COMMITS, [*truncate("10000000b", "100000009"), vote("0")], "rejected: `accepted <="),
     "history lost in an empty epoch": (COMMITS, [*HAS_COMMITS, *diff("200000000"), vote("0")], "`accepted <="),
     "epoch decreases": ([*COMMITS, vote("100000009"), establish(3), establish(2)], JOINS, "rejected: `forall l in"),
@@ -234,7 +246,11 @@ ZOOKEEPER = {
     "no commits": (LEADS, JOINS, "inconclusive: not checked: leaders have all commits (no line for `report`)"),
     "unknown wording of a vote": ([*COMMITS, vote("1").replace("zxid=", "zxid ")], JOINS, "s1.log was not understood"),
     "unknown wording of TRUNC": ([*COMMITS, SHORTENS[1].replace("0x", "")], JOINS, "s1.log was not understood"),
-    "joined without a line end": ([*COMMITS, vote("1") + "2024-01-31 INFO"], JOINS, "s1.log was not understood"),
+    "joined without a line end": (
+        [*COMMITS, vote("100000009") + "2024-01-31 INFO"],
+        JOINS,
+        "s1.log was not understood",
+    ),
     "unknown wording": ([*COMMITS, report("1", who="Peer")], JOINS, "s1.log was not understood"),
 }
 

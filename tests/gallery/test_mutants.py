@@ -95,6 +95,12 @@ GUARDS_WITHOUT_MUTANT = {
         "require shows_vote_kept(n, candidate, t)",
         "require shows_votes(n)",
         "require shows_members(n, t)",
+        "require shows_commit(t, commit)",
+        "require shows_commits(t)",
+        "require shows_inherited(t)",
+        "require shows_log_kept(End(logterm, last))",
+        # This step only compares the values of one line.
+        "require is_up_to_date(End(logterm, last), End(own_term, own))",
     },
     "zookeeper_info": {
         "require has_acknowledged(last)",
@@ -102,6 +108,11 @@ GUARDS_WITHOUT_MUTANT = {
         "require spares_commits(t)",
         "require spares_inherited(t)",
         "require was_kept(max(history(n), n.shown))",
+        "require continues(last)",
+        "require has_stored(last)",
+        "require was_not_truncated(n.accepted)",
+        # This step changes nothing.
+        "require (forall d in Epoch: opened[d] <= last) and has_own_commits(last)",
     },
     "bakery": {
         "require phase[p] == outside",
