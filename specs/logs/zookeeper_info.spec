@@ -48,12 +48,13 @@ role Server
     durable committed: Map[Epoch, Zxid] = [e in Epoch -> zero]
     durable opened: Map[Epoch, Zxid] = [e in Epoch -> zero]    # the last commit that it inherited
     durable learned: Set[Zxid] = {}     # the histories with which it began to serve
+    durable stored: Zxid = zero         # the maximum of `opened`, to avoid a scan in each vote
+    durable known: Zxid = zero          # the maximum of `committed` and `learned`
 
     # `accept` is logged before the history is stored and acknowledged.
     define has_acknowledged(last in Zxid) = stage != killed or accepted <= last
 
-    define has_own_commits(last in Zxid) =
-        (forall d in Epoch: committed[d] <= last) and forall z in learned: z <= last
+    define has_own_commits(last in Zxid) = known <= last
 
     define has_own_history(last in Zxid) = shown <= last and (proposed <= last or is_start)
 
@@ -67,7 +68,7 @@ role Server
     action vote(last in Zxid)
         require has_acknowledged(last)
         require accepted <= last
-        require forall d in Epoch: opened[d] <= last
+        require stored <= last
         require has_stored(last)
         require has_own_commits(last)
         require has_own_history(last)
@@ -99,7 +100,7 @@ role Server
 
     # A DIFF ends at or after the follower's history.
     action receive_diff(last in Zxid)
-        require (forall d in Epoch: opened[d] <= last) and has_own_commits(last)
+        require max(stored, known) <= last
         require continues(last)
 
     # A DIFF that does not name the new history keeps the old one.
@@ -184,6 +185,7 @@ action establish(n in Server, e in Epoch)
     require is_inherited(last, e)
     require was_kept(max(history(n), n.shown))
     n.opened[e] := last
+    n.stored := max(n.stored, last)
     leader[e] := n
     inherited[e] := max(history(n), n.shown)
     n.leads := e
@@ -198,6 +200,7 @@ action report(n in Server, commit in Zxid)
         require forall e in Epoch: d < e and is_elected(e) => commit <= inherited[e]
         require is_inherited(commit, d)
         n.committed[d] := max(n.committed[d], commit)
+        n.known := max(n.known, commit)
     else
         n.shown := max(n.shown, commit)
 
@@ -222,6 +225,7 @@ action learn(n in Server)
         require is_in_histories(n.accepted)
         require was_not_truncated(n.accepted)
         n.learned := n.learned union {n.accepted}
+        n.known := max(n.known, n.accepted)
 
 action begin(n in Server, zxid in Zxid)
     if n.leads != none
@@ -281,6 +285,9 @@ private proof
 
 lemma EpochsBeginWithLeaders
     forall e in Epoch: leader[e] == none => first[e] == zero
+
+lemma MaximaAreBounds
+    forall n in Server, e in Epoch: n.opened[e] <= n.stored and n.committed[e] <= n.known
 
 lemma LeadsItsEpoch
     forall n in Server, e in Epoch: n.leads == e => leader[e] == n

@@ -199,7 +199,7 @@ ZOOKEEPER = {
     "killed while joining": (COMMITS, [*HAS_COMMITS, START, START, vote("0")], "inconclusive: the server may have"),
     "inherited commit lost": (OPENS, [*JOINS, vote("100000003"), establish(3)], "rejected: `forall"),
     "inherited commit lost without an election": (OPENS, [*JOINS, establish(3)], "inconclusive: the log shows no"),
-    "inherited commit lost in a restart": ([*OPENS, START, vote("100000003")], JOINS, "rejected: `forall d in"),
+    "inherited commit lost in a restart": ([*OPENS, START, vote("100000003")], JOINS, "rejected: `stored <="),
     "inherited commit replaced": ([*OPENS, f"{SNAP} 0x100000003"], JOINS, "rejected: `forall d in"),
     "start of an epoch is not a commit": (
         [*OPENS, vote("200000000"), establish(3), START, vote("100000009")],
@@ -216,7 +216,7 @@ ZOOKEEPER = {
         [*HAS_COMMITS, vote("100000009"), *diff("100000003")],
         "inconclusive: this DIFF",
     ),
-    "own commits missing in a diff": ([*COMMITS, *diff("100000003")], JOINS, "rejected: `has_own_commits"),
+    "own commits missing in a diff": ([*COMMITS, *diff("100000003")], JOINS, "rejected: `max(stored"),
     "proposals replaced": (COMMITS, [*JOINS, vote("10000000b"), f"{SNAP} 0x100000009"], "conforms"),
     "snapshot and proposals": (RESENDS, [vote("100000005", 2), f"{SNAP} 0x100000004"], "inconclusive: the logs do"),
     "vote shrinks": (COMMITS, [*JOINS, vote("100000009"), vote("100000003")], "rejected: `has_own_history"),

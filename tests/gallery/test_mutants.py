@@ -112,7 +112,7 @@ GUARDS_WITHOUT_MUTANT = {
         "require has_stored(last)",
         "require was_not_truncated(n.accepted)",
         # This step changes nothing.
-        "require (forall d in Epoch: opened[d] <= last) and has_own_commits(last)",
+        "require max(stored, known) <= last",
     },
     "bakery": {
         "require phase[p] == outside",
