@@ -277,9 +277,7 @@ instance small
     Server = 1
     Epoch = 2
     Zxid = 2
-    # The proof covers the other states.
-    constraint forall n in Server: n.id == zero and (n.is_start => n.stage == voting)
-    expect states 71780
+    expect states 348616
 
 private proof
 
