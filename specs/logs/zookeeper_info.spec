@@ -7,9 +7,10 @@
 #
 # Limits: a history is only its last zxid, so a hole or a transaction that nobody proposed is not
 # found. The log shows commits only when a server joins, so the loss of later ones is not found.
-# `maxCommittedLog` describes a cache, so a low value is not a fault. Quorums and the epochs of
-# followers are not checked, and neither is a history that the log names only by its epoch, or
-# not at all. A transaction that returns after a leader has dropped it may not be found.
+# A leader's report is its `maxCommittedLog`. That describes a cache, so a low value is not a fault,
+# and can hide a loss. Quorums and the epochs of followers are not checked, and neither is a history
+# that the log names only by its epoch, or not at all, as in the vote of an observer. A transaction
+# that returns after a leader has dropped it may not be found.
 #
 # If a guard in `undecided` of the map file is false, the logs do not show whether this is a fault.
 
@@ -44,6 +45,7 @@ role Server
     durable incoming: Zxid = zero       # the history that a leader is sending
     durable accepted: Zxid = zero       # the history that it has taken from a leader
     durable shown: Zxid = zero          # what it has reported since then, or since its vote
+    durable early: Zxid = zero          # what it has reported before its log shows an election
     durable leads: Epoch? = none
     durable committed: Map[Epoch, Zxid] = [e in Epoch -> zero]
     durable opened: Map[Epoch, Zxid] = [e in Epoch -> zero]    # the last commit that it inherited
@@ -171,6 +173,13 @@ define was_not_truncated(commit in Zxid) = forall t in truncations: not removes(
 
 define spares_learned(t in Truncation) = forall s in Server, z in s.learned: not removes(t, z)
 
+define is_kept(commit in Zxid) =
+    was_not_truncated(commit) and forall e in Epoch: not skips(e, commit)
+
+define has_early_reports(e in Epoch) = forall s in Server: not skips(e, s.early)
+
+define spares_early_reports(t in Truncation) = forall s in Server: not removes(t, s.early)
+
 # The logs of different servers have no order, so each of these steps checks what the others record.
 action establish(n in Server, e in Epoch)
     require leader[e] == none
@@ -203,6 +212,9 @@ action report(n in Server, commit in Zxid)
         n.known := max(n.known, commit)
     else
         n.shown := max(n.shown, commit)
+        if n.stage == unknown
+            require is_kept(commit)
+            n.early := max(n.early, commit)
 
 action truncate(n in Server, last in Zxid)
     require forall d in Epoch: commits(n, d) <= last
@@ -216,6 +228,7 @@ action truncate(n in Server, last in Zxid)
         require forall d in Epoch, s in Server: not loses(t, s.committed[d], d)
         require spares_inherited(t)
         require spares_learned(t)
+        require spares_early_reports(t)
         truncations := truncations union {t}
 
 # A follower serves only after its leader has committed the history that it has sent.
@@ -235,6 +248,7 @@ action begin(n in Server, zxid in Zxid)
         first[e] := max(first[e], zxid)
         require forall s in Server, z in s.learned: is_elected(e) => not skips(e, z)
         require has_learned(e)
+        require has_early_reports(e)
 
 # A follower with the history `peer` joins a leader that has committed up to `commit`. The leader
 # truncates its own proposals that are not yet committed, and then sends them again.
@@ -277,7 +291,7 @@ instance small
     Server = 1
     Epoch = 2
     Zxid = 2
-    expect states 348616
+    expect states 635216
 
 private proof
 

@@ -142,6 +142,7 @@ START, SERVES = "Starting quorum peer", "Learner received UPTODATE message"
 PROPOSAL = "WARN  [QuorumPeer[myid=4]/0.0.0.0:2181:Follower@119] - Got zxid 0x10000000a expected 0x1"
 INHERITS, SNAP = [vote("100000009"), report("100000009"), establish(2)], "Getting a snapshot from leader"
 OPENS, FORGETS = ([vote(zxid), report("0"), establish(2)] for zxid in ("100000009", "100000003"))
+OBSERVES, LATE = vote("8000000000000000"), "inconclusive: a leader's log begins after"
 SERVED = [*HAS_COMMITS, SERVES]
 
 ZOOKEEPER = {
@@ -163,6 +164,15 @@ ZOOKEEPER = {
         [*JOINS, *truncate("100000005", "100000003")],
         "conforms",
     ),
+    "an observer gets a snapshot": (
+        COMMITS,
+        [*JOINS, OBSERVES, f"{SNAP} 0x100000003", JOINS[2], SERVES, OBSERVES, *diff("100000009")],
+        "conforms",
+    ),
+    "late log of a leader": ([report("100000009")], [*HAS_COMMITS, vote("100000009"), establish(2)], "conforms"),
+    "its report is lost": ([report("100000009")], [*JOINS, vote("100000004"), establish(2)], LATE),
+    "its report is lost before": ([*JOINS, vote("100000004"), establish(2)], [report("100000009")], LATE),
+    "its report is truncated": ([report("100000009")], [*JOINS, *LEADS, *truncate("100000009", "100000003")], LATE),
     "large epoch": (COMMITS, [*HAS_COMMITS, establish(70_000)], "conforms"),
     "snapshot lost": (COMMITS, [f"{SNAP} 0x100000009", JOINS[2], SERVES, vote("100000004")], "rejected: `accepted <="),
     "snapshot of an empty epoch": (COMMITS, [*JOINS, f"{SNAP} 0x200000000", JOINS[2], vote("100000009")], "conforms"),

@@ -109,6 +109,9 @@ GUARDS_WITHOUT_MUTANT = {
         "require spares_inherited(t)",
         "require was_kept(max(history(n), n.shown))",
         "require continues(last)",
+        "require is_kept(commit)",
+        "require has_early_reports(e)",
+        "require spares_early_reports(t)",
         "require has_stored(last)",
         "require was_not_truncated(n.accepted)",
         # This step changes nothing.
