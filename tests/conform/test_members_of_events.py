@@ -4,6 +4,7 @@ import json
 
 import pytest
 from quorate.conform.conformance import conform
+from quorate.conform.resolve.map_file import Renaming
 from quorate.record import Recorder
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -181,3 +182,37 @@ def test_what_a_reader_leaves_out_is_named(name, tmp_path):
 def test_a_start_cannot_lie_between_the_events_of_its_node(tmp_path):
     with pytest.raises(SpecError, match="not the first state of `a`"):
         check(tmp_path, spec_of(PINGS.format("lossy, reordering")), [HEAD, BY_A], [starting(a=1), BY_A])
+
+
+@pytest.mark.parametrize("overlaps", [False, True])
+def test_a_start_that_comes_too_late_causes_no_rejection(overlaps, tmp_path):
+    by_b = {**BY_B, "set": {"count": 2}}
+    logs = [[starting(a=1), BY_A], [starting(a=1, b=1), by_b]] if overlaps else [[starting(a=1), starting(b=1), by_b]]
+    with pytest.raises(SpecError, match="first state of `b` comes too late"):
+        check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs)
+
+
+COUNTER = """spec Counter
+constant limit: 1..5
+state count: 0..5 = 0
+action up
+    require count < limit
+    count := count + 1
+"""
+
+
+def counting(start, end, **header):
+    return [{"trace": 1, "start": {"count": start}, **header}, {"action": "up", "set": {"count": end}}]
+
+
+def test_the_first_start_of_a_variable_counts(tmp_path):
+    spec = spec_of(COUNTER)
+    assert check(tmp_path, spec, counting(1, 5), counting(4, 5)[:1]).answer is NO
+    assert unchecked(check(tmp_path, spec, counting(1, 2), counting(4, 5)[:1])).startswith("a later `start`")
+    assert unchecked(check(tmp_path, spec, counting(1, 2), counting(1, 2)[:1])) == ""
+
+
+@pytest.mark.parametrize(("limit", "named"), [(1, True), (5, False)])
+def test_a_constant_that_the_map_file_replaces_is_named(limit, named, tmp_path):
+    lines, renaming = counting(1, 2, constants={"limit": limit}), Renaming(constants={"limit": 5})
+    assert ("`limit`" in unchecked(check(tmp_path, spec_of(COUNTER), lines, renaming=renaming))) == named

@@ -29,7 +29,7 @@ from quorate.language.passes.pipelines import for_traces
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
-from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts
+from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts, UnreadLines
 
 ProgressCallback = Callable[[int, int], None]
 """Called with the number of checked events, and the number of all events or 0 if it is unknown."""
@@ -91,6 +91,8 @@ def conform(
         progress,
     )
     answer = _as_a_whole(job) or _in_pieces(job, announce)
+    if answer.answer is Conforms.NO and trace.late_starts:
+        raise next(iter(trace.late_starts.values()))
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
         not_done = (*answer.not_done, *trace.unchecked.not_done())
@@ -262,7 +264,11 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
 
 def _unread(logs: Sequence[TextLogCounts], decisive: bool) -> Iterator[str]:
     for log in logs:
-        for each in (each for each in log.unread if each.decisive == decisive):
+        first: dict[tuple[int, int], UnreadLines] = {}  # several patterns can resemble the same lines
+        for each in log.unread:
+            if each.decisive == decisive:
+                first.setdefault((each.line, each.count), each)
+        for each in first.values():
             more = f" (and {each.count - 1:,} more)" * (each.count > 1)
             yield f"line {each.line} of {log.file}{more} was not understood; it resembles the pattern `{each.pattern}`"
 

@@ -163,6 +163,11 @@ class Header:
         for sort, names in other.nodes.items():
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
         continues = any(a.node is not None and a.node == b.node for a in self.start for b in other.start)
+        given = _variables(self.start)
+        added = (
+            each if each.node is not None else replace(each, set={k: v for k, v in each.set.items() if k not in given})
+            for each in other.start
+        )
         return Header(
             spec=self.spec or other.spec,
             nodes=nodes,
@@ -171,8 +176,13 @@ class Header:
             ordered=False,
             constants={**self.constants, **other.constants},
             where=other.where,
-            start=self.start if continues else (*self.start, *other.start),
+            start=self.start if continues else (*self.start, *added),
         )
+
+
+def _variables(start: Iterable[Event]) -> dict[str, Json]:
+    """The values that a first state gives to variables outside of roles."""
+    return {name: value for each in start if each.node is None for name, value in each.set.items()}
 
 
 @frozen
@@ -180,6 +190,7 @@ class TraceFiles:
     """The logs of a trace, with their headers. `follow`: they are still being written.
 
     `unchecked` has what was left out of the lines so far, and `lanes` the sources of each file's events so far.
+    `late_starts` has an error for each node whose first state is known, but came too late to be used.
     """
 
     files: tuple[str, ...]
@@ -192,6 +203,7 @@ class TraceFiles:
     ignored: frozenset[str] = _LOGGER
     unchecked: UncheckedLines = field(default_factory=UncheckedLines)
     lanes: dict[str, set[EventSource]] = field(default_factory=dict)
+    late_starts: dict[EventSource, SpecError] = field(default_factory=dict)
 
     def events(self, file: str) -> Iterator[Event]:
         """The events of one file, in the order of its lines. Raises SpecError (Q0705, Q1001, Q1020)."""
@@ -217,11 +229,25 @@ class TraceFiles:
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
-            elif self.translation is None and not all(map(self._is_used, header_of(where, data).start)):
-                self.unchecked.add("a later `start`", file, where.line)
+            elif self.translation is None:
+                for start in header_of(where, data).start:
+                    self._check_start(start)
 
-    def _is_used(self, start: Event) -> bool:
-        return any(replace(start, where=each.where) == each for each in self.header.start)
+    def _check_start(self, start: Event) -> None:
+        """Take note of a part of a first state, unless the check begins with it."""
+        where, used = start.where, [each for each in self.header.start if each.node == start.node]
+        if start.node is None:
+            values = _variables(used)
+            is_used = values == values | dict(start.set) and (not start.sent or start.sent in [e.sent for e in used])
+        else:
+            is_used = any(replace(start, where=each.where) == each for each in used)
+        if not is_used:
+            self.unchecked.add("a later `start`", where.file, where.line)
+        earlier = self.files[: self.files.index(where.file) + 1]
+        if start.node is not None and not used and all(start.lane not in self.lanes.get(f, ()) for f in earlier):
+            hint = "move it to the first header, or give each node a file with only its own `start`"
+            error = where.error("Q1001", f"the first state of `{start.node}` comes too late", hint)
+            self.late_starts.setdefault(start.lane, error)
 
     def _check_first_event(self, event: Event) -> None:
         """Compare the first event of a source in a file with the headers. Raises SpecError (Q1001)."""
@@ -230,8 +256,9 @@ class TraceFiles:
             self.unchecked.add("`ordered`, which needs a single file", file, header.where.line)
         files = [each for each in self.files if event.lane in self.lanes.get(each, ())]
         for start in self.header.start:
-            if start.node is not None and start.lane == event.lane and start.where.file in files[1:]:
-                message = f"this is not the first state of `{start.node}`, which has events in `{files[0]}`"
+            concerns = bool(start.set or start.sent) if start.node is None else start.lane == event.lane
+            if concerns and start.where.file in files[1:]:
+                message = f"this is not the first state of `{event.node}`, which has events in `{files[0]}`"
                 raise start.where.error("Q1001", message, "name the oldest file first, and join the files")
 
     def is_longer(self, lines: int) -> bool:

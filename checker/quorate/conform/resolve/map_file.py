@@ -95,6 +95,10 @@ class Renaming:
     def trace(self, trace: TraceFiles) -> TraceFiles:
         """The trace, with headers that use the names of the spec."""
         headers = {file: self.header(header) for file, header in trace.headers.items()}
+        for file, header in trace.headers.items():
+            for name, value in header.constants.items():
+                if headers[file].constants[name] != self._value("", name, value):
+                    trace.unchecked.add(f"the constant `{name}`, which the map file replaces", file, header.where.line)
         return replace(trace, header=self.header(trace.header), headers=headers)
 
     def header(self, header: Header) -> Header:
