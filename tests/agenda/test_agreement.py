@@ -140,6 +140,7 @@ def failures_in(report):
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.compiler
 @pytest.mark.optimised
 def test_check_ci_pytest_and_the_api_agree(tmp_path, monkeypatch):

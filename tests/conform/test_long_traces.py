@@ -166,6 +166,7 @@ def compared(seeds: Iterable[int], directory: Path) -> Counter[Conforms]:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_random_traces_in_pieces(in_pieces: None, tmp_path: Path) -> None:
     answers = compared(range(150), tmp_path)
     assert answers[YES] >= 50 and answers[NO] >= 3

@@ -176,6 +176,7 @@ invariant""",
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize("verb", ["prove", "infer"])
 def test_the_commands_show_a_deep_run_in_a_larger_instance(command, verb):  # noqa: F811
     code, out = command(LOCKED, verb, "safe.spec", "--jobs=1")

@@ -65,6 +65,7 @@ REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if no
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.compiler
 @pytest.mark.parametrize(("engine", "pair"), REFUSED, ids=[f"{engine}: {named(pair)}" for engine, pair in REFUSED])
 def test_the_engines_refuse_the_listed_pairs(engine: Engine, pair: Pair) -> None:

@@ -36,7 +36,6 @@ def compare(seed: int, specs: int, kind: str = "safety", first: int = 0) -> Camp
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_engines_agree() -> None:
     campaign = compare(seed=0, specs=5)
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)

@@ -205,6 +205,7 @@ def test_a_search_that_stalls_starts_again(monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.optimised
 @pytest.mark.parametrize("name", ["flexible_paxos", "learning_switch_quad"])
 def test_two_kinds_of_quorums_and_four_variables_of_a_sort_get_their_lemmas(name):
@@ -212,6 +213,7 @@ def test_two_kinds_of_quorums_and_four_variables_of_a_sort_get_their_lemmas(name
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.optimised
 def test_election_safety_of_raft_is_proved_from_nothing():
     assert "exists q in Majority" in proved_text(repaired(raft_part("election").text))

@@ -91,6 +91,7 @@ def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions() -> None:
     workspace, name = Workspace(), str(ROOT / "specs" / "ticket_lock.spec")
     before = {file: typed_form(workspace.index(file)) for file in workspace.with_extensions([name])}

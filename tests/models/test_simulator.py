@@ -90,6 +90,7 @@ def test_all_faults_occur(protocol: str, least: dict[str, int]) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_entries_are_truncated() -> None:
     truncated = 0
     for seed in range(100):
@@ -100,6 +101,7 @@ def test_entries_are_truncated() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_features_are_used_and_recorded() -> None:
     beyond = {"take_snapshot", "send_snapshot", "on InstallSnapshot", "change_membership"}
     used = actions("raft", EXTENDED)

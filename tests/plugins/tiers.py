@@ -110,18 +110,15 @@ def _shard_of(item: pytest.Item, count: int) -> int:
 
 
 def _in_other_rotations(items: list[pytest.Item], current: int) -> Iterator[pytest.Item]:
-    """Each rotation keeps a slow case of each function, and of each value of the marker's `per(**parameters)`.
-
-    The functions of a module that have no parameters take turns with each other.
-    """
+    """Each slow case runs in one rotation. With the marker's `per(**parameters)`, each has a case for each value."""
     groups = defaultdict(list)
     for item in items:
         if (marker := item.get_closest_marker("rotating")) and item.get_closest_marker("slow"):
             per = marker.kwargs.get("per")
-            owner = _function_of(item) if hasattr(item, "callspec") else item.path
-            groups[owner, per and per(**item.callspec.params)].append(item)
-    for cases in groups.values():
-        yield from (case for i, case in enumerate(cases) if (i - current) % min(ROTATIONS, len(cases)))
+            groups[_function_of(item), per and (per(**item.callspec.params),)].append(item)
+    for (function, value), cases in groups.items():
+        turns = min(ROTATIONS, len(cases)) if value else ROTATIONS
+        yield from (case for i, case in enumerate(cases, zlib.crc32(function.encode())) if (i - current) % turns)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:

@@ -82,6 +82,7 @@ WITHOUT = {
 }
 
 
+@pytest.mark.rotating
 @pytest.mark.parametrize("reduction", WITHOUT)
 def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     def saves_states(number: int) -> bool:

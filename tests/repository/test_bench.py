@@ -12,6 +12,7 @@ from bench.__main__ import liveness_configurations
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.compiler
 @pytest.mark.parametrize("tool", ["SPIN", "Quorate"])
 def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: Path) -> None:
@@ -24,6 +25,7 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
 def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
     cost = proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise

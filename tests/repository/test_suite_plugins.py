@@ -70,6 +70,15 @@ def test_the_rotations_have_all_cases_and_each_has_every_group(project: Path) ->
     assert set.intersection(*runs) == {"tests/test_new.py::test_fast", "tests/test_new.py::test_long[9]"}
 
 
+@pytest.mark.slow
+def test_a_single_case_is_in_one_rotation(project: Path) -> None:
+    (project / "tests/test_new.py").write_text(
+        MODULE + "@pytest.mark.slow\n@pytest.mark.rotating\ndef test_one(): pass\n"
+    )
+    runs = [passed(project, "tests/test_new.py", f"--rotation={n}") for n in range(ROTATIONS)]
+    assert sum("tests/test_new.py::test_one" in each for each in runs) == 1
+
+
 def test_the_quick_tier_collects_no_other_module(project: Path) -> None:
     (project / "tests/test_dear.py").write_text("raise ImportError")
     assert passed(project) == ["tests/test_cheap.py::test_fast"]
