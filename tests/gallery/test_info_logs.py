@@ -183,6 +183,11 @@ ZOOKEEPER = {
     "commits truncated in a later epoch": (COMMITS, truncate("200000001", "100000003"), "loses"),
     "proposals truncated": (COMMITS, [*JOINS, *truncate("10000000b", "100000009")], "conforms"),
     "proposals truncated and sent again": (RESENDS, [*diff("0"), *SHORTENS], "conforms"),
+    "sent again with an empty cache": (
+        [*OPENS, report("0", "200000001").replace("peerL", "lastProcessedZxid=0x200000000 peerL"), report("200000005")],
+        [*diff("100000009"), *truncate("200000001", "200000000", 2)],
+        "conforms",
+    ),
     "sent again twice": ([*RESENDS[:3], *RESENDS[2:]], [*diff("0"), *SHORTENS, *SHORTENS], "conforms"),
     "sent again once, truncated twice": (RESENDS, [*SHORTENS, *SHORTENS], "rejected: `forall"),
     "sent again to another server": (RESENDS, truncate("100000005", "100000003", 3), "rejected: `forall"),
