@@ -166,7 +166,8 @@ SEVERAL_HEADERS = {
     "the same start twice": ("", [starting(a=1), BY_A, starting(a=1)], [starting(a=1), BY_B]),
     "a start after the events": ("", [HEAD, BY_A], [starting(a=1)]),
     "a start in a joined file": ("a later `start` (line 3", [starting(a=1), BY_A, starting(b=2), BY_B]),
-    "a start that overlaps": ("a later `start` (line 1", [starting(a=1), BY_A], [starting(a=1, b=2), BY_B]),
+    "a start that agrees": ("", [starting(a=1), BY_A], [starting(a=1, b=1), {**BY_B, "set": {"count": 2}}]),
+    "a start that differs": ("a later `start` (line 1", [starting(a=1), BY_A], [starting(a=2, b=2), BY_B]),
     "a wrapped event": ("an event inside", [BY_A], [{"level": "info", "message": BY_B}]),
     "an event as text": ("an event inside", [BY_A, {"msg": json.dumps(BY_B)}]),
 }
@@ -187,7 +188,7 @@ def test_a_start_cannot_lie_between_the_events_of_its_node(tmp_path):
 @pytest.mark.parametrize("overlaps", [False, True])
 def test_a_start_that_comes_too_late_causes_no_rejection(overlaps, tmp_path):
     by_b = {**BY_B, "set": {"count": 2}}
-    logs = [[starting(a=1), BY_A], [starting(a=1, b=1), by_b]] if overlaps else [[starting(a=1), starting(b=1), by_b]]
+    logs = [[starting(a=1), BY_A], [starting(a=2, b=1), by_b]] if overlaps else [[starting(a=1), starting(b=1), by_b]]
     with pytest.raises(SpecError, match="first state of `b` comes too late"):
         check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs)
 
@@ -216,3 +217,63 @@ def test_the_first_start_of_a_variable_counts(tmp_path):
 def test_a_constant_that_the_map_file_replaces_is_named(limit, named, tmp_path):
     lines, renaming = counting(1, 2, constants={"limit": limit}), Renaming(constants={"limit": 5})
     assert ("`limit`" in unchecked(check(tmp_path, spec_of(COUNTER), lines, renaming=renaming))) == named
+
+
+def in_transit(node, *messages):
+    return {**starting(**{node: 1}), "in_transit": [{**each, "from": "a"} for each in messages]}
+
+
+M2 = {**M1, "id": "m2", "fields": {"n": 2}}
+ANY_PING = receipt({"type": "Ping"})
+FIRST_MESSAGES = {
+    "repeated in each file": (NO, [in_transit("a", M1)], [in_transit("b", M1), ANY_PING, ANY_PING]),
+    "repeated, and received once": (
+        YES,
+        [in_transit("a", M1, M2)],
+        [in_transit("b", M1, M2), receipt("m1"), receipt("m2")],
+    ),
+    "only in the second file": (YES, [in_transit("a")], [in_transit("a", M1), receipt("m1")]),
+}
+
+
+@pytest.mark.parametrize("name", FIRST_MESSAGES)
+def test_the_first_messages_of_all_files_count_once(name, tmp_path):
+    expected, *logs = FIRST_MESSAGES[name]
+    found = check(tmp_path, spec_of(PINGS.format("fifo")), *logs)
+    assert (found.answer, found.not_done) == (expected, ())
+
+
+@pytest.mark.parametrize("network", ["fifo", "reordering"])
+def test_in_transit_replaces_the_initial_messages(network, tmp_path):
+    spec = spec_of(PINGS.format(network) + "initially forall m, n in Node: send Ping(2) from m to n\n")
+    assert check(tmp_path, spec, [starting(a=1), ANY_PING]).answer is YES
+    assert check(tmp_path, spec, [in_transit("a"), ANY_PING]).answer is NO
+    assert check(tmp_path, spec, [in_transit("a", M1), receipt("m1")]).answer is YES
+
+
+def test_a_start_can_have_the_names_of_the_trace(tmp_path):
+    header = {"trace": 1, "nodes": {"Node": ["x", "b"]}, "start": {"x": {"n": 1}}}
+    spec, renaming = spec_of(PINGS.format("fifo")), Renaming(fields={"n": "count"}, nodes={"x": "a"})
+    for count, answer in ((2, YES), (1, NO)):
+        found = check(tmp_path, spec, [header, {**BY_A, "node": "x", "set": {"n": count}}], renaming=renaming)
+        assert (found.answer, found.not_done) == (answer, ())
+
+
+VOTES = """spec Votes
+sort Node
+record Vote(value: Bool?)
+role Node
+    durable voted: Vote = Vote(true)
+    action clear
+        voted := Vote(none)
+"""
+
+
+def test_a_map_file_applies_to_qualified_names(tmp_path):
+    clear = {"node": "a", "action": "clear"}
+    renaming = Renaming(none={"value": ""})
+    assert check(tmp_path, spec_of(VOTES), [{**clear, "set": {"voted.value": ""}}], renaming=renaming).answer is YES
+    renaming = Renaming(unlogged=frozenset({"voted"}))
+    assert (
+        check(tmp_path, spec_of(VOTES), [{**HEAD, "complete": ["Node.voted"]}, clear], renaming=renaming).answer is YES
+    )

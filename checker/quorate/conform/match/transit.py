@@ -99,6 +99,14 @@ class Transit:
                 work[i] = _with_queue(work[i], message, (*self.queue(state, kind, message), (kind, message)))
         return tuple(work)
 
+    def emptied(self, state: State) -> State:
+        """The state without any message in a bag or a queue."""
+        work = list(state)
+        for kind in self.matcher.carried:
+            i = self.places[kind]
+            work[i] = tuple(((),) * len(row) for row in state[i]) if kind in self.in_queues else ()
+        return tuple(work)
+
     def without_copy(self, state: State, known: AwaitedMessages, copy: Copy) -> tuple[State, AwaitedMessages]:
         """The state and the known messages after a copy has left the network."""
         kind, message, place = copy

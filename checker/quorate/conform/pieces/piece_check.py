@@ -408,8 +408,10 @@ class _Task:
     def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
         if first is not None:
             return [first.run(self.messages)]
-        runs = [Hypothesis(state) for state in self.states]
-        for start in map(self.matcher.resolver.start, self.job.trace.header.start):
+        starts = self.job.trace.header.start
+        lists_messages = any(start.sent is not None for start in starts)  # then `initially` has not sent any others
+        runs = [Hypothesis(self.messages.transit.emptied(state) if lists_messages else state) for state in self.states]
+        for start in map(self.matcher.resolver.start, starts):
             runs = [self.steps.reported.started(run, start) for run in runs]
         return distinct(runs)
 

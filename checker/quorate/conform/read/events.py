@@ -162,12 +162,6 @@ class Header:
         nodes = {**self.nodes}
         for sort, names in other.nodes.items():
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
-        continues = any(a.node is not None and a.node == b.node for a in self.start for b in other.start)
-        given = _variables(self.start)
-        added = (
-            each if each.node is not None else replace(each, set={k: v for k, v in each.set.items() if k not in given})
-            for each in other.start
-        )
         return Header(
             spec=self.spec or other.spec,
             nodes=nodes,
@@ -176,13 +170,29 @@ class Header:
             ordered=False,
             constants={**self.constants, **other.constants},
             where=other.where,
-            start=self.start if continues else (*self.start, *added),
+            start=(*self.start, *self._added_by(other.start)),
         )
 
+    def _added_by(self, start: tuple[Event, ...]) -> tuple[Event, ...]:
+        """The new parts of another first state. If it contradicts this one, it is a later state, and adds nothing."""
+        parts = [self.lacks(each) for each in start]
+        given = {each.node for each in self.start} - {None}
+        names = {name for each in self.start if each.node is None for name in each.set}
+        if any(part.node in given or (part.node is None and names & part.set.keys()) for part in filter(None, parts)):
+            return ()
+        return tuple(filter(None, parts))
 
-def _variables(start: Iterable[Event]) -> dict[str, Json]:
-    """The values that a first state gives to variables outside of roles."""
-    return {name: value for each in start if each.node is None for name, value in each.set.items()}
+    def lacks(self, start: Event) -> Event | None:
+        """What this header does not say of a part of a first state, or None."""
+        own = [replace(each, where=start.where) for each in self.start if each.node == start.node]
+        if start.node is not None or not own:
+            return None if start in own else start
+        values = {
+            name: value for name, value in start.set.items() if all((name, value) not in e.set.items() for e in own)
+        }
+        sent = start.sent and tuple(each for each in start.sent if all(each not in (e.sent or ()) for e in own))
+        is_first_list = sent is not None and all(each.sent is None for each in own)
+        return replace(start, set=values, sent=sent) if values or sent or is_first_list else None
 
 
 @frozen
@@ -191,6 +201,7 @@ class TraceFiles:
 
     `unchecked` has what was left out of the lines so far, and `lanes` the sources of each file's events so far.
     `late_starts` has an error for each node whose first state is known, but came too late to be used.
+    `written` is the `header` with the names of the trace, which a map file does not change.
     """
 
     files: tuple[str, ...]
@@ -203,6 +214,7 @@ class TraceFiles:
     ignored: frozenset[str] = _LOGGER
     unchecked: UncheckedLines = field(default_factory=UncheckedLines)
     lanes: dict[str, set[EventSource]] = field(default_factory=dict)
+    written: Header = field(default_factory=Header)
     late_starts: dict[EventSource, SpecError] = field(default_factory=dict)
 
     def events(self, file: str) -> Iterator[Event]:
@@ -235,16 +247,13 @@ class TraceFiles:
 
     def _check_start(self, start: Event) -> None:
         """Take note of a part of a first state, unless the check begins with it."""
-        where, used = start.where, [each for each in self.header.start if each.node == start.node]
-        if start.node is None:
-            values = _variables(used)
-            is_used = values == values | dict(start.set) and (not start.sent or start.sent in [e.sent for e in used])
-        else:
-            is_used = any(replace(start, where=each.where) == each for each in used)
-        if not is_used:
-            self.unchecked.add("a later `start`", where.file, where.line)
-        earlier = self.files[: self.files.index(where.file) + 1]
-        if start.node is not None and not used and all(start.lane not in self.lanes.get(f, ()) for f in earlier):
+        where = start.where
+        if self.written.lacks(start) is None:
+            return
+        self.unchecked.add("a later `start`", where.file, where.line)
+        earlier = (self.lanes.get(file, ()) for file in self.files[: self.files.index(where.file) + 1])
+        is_new = start.node is not None and all(each.node != start.node for each in self.written.start)
+        if is_new and all(start.lane not in lanes for lanes in earlier):
             hint = "move it to the first header, or give each node a file with only its own `start`"
             error = where.error("Q1001", f"the first state of `{start.node}` comes too late", hint)
             self.late_starts.setdefault(start.lane, error)
@@ -255,7 +264,7 @@ class TraceFiles:
         if header.ordered and not self.header.ordered and len(self.lanes[file]) > 1:
             self.unchecked.add("`ordered`, which needs a single file", file, header.where.line)
         files = [each for each in self.files if event.lane in self.lanes.get(each, ())]
-        for start in self.header.start:
+        for start in self.written.start:
             concerns = bool(start.set or start.sent) if start.node is None else start.lane == event.lane
             if concerns and start.where.file in files[1:]:
                 message = f"this is not the first state of `{event.node}`, which has events in `{files[0]}`"
@@ -288,7 +297,9 @@ def open_trace(
     translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs))), unchecked) if adapter else None
     headers = {file: _first_header(_translated(lines(file), translation)) for file in logs}
     header = reduce(Header.with_, headers.values()) if headers else Header()
-    return TraceFiles(tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked)
+    return TraceFiles(
+        tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked, written=header
+    )
 
 
 def _first_header(lines: Iterable[JsonLine | None]) -> Header:

@@ -103,7 +103,10 @@ class Renaming:
 
     def header(self, header: Header) -> Header:
         """The header with the names of the spec, except for the names of nodes."""
-        complete = frozenset(n for name in header.complete if not self._applies("unlogged", n := self._name("", name)))
+        names = (self._name("", name) for name in header.complete)
+        complete = frozenset(
+            name for name in names if not any(self._applies("unlogged", n) for n in (name, name.rpartition(".")[2]))
+        )
         constants = {name: self._value("", name, value) for name, value in header.constants.items()}
         start = tuple(self.event(each) or each for each in header.start)
         return replace(header, complete=complete, constants={**constants, **self.constants}, start=start)
@@ -175,7 +178,9 @@ class Renaming:
             if not self._applies("unlogged", new):
                 front = f"{self.node(owner)}." if owner else ""
                 changed = front + new + "".join(self._part(name, part) for part in rest)
-                found.append((place, changed, self._value("", name, value)))
+                path = ["", name, *(part[1:] for part in rest if not part.startswith("["))]
+                inner = self._value(path[-2], path[-1], value)  # of the record's field, if the place ends in one
+                found.append((place, changed, self._value("", name, value) if inner == value else inner))
         return _distinct(found)
 
     def _part(self, field: str, part: str) -> str:
