@@ -158,16 +158,20 @@ def starting(**counts):
 
 
 BY_A, BY_B = ({"node": node, "action": "ping"} for node in "ab")
+UNCLEAR = "whether a `start` fits"
 ORDERED = {**HEAD, "ordered": True}
 SEVERAL_HEADERS = {
     "ordered files": ("`ordered`", [ORDERED, BY_A, BY_B], [ORDERED]),
     "ordered files of one node": ("", [ORDERED, BY_A], [ORDERED, BY_B]),
     "a start in each file": ("", [starting(a=1), BY_A], [starting(b=1), BY_B]),
     "the same start twice": ("", [starting(a=1), BY_A, starting(a=1)], [starting(a=1), BY_B]),
-    "a start after the events": ("", [HEAD, BY_A], [starting(a=1)]),
-    "a start in a joined file": ("a later `start` (line 3", [starting(a=1), BY_A, starting(b=2), BY_B]),
+    "a start after the events": (UNCLEAR, [HEAD, BY_A], [starting(a=1)]),
+    "a start in a joined file": (UNCLEAR, [starting(a=1), BY_A, starting(b=2), BY_B]),
     "a start that agrees": ("", [starting(a=1), BY_A], [starting(a=1, b=1), {**BY_B, "set": {"count": 2}}]),
-    "a start that differs": ("a later `start` (line 1", [starting(a=1), BY_A], [starting(a=2, b=2), BY_B]),
+    "a start that differs": (UNCLEAR, [starting(a=1), BY_A], [starting(a=2, b=2), BY_B]),
+    "a start between events": (UNCLEAR, [HEAD, BY_A], [starting(a=0), BY_A]),
+    "two spellings": (UNCLEAR, [starting(a=1)], [{**HEAD, "start": {"a.count": 0}}, BY_A]),
+    "an event beside a node": ("an event inside", [{"node": "a", "msg": json.dumps(BY_A)}]),
     "a wrapped event": ("an event inside", [BY_A], [{"level": "info", "message": BY_B}]),
     "an event as text": ("an event inside", [BY_A, {"msg": json.dumps(BY_B)}]),
 }
@@ -180,17 +184,28 @@ def test_what_a_reader_leaves_out_is_named(name, tmp_path):
     assert found.startswith(named) and bool(found) == bool(named)
 
 
-def test_a_start_cannot_lie_between_the_events_of_its_node(tmp_path):
-    with pytest.raises(SpecError, match="not the first state of `a`"):
-        check(tmp_path, spec_of(PINGS.format("lossy, reordering")), [HEAD, BY_A], [starting(a=1), BY_A])
-
-
 @pytest.mark.parametrize("overlaps", [False, True])
 def test_a_start_that_comes_too_late_causes_no_rejection(overlaps, tmp_path):
     by_b = {**BY_B, "set": {"count": 2}}
     logs = [[starting(a=1), BY_A], [starting(a=2, b=1), by_b]] if overlaps else [[starting(a=1), starting(b=1), by_b]]
-    with pytest.raises(SpecError, match="first state of `b` comes too late"):
-        check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs)
+    found = check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs)
+    assert found.answer is Conforms.UNKNOWN and "`start`" in found.reason
+
+
+def test_a_later_state_hides_no_fault(tmp_path):
+    assert check(tmp_path, spec_of(PINGS.format("fifo")), [starting(a=1), BY_A, starting(a=0), BY_A]).answer is NO
+
+
+def test_two_names_of_a_node_cannot_both_give_its_state(tmp_path):
+    logs = [{"trace": 1, "nodes": {"Node": [name]}, "start": {name: {"count": n}}} for n, name in enumerate("xy")]
+    found = check(
+        tmp_path,
+        spec_of(PINGS.format("fifo")),
+        logs[:1],
+        [logs[1], BY_A],
+        renaming=Renaming(nodes={"x": "a", "y": "a"}),
+    )
+    assert unchecked(found).startswith(UNCLEAR)
 
 
 COUNTER = """spec Counter
@@ -206,10 +221,11 @@ def counting(start, end, **header):
     return [{"trace": 1, "start": {"count": start}, **header}, {"action": "up", "set": {"count": end}}]
 
 
-def test_the_first_start_of_a_variable_counts(tmp_path):
+def test_variables_need_one_start_before_all_events(tmp_path):
     spec = spec_of(COUNTER)
-    assert check(tmp_path, spec, counting(1, 5), counting(4, 5)[:1]).answer is NO
-    assert unchecked(check(tmp_path, spec, counting(1, 2), counting(4, 5)[:1])).startswith("a later `start`")
+    assert unchecked(check(tmp_path, spec, counting(1, 5), counting(4, 5)[:1])).startswith(UNCLEAR)
+    assert check(tmp_path, spec, counting(1, 2), counting(4, 5)[:1]).answer is Conforms.UNKNOWN
+    assert unchecked(check(tmp_path, spec, counting(0, 4)[1:], counting(3, 5))).startswith(UNCLEAR)
     assert unchecked(check(tmp_path, spec, counting(1, 2), counting(1, 2)[:1])) == ""
 
 
@@ -241,6 +257,11 @@ def test_the_first_messages_of_all_files_count_once(name, tmp_path):
     expected, *logs = FIRST_MESSAGES[name]
     found = check(tmp_path, spec_of(PINGS.format("fifo")), *logs)
     assert (found.answer, found.not_done) == (expected, ())
+
+
+def test_two_lists_for_one_link_have_no_known_order(tmp_path):
+    logs = [in_transit("a", M2)], [in_transit("b", M1, M2), receipt("m2")]
+    assert check(tmp_path, spec_of(PINGS.format("fifo")), *logs).answer is Conforms.UNKNOWN
 
 
 @pytest.mark.parametrize("network", ["fifo", "reordering"])
@@ -277,3 +298,8 @@ def test_a_map_file_applies_to_qualified_names(tmp_path):
     assert (
         check(tmp_path, spec_of(VOTES), [{**HEAD, "complete": ["Node.voted"]}, clear], renaming=renaming).answer is YES
     )
+
+
+def test_a_restart_that_gives_the_first_state_cannot_check_it(tmp_path):
+    restart = {**RESTART, "base": {}, "set": {"count": 0}, "is": {"count": 1}}
+    assert unchecked(check(tmp_path, spec_of(PINGS.format("fifo")), [HEAD, restart])).startswith("`is` in")

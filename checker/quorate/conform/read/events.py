@@ -162,6 +162,8 @@ class Header:
         nodes = {**self.nodes}
         for sort, names in other.nodes.items():
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
+        new = [part for part in other.start if all(replace(part, where=each.where) != each for each in self.start)]
+        continues = any(a.node is not None and a.node == b.node for a in self.start for b in new)
         return Header(
             spec=self.spec or other.spec,
             nodes=nodes,
@@ -170,38 +172,16 @@ class Header:
             ordered=False,
             constants={**self.constants, **other.constants},
             where=other.where,
-            start=(*self.start, *self._added_by(other.start)),
+            start=self.start if continues else (*self.start, *new),
         )
-
-    def _added_by(self, start: tuple[Event, ...]) -> tuple[Event, ...]:
-        """The new parts of another first state. If it contradicts this one, it is a later state, and adds nothing."""
-        parts = [self.lacks(each) for each in start]
-        given = {each.node for each in self.start} - {None}
-        names = {name for each in self.start if each.node is None for name in each.set}
-        if any(part.node in given or (part.node is None and names & part.set.keys()) for part in filter(None, parts)):
-            return ()
-        return tuple(filter(None, parts))
-
-    def lacks(self, start: Event) -> Event | None:
-        """What this header does not say of a part of a first state, or None."""
-        own = [replace(each, where=start.where) for each in self.start if each.node == start.node]
-        if start.node is not None or not own:
-            return None if start in own else start
-        values = {
-            name: value for name, value in start.set.items() if all((name, value) not in e.set.items() for e in own)
-        }
-        sent = start.sent and tuple(each for each in start.sent if all(each not in (e.sent or ()) for e in own))
-        is_first_list = sent is not None and all(each.sent is None for each in own)
-        return replace(start, set=values, sent=sent) if values or sent or is_first_list else None
 
 
 @frozen
 class TraceFiles:
     """The logs of a trace, with their headers. `follow`: they are still being written.
 
-    `unchecked` has what was left out of the lines so far, and `lanes` the sources of each file's events so far.
-    `late_starts` has an error for each node whose first state is known, but came too late to be used.
-    `written` is the `header` with the names of the trace, which a map file does not change.
+    These grow while the lines are read: `unchecked` has what was left out, `lanes` the first line of each source of
+    events in each file, and `starts` the first state in each header, as it is written.
     """
 
     files: tuple[str, ...]
@@ -213,9 +193,8 @@ class TraceFiles:
     adapter: Adapter | None = None
     ignored: frozenset[str] = _LOGGER
     unchecked: UncheckedLines = field(default_factory=UncheckedLines)
-    lanes: dict[str, set[EventSource]] = field(default_factory=dict)
-    written: Header = field(default_factory=Header)
-    late_starts: dict[EventSource, SpecError] = field(default_factory=dict)
+    lanes: dict[str, dict[EventSource, int]] = field(default_factory=dict)
+    starts: dict[TraceLine, tuple[Event, ...]] = field(default_factory=dict)
 
     def events(self, file: str) -> Iterator[Event]:
         """The events of one file, in the order of its lines. Raises SpecError (Q0705, Q1001, Q1020)."""
@@ -224,7 +203,8 @@ class TraceFiles:
     def stream(self, file: str, hold: bool = False) -> Iterator[Event | None]:
         """Like `events`, for the last pass. None means that a followed log has no new line yet."""
         first: dict[str, Json] | None = None
-        lanes = self.lanes.setdefault(file, set())
+        lanes, header = self.lanes.setdefault(file, {}), self.headers[file]
+        loses_order = header.ordered and not self.header.ordered
         lines = _lines(self.logs[file], hold, self.adapter, self.ignored, self.unchecked)
         for line in _translated(lines, self.translation):
             if line is None:
@@ -234,41 +214,16 @@ class TraceFiles:
             if first is None:
                 first = _without_start(data)
             if "trace" not in data:
-                if (event := event_of(where, data)).lane not in lanes:
-                    lanes.add(event.lane)
-                    self._check_first_event(event)
+                event = event_of(where, data)
+                lanes.setdefault(event.lane, where.line)
+                if loses_order and len(lanes) > 1:
+                    self.unchecked.add("`ordered`, which needs a single file", file, header.where.line)
                 yield event
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
-            elif self.translation is None:
-                for start in header_of(where, data).start:
-                    self._check_start(start)
-
-    def _check_start(self, start: Event) -> None:
-        """Take note of a part of a first state, unless the check begins with it."""
-        where = start.where
-        if self.written.lacks(start) is None:
-            return
-        self.unchecked.add("a later `start`", where.file, where.line)
-        earlier = (self.lanes.get(file, ()) for file in self.files[: self.files.index(where.file) + 1])
-        is_new = start.node is not None and all(each.node != start.node for each in self.written.start)
-        if is_new and all(start.lane not in lanes for lanes in earlier):
-            hint = "move it to the first header, or give each node a file with only its own `start`"
-            error = where.error("Q1001", f"the first state of `{start.node}` comes too late", hint)
-            self.late_starts.setdefault(start.lane, error)
-
-    def _check_first_event(self, event: Event) -> None:
-        """Compare the first event of a source in a file with the headers. Raises SpecError (Q1001)."""
-        file, header = event.where.file, self.headers[event.where.file]
-        if header.ordered and not self.header.ordered and len(self.lanes[file]) > 1:
-            self.unchecked.add("`ordered`, which needs a single file", file, header.where.line)
-        files = [each for each in self.files if event.lane in self.lanes.get(each, ())]
-        for start in self.written.start:
-            concerns = bool(start.set or start.sent) if start.node is None else start.lane == event.lane
-            if concerns and start.where.file in files[1:]:
-                message = f"this is not the first state of `{event.node}`, which has events in `{files[0]}`"
-                raise start.where.error("Q1001", message, "name the oldest file first, and join the files")
+            elif start := header_of(where, data).start:
+                self.starts[where] = start
 
     def is_longer(self, lines: int) -> bool:
         """Whether the files together have more than this number of lines."""
@@ -297,9 +252,7 @@ def open_trace(
     translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs))), unchecked) if adapter else None
     headers = {file: _first_header(_translated(lines(file), translation)) for file in logs}
     header = reduce(Header.with_, headers.values()) if headers else Header()
-    return TraceFiles(
-        tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked, written=header
-    )
+    return TraceFiles(tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked)
 
 
 def _first_header(lines: Iterable[JsonLine | None]) -> Header:
@@ -335,6 +288,8 @@ def _lines(
         text = line.decode(errors="replace").rstrip("\r\n")
         where = TraceLine(log.name, number, text if adapter is None else text[max(0, text.find("{")) :])
         data, repeated = _object(where, line.endswith(b"\n"))
+        if adapter is None and any(_wraps_event(data[name]) for name in ignored.intersection(data)):
+            unchecked.add("an event inside of a logger's member", log.name, number)
         if adapter is not None:
             if repeated:
                 raise _repetition(where, repeated[0][1])
@@ -346,12 +301,16 @@ def _lines(
                 if _is_read(own, own if owner is data else owner, name):
                     raise _repetition(where, name)
             yield where, own
-        elif _WRAPPED.search(text):
-            unchecked.add("an event inside of a logger's member", log.name, number)
     if adapter is not None and number and not events:
         hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
         hint += "see `quorate examples etcd_info`"
         raise SpecError([Diagnostic("Q1030", f"no line of `{log.name}` is an event of this format", hint=hint)])
+
+
+def _wraps_event(value: Json) -> bool:
+    return isinstance(value, str | dict | list) and bool(
+        _WRAPPED.search(value if isinstance(value, str) else json.dumps(value))
+    )
 
 
 def _repetition(where: TraceLine, name: str) -> SpecError:

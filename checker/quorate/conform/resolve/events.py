@@ -170,7 +170,11 @@ class EventResolver:
             raise event.where.error("Q1001", "only the `restart` of a known node can have a `base`", hint)
         if event.action in ("crash", "restart") and not self.actions.declares(event.action, node):
             found = self._crash(event, node, nth)._replace(base=self._base(event))
-            return found._replace(begins=True, killed=False) if first and event.base is not None else found
+            if not first or event.base is None:
+                return found
+            if event.present:
+                self.not_done[CheckNotDone("`is` in a `restart` that gives the first state")] = None
+            return found._replace(begins=True, killed=False)
         numbers = self.actions.numbers(event, node)
         if node is not None:
             for nodes in (self.down, self._interrupted):
