@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 
 import pytest
+from quorate.check.engines import REDUCED
 from quorate.language.load import load_source
 from quorate.native.build import BuildError
 from quorate.search.check import check
@@ -49,9 +50,7 @@ def searched(source: Source, name: str, expected: Expected | None) -> Verdict:
         steps = expected.values("steps").values() if expected else ()
         options = replace(options, depth=max([LEAST_DEPTH, *(int(each) + 1 for each in steps)]))
     if name == "reduced":
-        from quorate.reduction.engine import explore
-
-        chosen = replace(chosen, explore=explore)  # it raises Unavailable, which `engine` turns into an error
+        chosen = REDUCED
     return check(spec, first(spec), options, engine=chosen)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, assert_never
@@ -26,6 +26,7 @@ from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import UNLIMITED, Stopwatch
+from quorate.support.frozen import frozen
 from quorate.support.work import Meter, TooCostly
 
 if TYPE_CHECKING:
@@ -44,6 +45,18 @@ _BY_INTERPRETER = "the interpreter, which is about 100 times slower than compile
 _BY_EVALUATOR = "the evaluator, which uses one thread and is slower than generated code"
 
 
+@frozen
+class Stage:
+    """An engine in a sequence, which searches if those before it are unavailable or have reached their limit.
+
+    A stage that `is_brief` has a limit on its work. One that `is_fallback` is slower than generated code.
+    """
+
+    engine: Engine
+    is_brief: bool = False
+    is_fallback: bool = False
+
+
 def engine(name: ir.EngineChoice) -> Engine:
     """The engine of this name.
 
@@ -52,13 +65,13 @@ def engine(name: ir.EngineChoice) -> Engine:
     """
     match name:
         case "auto":
-            return replace(_NATIVE, name=name, explore=Automatic().explore)
+            return automatic(STAGES)
         case "interpreter":
             return INTERPRETER
         case "native":
             return first_of(name, (_NATIVE,))
         case "reduced":
-            return replace(_REDUCED, explore=partial(_in_turn, name, (_REDUCED,)))
+            return replace(REDUCED, explore=partial(_in_turn, name, (Stage(REDUCED),)))
         case "bmc":
             from quorate.prove.instance.bounded_check import ENGINE
 
@@ -67,27 +80,26 @@ def engine(name: ir.EngineChoice) -> Engine:
             assert_never(name)
 
 
-@dataclass
-class Automatic:
-    """The policy of `auto`. It follows the `engine` line of an instance. Without one:
-
-    1. The interpreter begins, since it needs no compiler. It stops after little work.
-    2. The evaluator searches for about as long as it would take to compile the spec.
-    3. Generated code follows. It begins if an earlier search, as in a steered series, has `compiled` the instance.
-    4. If no code can be generated, the first of the `fallbacks` that is available does the whole search.
+def automatic(stages: Sequence[Stage]) -> Engine:
+    """The engine `auto`, with these stages. It follows the `engine` line of an instance.
 
     No choice depends on time, so each is reproducible. `quorate.check.portfolio` lets other engines take turns with it.
     """
+    return replace(_NATIVE, name="auto", explore=_Automatic(stages).explore)
 
+
+@dataclass
+class _Automatic:
+    stages: Sequence[Stage]
     compiled: Interpreter | None = None
-    fallbacks: tuple[Engine, ...] = field(default_factory=lambda: (EVALUATOR, INTERPRETER))
+    """The instance of the last search, if that has used generated code. A steered series then skips brief stages."""
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
         named = problem.interpreter.instance.decl.engine or "auto"
         if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and not options.inspects_states)):
             return engine(named).answer(problem, options, progress)
-        first = () if problem.interpreter is self.compiled else (_TRIAL, _BRIEF)
-        answer = _in_turn("auto", (*first, _NATIVE, *self.fallbacks), problem, options, progress)
+        stages = [each for each in self.stages if not (each.is_brief and problem.interpreter is self.compiled)]
+        answer = _in_turn("auto", stages, problem, options, progress)
         self.compiled = problem.interpreter if _is_generated(answer) else None
         return answer
 
@@ -113,23 +125,23 @@ def has_compiler() -> bool:
 
 def first_of(name: str, engines: Sequence[Engine]) -> Engine:
     """An engine that tries others in turn. Its answer says what the one that did the search preserves."""
-    return replace(_NATIVE, name=name, explore=partial(_in_turn, name, engines))
+    return replace(_NATIVE, name=name, explore=partial(_in_turn, name, [*map(Stage, engines)]))
 
 
-def _in_turn(name: str, engines: Sequence[Engine], problem: Problem, options: Options, progress: OnProgress) -> Answer:
+def _in_turn(name: str, stages: Sequence[Stage], problem: Problem, options: Options, progress: OnProgress) -> Answer:
     """The answer of the first engine that is available and does not stop at a limit of states of its own.
 
-    Those that suit the problem come first. The last of the `engines` may stop at such a limit.
+    Those that suit the problem come first. The last of the `stages` may stop at such a limit.
     """
     clock, obstacle = Stopwatch(), ""
-    for each in sorted(engines, key=lambda each: not each.suits(problem, options)):
+    for each in sorted(stages, key=lambda each: not each.engine.suits(problem, options)):
         spent = clock.seconds
         try:
-            answer = each.answer(problem, options, progress)
+            answer = each.engine.answer(problem, options, progress)
         except Unavailable as reason:
-            obstacle = obstacle if each in (_TRIAL, _BRIEF, EVALUATOR) else str(reason)
+            obstacle = obstacle if each.is_brief or each.is_fallback else str(reason)
             continue
-        if answer.end is not End.STATES or answer.states > (options.states or inf) or each is engines[-1]:
+        if answer.end is not End.STATES or answer.states > (options.states or inf) or each is stages[-1]:
             how = _BY_EVALUATOR if answer.is_evaluated else _BY_INTERPRETER
             notes = (f"explored by {how}: {obstacle}", *answer.notes) if obstacle else answer.notes
             return replace(answer, seconds=spent + answer.seconds, notes=notes)
@@ -183,7 +195,7 @@ def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
 
 
 def _automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    return Automatic().explore(problem, options, progress)
+    return _Automatic(STAGES).explore(problem, options, progress)
 
 
 def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool) -> Answer:
@@ -244,8 +256,18 @@ def _has_few_states(steps: FairSteps) -> bool:
 
 _TRIAL = replace(INTERPRETER, explore=_trial)
 _NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs, _automatic)
-_REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY, explore_variant=_reduced)
-_BRIEF = replace(_NATIVE, explore=partial(_evaluated, brief=True))
+
+REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY, explore_variant=_reduced)
+"""Unlike `engine("reduced")`, it raises Unavailable."""
 
 EVALUATOR: Engine = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_runs)
 """The evaluator without a limit on its work. It runs the same search as generated code, and has the same name."""
+
+STAGES = (
+    Stage(_TRIAL, is_brief=True),  # up to `SMALL` states and `TRIAL_WORK`; it needs no compiler
+    Stage(replace(_NATIVE, explore=partial(_evaluated, brief=True)), is_brief=True),  # about as long as compiling takes
+    Stage(_NATIVE),
+    Stage(EVALUATOR, is_fallback=True),
+    Stage(INTERPRETER, is_fallback=True),
+)
+"""The stages of `auto`."""

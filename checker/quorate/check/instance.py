@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.check import engines
@@ -11,12 +12,10 @@ from quorate.check.portfolio.follow_up import follow_up
 from quorate.check.portfolio.policy import Policy, needs_plain_search
 from quorate.language import ir
 from quorate.search.agenda import instance_agenda
-from quorate.search.answer import Answer
 from quorate.search.check import check
-from quorate.search.engine import Engine
-from quorate.search.problem import Options, Problem
-from quorate.search.progress import OnProgress, Progress
-from quorate.search.reporting.forecast import Forecast, command_line
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.search.reporting.forecast import command_line, with_forecast
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
@@ -57,7 +56,8 @@ def check_instance(
     chosen = engines.engine(engine)
     may_hunt = may_hunt and not options.inspects_states
     require_compatible(engine, route, storage, coverage=options.coverage)
-    advised = replace(chosen, explore=SearchAdviser(chosen, spec, invocation or Invocation(decl.name)).explore)
+    invocation = invocation or Invocation(decl.name)
+    hunt = command_line("hunt", spec, invocation.instance, invocation.arguments)
     if storage is not None:
         if decl.view is not None:
             hint = "remove `--disk`, or delete this line"
@@ -66,7 +66,7 @@ def check_instance(
     elif route is not None:
         from quorate.check.steering.route import follow
 
-        verdict = follow(spec, decl, route, [advised.answer], options, progress)
+        verdict = follow(spec, decl, route, [partial(with_forecast, hunt, chosen.answer)], options, progress)
         uncounted = replace(decl, expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)))
         return replace(verdict, agenda=instance_agenda(spec, uncounted, deadlock=options.deadlock))
     elif may_hunt and decl.is_hunted and engine == "auto" and options.depth is None:
@@ -78,7 +78,7 @@ def check_instance(
 
         verdict = take_turns(spec, decl, options, progress, chosen, POLICY.for_instance(decl, options))
     else:
-        verdict = check(spec, decl, options, progress, engine=advised)
+        verdict = check(spec, decl, options, progress, engine=chosen, recommended=hunt)
     verdict = replace(verdict, agenda=instance_agenda(spec, decl, deadlock=options.deadlock))
     return follow_up(spec, decl, options, progress, verdict, engine)
 
@@ -117,24 +117,3 @@ def unsteerable(option: str) -> SpecError:
     """The error for an option that needs a search of the whole instance."""
     message = f"`{option}` does not work with `--from` or waypoints"
     return SpecError([Diagnostic("Q0713", message, hint=f"remove `{option}`")])
-
-
-@frozen
-class SearchAdviser:
-    """Searches with an engine, and recommends a hunt if the search will not finish."""
-
-    engine: Engine
-    spec: ir.Spec
-    invocation: Invocation
-
-    def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
-        command = command_line("hunt", self.spec, self.invocation.instance, self.invocation.arguments)
-        forecast = Forecast(options, command)
-
-        def report(now: Progress) -> None:
-            warning = forecast.warning_after(now)
-            if progress is not None:
-                progress(replace(now, warning=warning or now.warning))
-
-        answer = self.engine.answer(problem, options, report)
-        return replace(answer, notes=(*answer.notes, *filter(None, [forecast.note(answer)])))

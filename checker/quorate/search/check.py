@@ -40,6 +40,7 @@ from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.coverage import coverage_of
 from quorate.search.reporting.expectations import expectations, notes
+from quorate.search.reporting.forecast import with_forecast
 from quorate.search.reporting.grouping import grouped
 from quorate.search.reporting.terminal_advice import terminal_advice
 from quorate.search.reporting.unchecked import with_doubtful_deadlock, with_unchecked_deadlock
@@ -57,8 +58,9 @@ def check(
     progress: OnProgress = None,
     *,
     engine: Engine = INTERPRETER,
+    recommended: str = "",
 ) -> Verdict:
-    """Explore one instance of a spec.
+    """Explore one instance of a spec. `recommended` is the command to offer if the search will not finish.
 
     Raises SpecError if the instance cannot be explored. Raises NotARun if the interpreter cannot replay a run that the
     engine reports, which is a bug in the engine.
@@ -67,7 +69,8 @@ def check(
     with shallow(spec):
         task = _prepared(spec, decl, options, engine)
         question, early = task.problem, EarlyResults(task.problem, progress)
-        answer = with_left_out(question, options, partial(engine.answer, question, options, early.in_search))
+        solve = partial(with_forecast, recommended, engine.answer) if recommended else engine.answer
+        answer = with_left_out(question, options, partial(solve, question, options, early.in_search))
         answer = with_hidden_findings(question, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
             task = replace(task, problem=replace(question, deadlock=False))

@@ -79,7 +79,8 @@ def _searched(
     options = replace(options, stop_at_first=False, threads=1, keep_states=None, coverage=False)
     plain = replace(INTERPRETER, explore=_interpret)
     if engine != "interpreter":
-        plain = replace(engines.engine("auto"), explore=engines.Automatic(fallbacks=(plain,)).explore)
+        compiled = (each for each in engines.STAGES if not each.is_fallback)
+        plain = engines.automatic((*compiled, engines.Stage(plain, is_fallback=True)))
     may_hide = decl.view is not None and (verdict.assumes_view or not verdict.view)
     depth = MOST_DEPTH if may_hide and options.depth is None else options.depth
     try:

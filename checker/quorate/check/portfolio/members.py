@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from zlib import crc32
 
-from quorate.check.engines import engine
+from quorate.check import engines
 from quorate.language import ir
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -54,9 +54,7 @@ class Question:
 
 
 def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    from quorate.reduction.engine import explore
-
-    return check(spec, decl, options, progress, engine=replace(engine("reduced"), explore=explore))
+    return check(spec, decl, options, progress, engine=engines.REDUCED)
 
 
 def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:

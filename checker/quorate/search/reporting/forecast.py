@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import math
 import shlex
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from quorate.language import ir
 from quorate.search.answer import Answer, End
-from quorate.search.problem import Options
-from quorate.search.progress import Growth, Progress
+from quorate.search.problem import Options, Problem
+from quorate.search.progress import Growth, OnProgress, Progress
 from quorate.support import machine
 
 PEAK, SLOWING, MARGIN = 10, 3, 10
@@ -60,6 +60,25 @@ def command_line(command: str, spec: ir.Spec, instance: str | None, arguments: S
     """A command for an instance, if the spec declares it, with more arguments."""
     selected = ["-i", instance] if instance and instance in [decl.name for decl in spec.instances] else []
     return shlex.join(["quorate", command, spec.source.name, *selected, *arguments])
+
+
+def with_forecast(
+    command: str,
+    solve: Callable[[Problem, Options, OnProgress], Answer],
+    problem: Problem,
+    options: Options,
+    progress: OnProgress,
+) -> Answer:
+    """The answer of `solve`. If its search will not finish, its progress and its notes recommend the command."""
+    forecast = Forecast(options, command)
+
+    def report(now: Progress) -> None:
+        warning = forecast.warning_after(now)
+        if progress is not None:
+            progress(replace(now, warning=warning or now.warning))
+
+    answer = solve(problem, options, report)
+    return replace(answer, notes=(*answer.notes, *filter(None, [forecast.note(answer)])))
 
 
 @dataclass
