@@ -52,6 +52,9 @@ The compiler needs about the same time. So if the search ends before the compile
 the search.
 """
 
+KERNEL = 70_000
+"""The kernel takes the compiler as long as this many characters of a program."""
+
 LONG = 60_000
 """A program with more characters gains less from optimisation, so its search waits up to three times as long."""
 
@@ -176,7 +179,7 @@ class SearchWatch:
 
 
 def _patience(characters: int) -> float:
-    return SECONDS_PER_CHARACTER * characters * min(3, max(1, characters / LONG))
+    return SECONDS_PER_CHARACTER * (KERNEL + characters * min(3, max(1, characters / LONG)))
 
 
 def _search(
