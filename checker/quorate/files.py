@@ -232,7 +232,7 @@ def shown_text(line: bytes) -> str:
 
 
 def is_text(line: str) -> bool:
-    """Whether a `shown_text` was read in its own encoding, and is no other data.
+    """Whether a `shown_text` was read in its own encoding, and is not binary data.
 
     Its only control characters are white space, and fewer than half of its bytes are not UTF-8. If it has letters, it
     has some ASCII: narrow text that is read as wide has none.

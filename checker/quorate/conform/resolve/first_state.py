@@ -1,7 +1,7 @@
 """Whether the headers of a trace give one first state.
 
-A check begins with `Header.start`, which combines the first headers of all files. Nothing tells whether two headers
-describe the same moment, so only the forms in `_Starts.is_clear` count as one state. The verdict names any other.
+A check begins with `Header.start`, which combines the first headers of all files. Two headers can describe
+different moments, so only the forms in `_Starts.is_clear` count as one state. The verdict names any other.
 """
 
 from __future__ import annotations
