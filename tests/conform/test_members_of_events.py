@@ -170,8 +170,14 @@ SEVERAL_HEADERS = {
     "a start that agrees": ("", [starting(a=1), BY_A], [starting(a=1, b=1), {**BY_B, "set": {"count": 2}}]),
     "a start that differs": (UNCLEAR, [starting(a=1), BY_A], [starting(a=2, b=2), BY_B]),
     "a start between events": (UNCLEAR, [HEAD, BY_A], [starting(a=0), BY_A]),
-    "two spellings": (UNCLEAR, [starting(a=1)], [{**HEAD, "start": {"a.count": 0}}, BY_A]),
+    "two spellings": ("whether the parts of `start`", [starting(a=1)], [{**HEAD, "start": {"a.count": 0}}, BY_A]),
     "an event beside a node": ("an event inside", [{"node": "a", "msg": json.dumps(BY_A)}]),
+    "a new file without events": (UNCLEAR, [starting(a=1), BY_A], [starting(b=1)]),
+    "a start after events without a node": (UNCLEAR, [HEAD, {"is": {"a.count": 1}}], [starting(a=1), BY_A]),
+    "a place of another node": (
+        "whether the parts",
+        [{**HEAD, "start": {"a": {"b.count": 0}, "b": {"count": 1}}}, BY_A],
+    ),
     "a wrapped event": ("an event inside", [BY_A], [{"level": "info", "message": BY_B}]),
     "an event as text": ("an event inside", [BY_A, {"msg": json.dumps(BY_B)}]),
 }
@@ -248,7 +254,7 @@ FIRST_MESSAGES = {
         [in_transit("a", M1, M2)],
         [in_transit("b", M1, M2), receipt("m1"), receipt("m2")],
     ),
-    "only in the second file": (YES, [in_transit("a")], [in_transit("a", M1), receipt("m1")]),
+    "only in the second file": (YES, [in_transit("a")], [in_transit("b", M1), receipt("m1")]),
 }
 
 
@@ -292,14 +298,31 @@ role Node
 
 def test_a_map_file_applies_to_qualified_names(tmp_path):
     clear = {"node": "a", "action": "clear"}
-    renaming = Renaming(none={"value": ""})
-    assert check(tmp_path, spec_of(VOTES), [{**clear, "set": {"voted.value": ""}}], renaming=renaming).answer is YES
     renaming = Renaming(unlogged=frozenset({"voted"}))
     assert (
         check(tmp_path, spec_of(VOTES), [{**HEAD, "complete": ["Node.voted"]}, clear], renaming=renaming).answer is YES
     )
 
 
-def test_a_restart_that_gives_the_first_state_cannot_check_it(tmp_path):
-    restart = {**RESTART, "base": {}, "set": {"count": 0}, "is": {"count": 1}}
-    assert unchecked(check(tmp_path, spec_of(PINGS.format("fifo")), [HEAD, restart])).startswith("`is` in")
+@pytest.mark.parametrize(
+    ("more", "header", "members"),
+    [
+        ("", HEAD, {"is": {"count": 1}}),
+        ("", HEAD, {"sent": [M1]}),
+        ("", HEAD, {"set": {"b.count": 1}}),
+        ("", {**HEAD, "start": {"a.count": 1}}, {}),
+        ("action reset(n in Node)\n    n.count := 0\n", HEAD, {}),
+    ],
+)
+def test_a_first_restart_gives_only_the_state_of_its_node(more, header, members, tmp_path):
+    restart, text = {**RESTART, "base": {}, "set": {"count": 0}}, PINGS.format("fifo")
+    assert unchecked(check(tmp_path, spec_of(text), [HEAD, restart])) == ""
+    assert "a first `restart`" in unchecked(check(tmp_path, spec_of(text + more), [header, {**restart, **members}]))
+
+
+@pytest.mark.parametrize(
+    ("network", "others"), [("lossy, duplicating, reordering", []), ("fifo", [[starting(b=0), ANY_PING]])]
+)
+def test_initial_messages_that_may_be_gone_are_named(network, others, tmp_path):
+    spec = spec_of(PINGS.format(network) + "initially forall m, n in Node: send Ping(2) from m to n\n")
+    assert "`initially`" in unchecked(check(tmp_path, spec, [in_transit("a"), BY_A], *others))

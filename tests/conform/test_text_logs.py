@@ -284,3 +284,9 @@ def test_the_name_of_a_log_is_checked_if_a_line_needs_it() -> None:
     assert check({"a.log": b"a voted in 5", "a.2026.log": b"b voted in 5"}, NAMED).answer is Conforms.YES
     with pytest.raises(SpecError, match="rotated"):
         check({"a.log": b"voted in 5", "a.2026.log": b"voted in 5"}, NAMED)
+
+
+@pytest.mark.parametrize(("term", "answer"), [(6, Conforms.YES), (5, Conforms.NO)])
+def test_the_header_of_a_map_file_can_give_the_first_state(term: int, answer: Conforms) -> None:
+    header = '[header]\nnodes.Node = ["a"]\nstart.a.term = 5\n'
+    assert check({"a.log": b"voted in %d\n" % term}, header + MAP).answer is answer

@@ -107,6 +107,11 @@ class Transit:
             work[i] = tuple(((),) * len(row) for row in state[i]) if kind in self.in_queues else ()
         return tuple(work)
 
+    def has_messages(self, state: State) -> bool:
+        """Whether a bag, a queue, or the set of a network without these has a message."""
+        sets = (i for i, v in enumerate(self.spec.variables) if v.message and v.message not in self.matcher.carried)
+        return self.emptied(state) != state or any(state[i] for i in sets)
+
     def without_copy(self, state: State, known: AwaitedMessages, copy: Copy) -> tuple[State, AwaitedMessages]:
         """The state and the known messages after a copy has left the network."""
         kind, message, place = copy

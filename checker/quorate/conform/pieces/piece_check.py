@@ -408,9 +408,14 @@ class _Task:
     def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
         if first is not None:
             return [first.run(self.messages)]
-        starts = self.job.trace.header.start
-        lists_messages = any(start.sent is not None for start in starts)  # then `initially` has not sent any others
-        runs = [Hypothesis(self.messages.transit.emptied(state) if lists_messages else state) for state in self.states]
+        trace, states = self.job.trace, self.states
+        starts = trace.header.start
+        if all(any(start.sent is not None for start in header.start) for header in trace.headers.values()):
+            states = list(map(self.messages.transit.emptied, states))
+        if any(start.sent is not None for start in starts) and any(map(self.messages.transit.has_messages, states)):
+            left = CheckNotDone("whether the messages of `initially` are still in transit")
+            self.matcher.resolver.not_done[left] = None
+        runs = [Hypothesis(state) for state in states]
         for start in map(self.matcher.resolver.start, starts):
             runs = [self.steps.reported.started(run, start) for run in runs]
         return distinct(runs)

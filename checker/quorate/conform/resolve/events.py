@@ -12,7 +12,7 @@ from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
 from quorate.conform.resolve.patterns import Pattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
-from quorate.conform.stepping.action_bodies import sends
+from quorate.conform.stepping.action_bodies import sends, writes
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
 from quorate.language import ir
 from quorate.language import types as ty
@@ -102,6 +102,7 @@ class EventResolver:
 
         self.down, self.running = set(down), set(running)
         self.not_done, self.ambiguity = self.patterns.not_done, ""
+        self._has_foreign_start = False
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
 
@@ -136,7 +137,7 @@ class EventResolver:
         """Translate a part of the first state in a header."""
         try:
             node = self._node(event)
-            sent = self.patterns.sent(event, None)
+            sent = None if event.sent is None else self.patterns.sent(event, None)
             found = ResolvedEvent(
                 event, node, (), set=self.places.changes(event, node), sent=sent, base=self._base(event)
             )
@@ -148,7 +149,23 @@ class EventResolver:
                 raise event.where.error("Q1003", message, "give `from` and all of its fields")
         if node is not None:
             self.running.add(node)
+        self._has_foreign_start |= self._is_foreign(found)
+        if self._has_foreign_start and sum(bool(each.set) for each in self.trace.header.start) > 1:
+            self.not_done[CheckNotDone("whether the parts of `start` agree (one has a place of another)")] = None
         return found
+
+    def _is_foreign(self, start: ResolvedEvent) -> bool:
+        """Whether a part of the first state has a place that does not belong to its node, or to no node."""
+        for change in (*start.set, *start.present):
+            role = self.spec.variables[change.variable].role
+            if (role and (role, change.path[0].number if change.path else None)) != start.node:
+                return True
+        return False
+
+    def _is_shared(self, start: ResolvedEvent) -> bool:
+        """Whether an action outside of roles can change the fields of the node."""
+        written = (i for action in self.spec.actions if action.role is None for i in writes(self.spec, action))
+        return start.node is not None and any(self.spec.variables[i].role == start.node[0] for i in written)
 
     def _base(self, event: Event) -> tuple[tuple[str, int], ...]:
         orders = [order.name for order in self.spec.orders]
@@ -172,8 +189,16 @@ class EventResolver:
             found = self._crash(event, node, nth)._replace(base=self._base(event))
             if not first or event.base is None:
                 return found
-            if event.present:
-                self.not_done[CheckNotDone("`is` in a `restart` that gives the first state")] = None
+            if (
+                event.present
+                or event.sent
+                or self._has_foreign_start
+                or self._is_foreign(found)
+                or self._is_shared(found)
+            ):
+                self.not_done[CheckNotDone("whether a first `restart` with `base` fits the spec and earlier steps")] = (
+                    None
+                )
             return found._replace(begins=True, killed=False)
         numbers = self.actions.numbers(event, node)
         if node is not None:

@@ -1,15 +1,20 @@
 """Whether the headers of a trace give one first state.
 
-A check begins with `Header.start`, which combines the first headers of all files. Two headers can describe
-different moments, so only the forms in `_Starts.is_clear` count as one state. The verdict names any other.
+A check begins with `Header.start`, which combines the first headers of all files. Two headers can describe different
+moments, so only these forms count as one state:
+
+* The first line of the first file has the whole state. Other headers may repeat parts of it.
+* Each file has only events of the nodes whose state it gives, and no other file has events of them. The files agree on
+  the other variables, and list messages on different links.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from itertools import combinations
 
-from quorate.conform.read.events import Event, Json, TraceFiles, TraceLine
+from quorate.conform.read.events import Event, EventSource, Json, TraceFiles, TraceLine
 from quorate.conform.resolve.map_file import Renaming
 from quorate.support.frozen import frozen
 
@@ -23,67 +28,46 @@ class UnclearStart:
 
 
 def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearStart]:
-    """The unclear headers among the lines that were read."""
-    nodes = {
-        file: {str(renaming.node(lane)) for lane in trace.lanes.get(file, ()) if isinstance(lane, str)}
+    """The headers among the lines that were read that are not part of one of these forms."""
+    if not trace.starts:
+        return
+    lanes = {
+        file: {_renamed(lane, renaming): line for lane, line in reversed(trace.lanes.get(file, {}).items())}
         for file in trace.files
     }
-    starts = _Starts(trace, nodes)
+    used = trace.header.start
+    clear = used if _is_by_node(trace, lanes) else trace.headers[trace.files[0]].start
     for where, written in trace.starts.items():
         parts = [renaming.event(part) or part for part in written]
-        if not all(map(starts.is_clear, parts)):
-            is_used = any(each.where == where for each in trace.header.start)
-            yield UnclearStart(where, not is_used and all(map(starts.has_begun, parts)))
+        if not all(any(replace(part, where=each.where) == each for each in clear) for part in parts):
+            begun = {each.lane for each in used if each.node is not None}
+            begun.update(*(lanes[file] for file in trace.files[: trace.files.index(where.file)]))
+            begun.update(lane for lane, line in lanes[where.file].items() if line < where.line)
+            is_unused = all(each.where != where for each in used)
+            yield UnclearStart(where, is_unused and all(part.node is None or part.lane in begun for part in parts))
 
 
-@frozen
-class _Starts:
-    """`nodes` has the nodes with events in each file. All names are those of the spec."""
+def _renamed(lane: EventSource, renaming: Renaming) -> EventSource:
+    return str(renaming.node(lane)) if isinstance(lane, str) else lane
 
-    trace: TraceFiles
-    nodes: Mapping[str, set[str]]
 
-    def is_clear(self, part: Event) -> bool:
-        """Whether a part is used, or equals a used one, and is one of these:
-
-        * the only state of a node, which has no events in an earlier file;
-        * the only values of variables, which come before all events and name no field of a node that has a state;
-        * messages on links that no other part mentions, in files that do not continue each other.
-        """
-        used = self.trace.header.start
-        own = next((each for each in used if replace(part, where=each.where) == each), None)
-        if own is None:
+def _is_by_node(trace: TraceFiles, lanes: Mapping[str, Mapping[EventSource, int]]) -> bool:
+    """Whether the trace has the second form. `lanes` has the sources of each file's events."""
+    for file, own in lanes.items():
+        if not own.keys() <= {part.lane for part in trace.headers[file].start if part.node is not None}:
             return False
-        others, earlier = [each for each in used if each is not own], self._before(own.where.file)
-        if own.node is not None:
-            is_only = all(each.lane != own.lane for each in others)
-            return is_only and all(own.lane not in self.nodes[file] for file in earlier)
-        lanes = self.trace.lanes
-        is_first = not lanes.get(own.where.file) or not any(lanes.get(file) for file in earlier)
-        prefixes = tuple(f"{each.node}." for each in others if each.node is not None)
-        rivals = [each for each in others if each.node is None and each.set and each.set != own.set]
-        if own.set and (rivals or not is_first or any(name.startswith(prefixes) for name in own.set)):
-            return False
-        if any(_may_share_link(a, b) for a in own.sent or () for each in others for b in each.sent or ()):
-            return False
-        return is_first or not own.sent or not any(self._may_continue(own.where.file, file) for file in earlier)
+    if any(a.keys() & b.keys() for a, b in combinations(lanes.values(), 2)):
+        return False
+    # A file without events can be one that was just rotated.
+    return all(lanes[part.where.file] or part.where.file == trace.files[0] for part in trace.header.start) and all(
+        _fit(a, b) for a, b in combinations(trace.header.start, 2)
+    )
 
-    def has_begun(self, part: Event) -> bool:
-        """Whether the check has a first state of the part's node, or an earlier event of it."""
-        file = part.where.file
-        if part.node is None or any(each.lane == part.lane for each in self.trace.header.start):
-            return True
-        in_own_file = any(
-            line < part.where.line for lane, line in self.trace.lanes.get(file, {}).items() if lane == part.lane
-        )
-        return in_own_file or any(part.lane in self.nodes[each] for each in self._before(file))
 
-    def _before(self, file: str) -> tuple[str, ...]:
-        return self.trace.files[: self.trace.files.index(file)]
-
-    def _may_continue(self, file: str, earlier: str) -> bool:
-        has_anonymous = any((each,) in self.trace.lanes.get(each, ()) for each in (file, earlier))
-        return has_anonymous or not self.nodes[file].isdisjoint(self.nodes[earlier])
+def _fit(a: Event, b: Event) -> bool:
+    if a.node is not None or b.node is not None:
+        return a.lane != b.lane
+    return (a.set == b.set or not b.set) and not any(_may_share_link(x, y) for x in a.sent or () for y in b.sent or ())
 
 
 def _may_share_link(a: Mapping[str, Json], b: Mapping[str, Json]) -> bool:

@@ -178,9 +178,7 @@ class Renaming:
             if not self._applies("unlogged", new):
                 front = f"{self.node(owner)}." if owner else ""
                 changed = front + new + "".join(self._part(name, part) for part in rest)
-                path = ["", name, *(part[1:] for part in rest if not part.startswith("["))]
-                inner = self._value(path[-2], path[-1], value)  # of the record's field, if the place ends in one
-                found.append((place, changed, self._value("", name, value) if inner == value else inner))
+                found.append((place, changed, self._value("", name, value)))
         return _distinct(found)
 
     def _part(self, field: str, part: str) -> str:
