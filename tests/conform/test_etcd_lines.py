@@ -138,3 +138,12 @@ def test_binary_data_between_the_events_is_named(tmp_path: Path) -> None:
     saved(path := tmp_path / "trace", elected())
     path.write_bytes(path.read_bytes() + bytes(99) + b'"log":1}\n')
     assert [each.text for each in check(str(path)).not_done] == [f"data that is not text (line 5 of {path})"]
+
+
+def test_an_idle_server_can_have_a_file_of_its_own(tmp_path: Path) -> None:
+    first, idle = (line("InitState", "Follower 1 0 2 2", node, "12") for node in "12")
+    campaign = [first, line("BecomeCandidate", "Candidate 2 1 2 2", "1", "12")]
+    other = saved(tmp_path / "idle", [idle])
+    assert sentence(check(saved(tmp_path / "good", campaign), other)).startswith("conforms: ")
+    wrong = saved(tmp_path / "bad", [*campaign, line("BecomeLeader", "Leader 2 1 2 2", "1", "12")])
+    assert check(wrong, other).answer is Conforms.NO

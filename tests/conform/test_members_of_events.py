@@ -164,7 +164,11 @@ SEVERAL_HEADERS = {
     "ordered files": ("`ordered`", [ORDERED, BY_A, BY_B], [ORDERED]),
     "ordered files of one node": ("", [ORDERED, BY_A], [ORDERED, BY_B]),
     "a start in each file": ("", [starting(a=1), BY_A], [starting(b=1), BY_B]),
-    "the same start twice": ("", [starting(a=1), BY_A, starting(a=1)], [starting(a=1), BY_B]),
+    "the same start twice": ("", [starting(a=1), BY_A], [starting(a=1), BY_B]),
+    "the same start after a step": (UNCLEAR, [starting(a=0), BY_A, starting(a=0), BY_A]),
+    "the same start in a rotated file": (UNCLEAR, [starting(a=0), BY_A], [starting(a=0), BY_A]),
+    "an event as a dictionary of Python": ("an event inside", [BY_A, {"msg": repr(BY_B)}]),
+    "a wrapped header": ("an event inside", [{"msg": json.dumps({"trace": 1})}, BY_A]),
     "a start after the events": (UNCLEAR, [HEAD, BY_A], [starting(a=1)]),
     "a start in a joined file": (UNCLEAR, [starting(a=1), BY_A, starting(b=2), BY_B]),
     "a start that agrees": ("", [starting(a=1), BY_A], [starting(a=1, b=1), {**BY_B, "set": {"count": 2}}]),
@@ -311,6 +315,8 @@ def test_a_map_file_applies_to_qualified_names(tmp_path):
         ("", HEAD, {"sent": [M1]}),
         ("", HEAD, {"set": {"b.count": 1}}),
         ("", {**HEAD, "start": {"a.count": 1}}, {}),
+        ("action look(n in Node)\n    require n.count == 0\n", HEAD, {}),
+        ("    volatile leads: Bool = false\n", HEAD, {"set": {"leads": True}}),
         ("action reset(n in Node)\n    n.count := 0\n", HEAD, {}),
     ],
 )
@@ -326,3 +332,9 @@ def test_a_first_restart_gives_only_the_state_of_its_node(more, header, members,
 def test_initial_messages_that_may_be_gone_are_named(network, others, tmp_path):
     spec = spec_of(PINGS.format(network) + "initially forall m, n in Node: send Ping(2) from m to n\n")
     assert "`initially`" in unchecked(check(tmp_path, spec, [in_transit("a"), BY_A], *others))
+
+
+def test_no_hidden_step_can_come_before_the_first_state(tmp_path):
+    lines = [HEAD, {**RESTART, "base": {}, "set": {"count": 0}}]
+    found = check(tmp_path, spec_of(PINGS.format("fifo")), lines, renaming=Renaming(hidden=("Node.ping",)))
+    assert "a first `restart`" in unchecked(found)

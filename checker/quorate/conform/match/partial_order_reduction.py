@@ -92,6 +92,12 @@ class Commuting:
         steps = [each for each, a in zip(self._actions, self._spec.actions, strict=True) if a.kind != "lose"]
         return not self._never and all(own.commutes(other) for own in self._lanes for other in (*self._lanes, *steps))
 
+    def is_private(self, role: str) -> bool:
+        """Whether the fields of a node of this role are used only by its own events."""
+        fields = {variable.name for variable in self._spec.variables if variable.role == role}
+        used = (each.reads | each.writes for each in (*self._actions, *self._lanes))
+        return not self._never and all(map(fields.isdisjoint, used))
+
     def _of(self, kind: EventKind) -> Footprint:
         numbers, own, others = kind
         found = Footprint(reads=others, own_reads=own)

@@ -10,10 +10,10 @@ from itertools import islice
 from quorate.conform.match.differences import distance
 from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
-from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.events import FIRST_RESTART, ResolvedEvent
 from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.resolve.places import put
-from quorate.conform.stepping.folding import Undecided, Unknown
+from quorate.conform.stepping.folding import Undecided, Unknown, same
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
 from quorate.language import types as ty
@@ -48,7 +48,14 @@ class Reported:
                 work[i] = self._before_base(start, variable.type, work[i])
         for change in (*start.set, *start.present):
             try:
-                work[change.variable] = put(work[change.variable], change.path, change.value)
+                before, work[change.variable] = (
+                    work[change.variable],
+                    put(work[change.variable], change.path, change.value),
+                )
+                if change not in start.set and not same(
+                    before, work[change.variable]
+                ):  # only `on restart` can explain it
+                    self.matcher.resolver.not_done[FIRST_RESTART] = None
             except (LookupError, Undecided):
                 message = f"the first state does not have the place `{change.text}`"
                 raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None

@@ -32,7 +32,7 @@ from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, chec
 from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, UNDECIDED, Doubts, of_bound, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
-from quorate.conform.resolve.events import EventResolver
+from quorate.conform.resolve.events import FIRST_RESTART, EventResolver
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.resolve.node_names import ambiguity, declared_nodes, spellings
 from quorate.conform.stepping.foldable import Foldable
@@ -165,6 +165,8 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             continue
         if found is not None:
             resolver = task.matcher.resolver
+            if not all(map(task.search.commuting.is_private, resolver.begun)):
+                resolver.not_done[FIRST_RESTART] = None
             not_done = tuple(dict.fromkeys((*found.not_done, *resolver.not_done)))
             return replace(found, not_done=not_done, ambiguity=found.ambiguity or resolver.ambiguity)
         smaller, slack = slack, slack | task.grown()  # the missing step may exist in a larger instance

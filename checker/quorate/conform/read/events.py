@@ -36,7 +36,7 @@ _LOGGER = frozenset(
 )
 """Members that logging libraries add to each line. They are ignored."""
 
-_WRAPPED = re.compile(r'"(?:action|node|received|sent|set)\\*"\s*:')
+_WRAPPED = re.compile(r"""["'](?:action|node|received|sent|set|trace)\\*["']\s*:""")
 
 _START = ("start", "base", "in_transit")
 _HEADER = ("trace", "spec", "nodes", "complete", "messages", "ordered", "features", "constants", *_START)
@@ -222,7 +222,7 @@ class TraceFiles:
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
-            elif start := header_of(where, data).start:
+            elif self.translation is None and (start := header_of(where, data).start):
                 self.starts[where] = start
 
     def is_longer(self, lines: int) -> bool:

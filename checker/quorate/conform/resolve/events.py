@@ -12,12 +12,14 @@ from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
 from quorate.conform.resolve.patterns import Pattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
-from quorate.conform.stepping.action_bodies import sends, writes
+from quorate.conform.stepping.action_bodies import sends
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
 from quorate.verdict import CheckNotDone
+
+FIRST_RESTART = CheckNotDone("whether a first `restart` with `base` fits the spec and earlier steps")
 
 
 class ResolvedEvent(NamedTuple):
@@ -102,6 +104,7 @@ class EventResolver:
 
         self.down, self.running = set(down), set(running)
         self.not_done, self.ambiguity = self.patterns.not_done, ""
+        self.begun: set[str] = set()  # the roles of the nodes whose first state is given by a `restart`
         self._has_foreign_start = False
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
@@ -162,11 +165,6 @@ class EventResolver:
                 return True
         return False
 
-    def _is_shared(self, start: ResolvedEvent) -> bool:
-        """Whether an action outside of roles can change the fields of the node."""
-        written = (i for action in self.spec.actions if action.role is None for i in writes(self.spec, action))
-        return start.node is not None and any(self.spec.variables[i].role == start.node[0] for i in written)
-
     def _base(self, event: Event) -> tuple[tuple[str, int], ...]:
         orders = [order.name for order in self.spec.orders]
         for name in event.base or ():
@@ -189,16 +187,9 @@ class EventResolver:
             found = self._crash(event, node, nth)._replace(base=self._base(event))
             if not first or event.base is None:
                 return found
-            if (
-                event.present
-                or event.sent
-                or self._has_foreign_start
-                or self._is_foreign(found)
-                or self._is_shared(found)
-            ):
-                self.not_done[CheckNotDone("whether a first `restart` with `base` fits the spec and earlier steps")] = (
-                    None
-                )
+            self.begun.update(node[:1] if node else ())
+            if event.sent or self._has_foreign_start or self._is_foreign(found):
+                self.not_done[FIRST_RESTART] = None
             return found._replace(begins=True, killed=False)
         numbers = self.actions.numbers(event, node)
         if node is not None:

@@ -3,7 +3,7 @@
 A check begins with `Header.start`, which combines the first headers of all files. Two headers can describe different
 moments, so only these forms count as one state:
 
-* The first line of the first file has the whole state. Other headers may repeat parts of it.
+* The first line of the first file has the whole state. Files of other nodes may repeat parts of it.
 * Each file has only events of the nodes whose state it gives, and no other file has events of them. The files agree on
   the other variables, and list messages on different links.
 """
@@ -38,11 +38,12 @@ def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearSta
     used = trace.header.start
     clear = used if _is_by_node(trace, lanes) else trace.headers[trace.files[0]].start
     for where, written in trace.starts.items():
-        parts = [renaming.event(part) or part for part in written]
-        if not all(any(replace(part, where=each.where) == each for each in clear) for part in parts):
-            begun = {each.lane for each in used if each.node is not None}
-            begun.update(*(lanes[file] for file in trace.files[: trace.files.index(where.file)]))
-            begun.update(lane for lane, line in lanes[where.file].items() if line < where.line)
+        parts, own = [renaming.event(part) or part for part in written], lanes[where.file]
+        before = {lane for lane, line in own.items() if line < where.line}
+        earlier = set[EventSource]().union(*(lanes[file] for file in trace.files[: trace.files.index(where.file)]))
+        continues = before or earlier & own.keys() or (own and any(not isinstance(lane, str) for lane in earlier))
+        if continues or not all(any(replace(part, where=each.where) == each for each in clear) for part in parts):
+            begun = {each.lane for each in used if each.node is not None} | earlier | before
             is_unused = all(each.where != where for each in used)
             yield UnclearStart(where, is_unused and all(part.node is None or part.lane in begun for part in parts))
 
