@@ -250,3 +250,8 @@ def test_hooks_skip_the_files_of_other_tools(command, quorate):
     assert quorate(command, "rpm.spec")[0] == 2
     code, text = quorate(command, "--only-specs", "rpm.spec", "broken.spec")
     assert (code, "broken.spec" in text, "rpm.spec" in text) == (2, True, False)
+
+
+def test_wide_text_can_have_long_runs_of_bytes_that_look_like_ascii():
+    text = "1 " + "扡摣晥桧" * 9 + "\n"  # as bytes, these are the letters a to h
+    assert joined(text.encode("utf-16")) == text.encode()

@@ -37,7 +37,7 @@ _PACKED = {
     "zip data": re.compile(rb"PK\x03\x04"),
 }
 _NOT_IN_UTF8 = {**_PACKED, "text in UTF-16 or UTF-32": re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")}
-_NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"\n(?<=[\r -~]{24}\n)|[ -~]{10}[a-z]{3}[ -~]{11}")}
+_NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"[ -~]{6}[a-z]{3} [a-z]{2}[ -~]{12}")}
 _WIDE_LINE_END = re.compile(rb"(?:[\r -~](\0|\0\0\0))(?:[\r -~]\1){3}\n")
 _OVERLAP = 32  # more bytes than any of these patterns needs
 _JOIN_HINT = "unpack each part and save it as UTF-8, and then join them; or compress each part before you join them"

@@ -317,6 +317,9 @@ def test_a_map_file_applies_to_qualified_names(tmp_path):
         ("", {**HEAD, "start": {"a.count": 1}}, {}),
         ("action look(n in Node)\n    require n.count == 0\n", HEAD, {}),
         ("    volatile leads: Bool = false\n", HEAD, {"set": {"leads": True}}),
+        ("    volatile seen: 0..2 = count\n", HEAD, {"set": {"count": 1, "seen": 0}}),
+        ("    on restart\n        send Done(1)\n", HEAD, {"sent": []}),
+        ("", ORDERED, {}),
         ("action reset(n in Node)\n    n.count := 0\n", HEAD, {}),
     ],
 )
@@ -338,3 +341,24 @@ def test_no_hidden_step_can_come_before_the_first_state(tmp_path):
     lines = [HEAD, {**RESTART, "base": {}, "set": {"count": 0}}]
     found = check(tmp_path, spec_of(PINGS.format("fifo")), lines, renaming=Renaming(hidden=("Node.ping",)))
     assert "a first `restart`" in unchecked(found)
+
+
+def test_an_empty_file_does_not_weaken_the_other_headers(tmp_path):
+    spec, logs = spec_of(PINGS.format("fifo")), [[ALL, PING], [ALL, receipt("forged", sent=done(1))]]
+    assert check(tmp_path, spec, *logs, []).answer is NO
+    assert check(tmp_path, spec, [ORDERED, receipt("m1"), PING], []).answer is NO
+
+
+def test_a_gap_does_not_excuse_an_unknown_id_in_silence(tmp_path):
+    lines = [ALL, {**PING, "seq": 2}, receipt("forged", sent=done(1))]
+    assert "ids that no event sends" in unchecked(check(tmp_path, spec_of(PINGS.format("fifo")), lines))
+
+
+@pytest.mark.parametrize(("action", "answer"), [("recover", YES), ("write", NO)])
+def test_a_first_restart_runs_on_restart(action, answer, tmp_path):
+    more = "    volatile busy: Bool = false\n    on restart\n        busy := true\n"
+    more += "    action recover\n        require busy\n        busy := false\n"
+    more += "    action write\n        require not busy\n        count := 2\n"
+    lines = [HEAD, {**RESTART, "base": {}, "set": {"count": 1}}, {"node": "a", "action": action}]
+    found = check(tmp_path, spec_of(PINGS.format("fifo") + more), lines)
+    assert (found.answer, found.not_done) == (answer, ())

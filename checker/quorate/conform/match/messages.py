@@ -27,6 +27,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.support.frozen import frozen
+from quorate.verdict import CheckNotDone
 
 KEPT = 8
 """The number of steps before a state that are kept for the report."""
@@ -177,6 +178,8 @@ class MessageMatcher:
                 return distinct(m for m in there if fits.fits(m) and pattern.fits(m))
             if resolved.received in self.survey.sent or kind in self.all_sent:
                 return ()
+            if self.resolver.trace.header.messages:
+                self.resolver.not_done[CheckNotDone("the origin of received ids that no event sends")] = None
         pattern = self._addressed(resolved, candidate, pattern)
         if pattern.full is not None:
             return (pattern.full,)

@@ -165,7 +165,8 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             continue
         if found is not None:
             resolver = task.matcher.resolver
-            if not all(map(task.search.commuting.is_private, resolver.begun)):
+            is_surveyed = not survey.ordered and not survey.earlier.events  # the places of all earlier events are known
+            if not all(is_surveyed and task.search.commuting.is_private(role) for role in resolver.begun):
                 resolver.not_done[FIRST_RESTART] = None
             not_done = tuple(dict.fromkeys((*found.not_done, *resolver.not_done)))
             return replace(found, not_done=not_done, ambiguity=found.ambiguity or resolver.ambiguity)

@@ -250,17 +250,19 @@ def open_trace(
         return _lines(logs[file], True, adapter, skipped, unchecked)
 
     translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs))), unchecked) if adapter else None
-    headers = {file: _first_header(_translated(lines(file), translation)) for file in logs}
-    header = reduce(Header.with_, headers.values()) if headers else Header()
+    firsts = {file: _first_header(_translated(lines(file), translation)) for file in logs}
+    header = reduce(Header.with_, [*filter(None, firsts.values())] or [Header()])
+    headers = {file: first or Header() for file, first in firsts.items()}
     return TraceFiles(tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked)
 
 
-def _first_header(lines: Iterable[JsonLine | None]) -> Header:
+def _first_header(lines: Iterable[JsonLine | None]) -> Header | None:
+    """None for an empty file, which must not weaken the claims of the others."""
     for line in lines:
         if line is not None:
             return header_of(*line) if "trace" in line[1] else Header()
         time.sleep(PAUSE)
-    return Header()
+    return None
 
 
 def _without_start(header: dict[str, Json]) -> dict[str, Json]:
