@@ -106,10 +106,9 @@ def test_logs_of_different_runs_are_refused(files: list[Events], fault: str, tmp
         check(*(saved(tmp_path / str(i), events) for i, events in enumerate(files)))
 
 
-def test_a_field_with_two_values_is_refused(tmp_path: Path) -> None:
+def test_a_field_with_two_values_is_named(tmp_path: Path) -> None:
     (path := tmp_path / "trace").write_text(json.dumps(elected()[0]).replace('"log"', '"log": 9, "log"'))
-    with pytest.raises(SpecError, match="occurs twice"):
-        check(path)
+    assert "a key with two values" in sentence(check(path))
 
 
 def translated(events: Events) -> object:

@@ -4,6 +4,7 @@ import json
 
 import pytest
 from quorate.conform.conformance import conform
+from quorate.conform.resolve.events import FIRST_RESTART
 from quorate.conform.resolve.map_file import Renaming
 from quorate.record import Recorder
 from quorate.source import SpecError
@@ -354,11 +355,17 @@ def test_a_gap_does_not_excuse_an_unknown_id_in_silence(tmp_path):
     assert "ids that no event sends" in unchecked(check(tmp_path, spec_of(PINGS.format("fifo")), lines))
 
 
-@pytest.mark.parametrize(("action", "answer"), [("recover", YES), ("write", NO)])
-def test_a_first_restart_runs_on_restart(action, answer, tmp_path):
+@pytest.mark.parametrize(("action", "answer"), [("recover", Conforms.UNKNOWN), ("write", YES)])
+def test_a_first_restart_with_on_restart_decides_nothing(action, answer, tmp_path):
     more = "    volatile busy: Bool = false\n    on restart\n        busy := true\n"
     more += "    action recover\n        require busy\n        busy := false\n"
     more += "    action write\n        require not busy\n        count := 2\n"
     lines = [HEAD, {**RESTART, "base": {}, "set": {"count": 1}}, {"node": "a", "action": action}]
     found = check(tmp_path, spec_of(PINGS.format("fifo") + more), lines)
-    assert (found.answer, found.not_done) == (answer, ())
+    assert (found.answer, found.not_done) == (answer, (FIRST_RESTART,))
+
+
+@pytest.mark.parametrize("window", [2, 100])
+def test_an_ordered_trace_can_follow_an_empty_file(window, tmp_path):
+    lines = [ORDERED, BY_A, BY_B, BY_A, BY_B, BY_A]
+    assert check(tmp_path, spec_of(PINGS.format("fifo")), [], lines, window=window).fault.line == 6

@@ -13,10 +13,10 @@ from quorate.conform.match.successors import GivenUp
 from quorate.conform.pieces.doubts import CUT_OFF
 from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
-from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, open_trace
+from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
 from quorate.conform.read.text_logs import TextTrace, open_text
-from quorate.conform.resolve.events import crashes_at_restart
+from quorate.conform.resolve.events import FIRST_RESTART, crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.action_bodies import later_assertions
@@ -95,7 +95,11 @@ def conform(
     for each in unclear_starts(trace, renaming):
         trace.unchecked.add("whether a `start` fits the other headers and events", each.where.file, each.where.line)
         if answer.answer is Conforms.NO and not each.is_later:
-            answer = _doubted(answer, each.where)
+            answer = _doubted(
+                answer, f"the `start` in line {each.where.line} of {each.where.file} may not fit the others"
+            )
+    if answer.answer is Conforms.NO and FIRST_RESTART in answer.not_done:
+        answer = _doubted(answer, "a first `restart` with `base` may not give the right state")
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
         not_done = (*answer.not_done, *trace.unchecked.not_done())
@@ -103,10 +107,9 @@ def conform(
     return replace(answer, notes=(*answer.notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
 
 
-def _doubted(answer: Conformance, header: TraceLine) -> Conformance:
+def _doubted(answer: Conformance, why: str) -> Conformance:
     """The answer for a rejection that may rest on a wrong first state."""
-    reason = f"an event is rejected, but the `start` in line {header.line} of {header.file} may not fit the others; "
-    reason += "give the whole first state in the first line of the first file"
+    reason = f"an event is rejected, but {why}; give the whole first state in the first line of the first file"
     deviations = tuple(replace(each, doubt=each.doubt or reason) for each in answer.deviations)
     return replace(answer, answer=Conforms.UNKNOWN, reason=reason, deviations=deviations)
 

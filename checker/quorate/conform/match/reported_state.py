@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
@@ -12,7 +12,7 @@ from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
 from quorate.conform.resolve.events import FIRST_RESTART, ResolvedEvent
 from quorate.conform.resolve.patterns import Pattern
-from quorate.conform.resolve.places import KnownValue, put
+from quorate.conform.resolve.places import put
 from quorate.conform.stepping.folding import Undecided, Unknown, same
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
@@ -47,44 +47,36 @@ class Reported:
                     work[i] = (*fields[:node], own, *fields[node + 1 :])
             elif start.node is None and variable.kind == "state" and variable.role is None:
                 work[i] = self._before_base(start, variable.type, work[i])
-        work = self._with_changes(work, start, start.set)
+        for change in (*start.set, *start.present):
+            try:
+                before, work[change.variable] = (
+                    work[change.variable],
+                    put(work[change.variable], change.path, change.value),
+                )
+                if change not in start.set and not same(
+                    before, work[change.variable]
+                ):  # only `on restart` can explain it
+                    self.matcher.resolver.not_done[FIRST_RESTART] = None
+            except (LookupError, Undecided):
+                message = f"the first state does not have the place `{change.text}`"
+                raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None
         for i, variable in enumerate(self.spec.variables):
             if start.node is not None and variable.role == start.node[0] and variable.copy_of is not None:
                 memory, node = work[self.matcher.resolver.variables[variable.copy_of]], start.node[1]
                 work[i] = (*work[i][:node], memory[node], *work[i][node + 1 :])
-        if start.begins:
-            work = self._restarted(tuple(work), start)
+        if start.begins and not self._is_restarted(tuple(work), start):
+            self.matcher.resolver.not_done[FIRST_RESTART] = None
         return self._with_sent(replace(run, state=tuple(work)), start, ())
 
-    def _restarted(self, state: State, restart: ResolvedEvent) -> list[Value]:
-        """The state after a restart from these durable fields, with the values that the event reports afterwards."""
-        steps: list[Done] = []
+    def _is_restarted(self, state: State, restart: ResolvedEvent) -> bool:
+        """Whether a restart can end in this state, because it would change no field and no message there."""
+        parts = [i for i, v in enumerate(self.spec.variables) if v.role is not None or v.holds_messages]
         with suppress(Undecided):
-            attempts = (self.driver.attempt(state, each.action, each.given) for each in restart.candidates)
-            steps = [step for attempt in attempts for step in attempt if isinstance(step, Done)]
-        ends = [
-            [
-                new if v.role is not None else old
-                for v, old, new in zip(self.spec.variables, state, step.taken.state, strict=False)
-            ]
-            for step in steps
-        ]
-        fields = ends[0] if ends else list(state[:-1])
-        reported = self._with_changes(fields, restart, restart.present)
-        is_known = (bool(ends) or not restart.candidates) and not any(self.matcher.sent(state, step) for step in steps)
-        if not (is_known and all(same(tuple(each), tuple(reported)) for each in (fields, *ends))):
-            self.matcher.resolver.not_done[FIRST_RESTART] = None
-        return [*reported, state[-1]]
-
-    def _with_changes(self, state: Sequence[Value], start: ResolvedEvent, changes: Iterable[KnownValue]) -> list[Value]:
-        work = list(state)
-        for change in changes:
-            try:
-                work[change.variable] = put(work[change.variable], change.path, change.value)
-            except (LookupError, Undecided):
-                message = f"the first state does not have the place `{change.text}`"
-                raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None
-        return work
+            for candidate in restart.candidates:
+                for step in self.driver.attempt(state, candidate.action, candidate.given):
+                    if isinstance(step, Done) and all(same(state[i], step.taken.state[i]) for i in parts):
+                        return True
+        return restart.idle and not restart.candidates
 
     def _before_base(self, start: ResolvedEvent, type_: ty.Type, value: Value) -> Value:
         """The value of a field, with unknown entries up to the base."""

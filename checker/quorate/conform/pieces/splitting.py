@@ -37,7 +37,7 @@ class Pieces:
         sent = [name for start in self._trace.header.start for name in start.ids]
         piece: list[Event] = []
         size = self._size
-        for event in logs[0] if self._trace.header.ordered else _Merge(logs, self._window, sent).events():
+        for event in chain(*logs) if self._trace.header.ordered else _Merge(logs, self._window, sent).events():
             if piece and (event is None or len(piece) >= size):
                 yield piece, False
                 piece, size = [], self._size

@@ -294,14 +294,14 @@ def _lines(
             unchecked.add("an event inside of a logger's member", log.name, number)
         if adapter is not None:
             if repeated:
-                raise _repetition(where, repeated[0][1])
+                unchecked.add("a key with two values", log.name, number)
             yield where, data
         elif (own := _without_logger(where, data, ignored)) is not None:
             if "\ufffd" in text and text.encode() not in line:
                 _check_stray_bytes(where, own)
             for owner, name in repeated:
                 if _is_read(own, own if owner is data else owner, name):
-                    raise _repetition(where, name)
+                    raise where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
             yield where, own
     if adapter is not None and number and not events:
         hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
@@ -313,10 +313,6 @@ def _wraps_event(value: Json) -> bool:
     return isinstance(value, str | dict | list) and bool(
         _WRAPPED.search(value if isinstance(value, str) else json.dumps(value))
     )
-
-
-def _repetition(where: TraceLine, name: str) -> SpecError:
-    return where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
 
 
 def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[str]) -> dict[str, Json] | None:
