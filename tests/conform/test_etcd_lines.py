@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
@@ -107,7 +106,8 @@ def test_logs_of_different_runs_are_refused(files: list[Events], fault: str, tmp
 
 
 def test_a_field_with_two_values_is_named(tmp_path: Path) -> None:
-    (path := tmp_path / "trace").write_text(json.dumps(elected()[0]).replace('"log"', '"log": 9, "log"'))
+    path = saved(tmp_path / "trace", elected())
+    path.write_text(path.read_text().replace('"log"', '"log": 9, "log"', 1))
     assert "a key with two values" in sentence(check(path))
 
 

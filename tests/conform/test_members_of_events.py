@@ -166,6 +166,11 @@ SEVERAL_HEADERS = {
     "ordered files of one node": ("", [ORDERED, BY_A], [ORDERED, BY_B]),
     "a start in each file": ("", [starting(a=1), BY_A], [starting(b=1), BY_B]),
     "the same start twice": ("", [starting(a=1), BY_A], [starting(a=1), BY_B]),
+    "the same start in a new file": (UNCLEAR, [starting(a=0), BY_A], [starting(a=0)]),
+    "an unknown id that is heard": (
+        "the origin of received ids",
+        [ALL, {**PING, "sent": [{"type": "Ping"}]}, {"node": "b", "heard": ["forged"]}],
+    ),
     "the same start after a step": (UNCLEAR, [starting(a=0), BY_A, starting(a=0), BY_A]),
     "the same start in a rotated file": (UNCLEAR, [starting(a=0), BY_A], [starting(a=0), BY_A]),
     "an event as a dictionary of Python": ("an event inside", [BY_A, {"msg": repr(BY_B)}]),
@@ -237,7 +242,7 @@ def test_variables_need_one_start_before_all_events(tmp_path):
     assert unchecked(check(tmp_path, spec, counting(1, 5), counting(4, 5)[:1])).startswith(UNCLEAR)
     assert check(tmp_path, spec, counting(1, 2), counting(4, 5)[:1]).answer is Conforms.UNKNOWN
     assert unchecked(check(tmp_path, spec, counting(0, 4)[1:], counting(3, 5))).startswith(UNCLEAR)
-    assert unchecked(check(tmp_path, spec, counting(1, 2), counting(1, 2)[:1])) == ""
+    assert unchecked(check(tmp_path, spec, counting(1, 2))) == ""
 
 
 @pytest.mark.parametrize(("limit", "named"), [(1, True), (5, False)])
@@ -321,6 +326,7 @@ def test_a_map_file_applies_to_qualified_names(tmp_path):
         ("    volatile seen: 0..2 = count\n", HEAD, {"set": {"count": 1, "seen": 0}}),
         ("    on restart\n        send Done(1)\n", HEAD, {"sent": []}),
         ("", ORDERED, {}),
+        ("    on restart\n        pick k in 0..2\n        count := k\n", HEAD, {"args": {"k": 2}}),
         ("action reset(n in Node)\n    n.count := 0\n", HEAD, {}),
     ],
 )

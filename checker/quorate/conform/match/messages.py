@@ -35,6 +35,8 @@ KEPT = 8
 MOST_ASSIGNMENTS = 256
 """The maximal number of assignments of an event's messages to those of a step."""
 
+UNKNOWN_IDS = CheckNotDone("the origin of received ids that no event sends")
+
 T = TypeVar("T")
 
 
@@ -178,8 +180,8 @@ class MessageMatcher:
                 return distinct(m for m in there if fits.fits(m) and pattern.fits(m))
             if resolved.received in self.survey.sent or kind in self.all_sent:
                 return ()
-            if self.resolver.trace.header.messages:
-                self.resolver.not_done[CheckNotDone("the origin of received ids that no event sends")] = None
+            if self.survey.all_logged:
+                self.resolver.not_done[UNKNOWN_IDS] = None
         pattern = self._addressed(resolved, candidate, pattern)
         if pattern.full is not None:
             return (pattern.full,)

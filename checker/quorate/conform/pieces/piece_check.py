@@ -14,7 +14,7 @@ from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
 from quorate.conform.match.last_steps import last_steps
-from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
+from quorate.conform.match.messages import UNKNOWN_IDS, Hypothesis, MessageMatcher, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
 from quorate.conform.match.rejection import cause, rejected_event
 from quorate.conform.match.search import BehaviourSearch, Rejection, Unseen
@@ -289,6 +289,8 @@ class _Task:
         every = len(self.messages.all_sent) == len(self.job.spec.messages)
 
         def is_sent(name: str) -> bool:
+            if name not in sent and name not in before and not every and survey.all_logged:
+                self.matcher.resolver.not_done[UNKNOWN_IDS] = None
             return name in sent or (every and name not in before)
 
         return Tape(ordered, self.matcher.resolver.resolve, survey.lanes, survey.after, is_sent, survey.open_order)

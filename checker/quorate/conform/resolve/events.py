@@ -188,7 +188,7 @@ class EventResolver:
             if not first or event.base is None:
                 return found
             self.begun.update(node[:1] if node else ())
-            if event.sent or self._has_foreign_start or self._is_foreign(found):
+            if event.sent or event.args or self._has_foreign_start or self._is_foreign(found):
                 self.not_done[FIRST_RESTART] = None
             return found._replace(begins=True, killed=False)
         numbers = self.actions.numbers(event, node)

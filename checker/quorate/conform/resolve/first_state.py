@@ -41,7 +41,7 @@ def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearSta
         parts, own = [renaming.event(part) or part for part in written], lanes[where.file]
         before = {lane for lane, line in own.items() if line < where.line}
         earlier = set[EventSource]().union(*(lanes[file] for file in trace.files[: trace.files.index(where.file)]))
-        continues = before or earlier & own.keys() or (own and any(not isinstance(lane, str) for lane in earlier))
+        continues = before or any(not own or lane in own or not isinstance(lane, str) for lane in earlier)
         if continues or not all(any(replace(part, where=each.where) == each for each in clear) for part in parts):
             begun = {each.lane for each in used if each.node is not None} | earlier | before
             is_unused = all(each.where != where for each in used)
