@@ -375,3 +375,37 @@ def test_a_first_restart_with_on_restart_decides_nothing(action, answer, tmp_pat
 def test_an_ordered_trace_can_follow_an_empty_file(window, tmp_path):
     lines = [ORDERED, BY_A, BY_B, BY_A, BY_B, BY_A]
     assert check(tmp_path, spec_of(PINGS.format("fifo")), [], lines, window=window).fault.line == 6
+
+
+STORE = """spec Store
+sort Node
+role Node
+    durable last: 0..9 = 0
+    buffered last
+    durable queue: Seq[0..3, Bool] = []
+    durable marks: Map[Node, Bool] = []
+    action write
+        last := 1
+"""
+
+
+@pytest.mark.parametrize(("last", "answer"), [(5, YES), (0, NO)])
+@pytest.mark.parametrize("start", [{"a.last": 5}, {"a": {"last": 5}}])
+def test_a_first_state_is_on_disk_in_each_spelling(start, last, answer, tmp_path):
+    lines = [{**HEAD, "start": start}, CRASH, {**RESTART, "set": {"last": last}}]
+    assert check(tmp_path, spec_of(STORE), lines).answer is answer
+
+
+@pytest.mark.parametrize(
+    ("values", "error"), [({"queue[0]": None}, "not a position"), ({"marks": {"x": True, "y": False}}, "two values")]
+)
+def test_a_value_that_would_be_dropped_is_an_error(values, error, tmp_path):
+    lines, renaming = [HEAD, {"node": "a", "action": "write", "is": values}], Renaming(nodes={"x": "b", "y": "b"})
+    with pytest.raises(SpecError, match=error):
+        check(tmp_path, spec_of(STORE), lines, renaming=renaming)
+
+
+def test_nodes_without_a_role_cannot_both_give_a_variable(tmp_path):
+    logs = ([{**HEAD, "start": {node: {"count": n}}}, {"node": node, "action": "up"}] for n, node in enumerate("ab"))
+    spec = spec_of(COUNTER + "sort Node\n")
+    assert "parts of `start`" in unchecked(check(tmp_path, spec, *logs))

@@ -64,6 +64,8 @@ class Reported:
             if start.node is not None and variable.role == start.node[0] and variable.copy_of is not None:
                 memory, node = work[self.matcher.resolver.variables[variable.copy_of]], start.node[1]
                 work[i] = (*work[i][:node], memory[node], *work[i][node + 1 :])
+            if variable.copy_of is not None and not start.begins:  # a header can name the field of any node
+                work[i] = work[self.matcher.resolver.variables[variable.copy_of]]
         if start.begins and not self._is_restarted(tuple(work), start):
             self.matcher.resolver.not_done[FIRST_RESTART] = None
         return self._with_sent(replace(run, state=tuple(work)), start, ())

@@ -161,7 +161,8 @@ class EventResolver:
         """Whether a part of the first state has a place that does not belong to its node, or to no node."""
         for change in (*start.set, *start.present):
             role = self.spec.variables[change.variable].role
-            if (role and (role, change.path[0].number if change.path else None)) != start.node:
+            owner = role and (role, change.path[0].number if change.path else None)
+            if owner != start.node or (role is None and start.event.node is not None):
                 return True
         return False
 

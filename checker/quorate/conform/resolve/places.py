@@ -101,6 +101,8 @@ class PlaceResolver:
             found = self._places[node, place] = self._place(event, node, place)
         variable, path, type_ = found
         behind = bool(path) and path[-1].kind == "position" and raw is None and not isinstance(type_, ty.Option)
+        if behind and path[-1].number < 1:
+            raise InvalidValue(f"`{place}` is not a position", "the first item of a sequence has the position 1")
         value = END if behind else self.reader.value(type_, raw)
         return KnownValue(place, variable, path, type_, value)
 

@@ -297,8 +297,11 @@ class ValueReader:
         if len(given) < size:
             self.padded.add(ty.show(key))
         values = [None] * size if len(given) >= size else [self.blank(item)] * size
-        for place, value in given:
+        seen: dict[Value, Json] = {}
+        for (place, value), written in zip(given, raw.values(), strict=True):
             values[self.place_of(key, place)] = value
+            if seen.setdefault(place, written) != written and isinstance(key, ty.Sort):  # orders can be folded
+                raise InvalidValue(f"{_shown(raw)} has two values for one key")
         return tuple(values)
 
     def _entries(self, entry: ty.Entry, raw: list[Json]) -> Value:
