@@ -50,7 +50,7 @@ _WIDE = {
 }
 
 _CONTROL = re.compile(r"[\0-\x08\x0e-\x1f]")
-_NARROW_LINE = re.compile(rb"[ -~]{4} [ -~]{1,80}\r?\n")
+_NARROW_LINE = re.compile(rb"[ -~]{9}\r?\n")
 _ESCAPE = re.compile(r"\x1b(?:\[[0-?]{0,40}[@-~]|[()][0-~])")
 
 _Pause = TypeVar("_Pause", bytes, None)
@@ -236,7 +236,7 @@ def is_text(line: str) -> bool:
     """Whether a `shown_text` was read in its own encoding, and is not binary data.
 
     Its only control characters are white space, and fewer than half of its bytes are not UTF-8. If it has letters, it
-    has some ASCII. Narrow text that is read as wide has none, or gives words and a line end if it is encoded again.
+    has some ASCII. Narrow text that is read as wide has none, or gives a line of ASCII if it is encoded again.
     """
     if _CONTROL.search(line):
         return False

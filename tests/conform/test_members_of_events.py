@@ -177,7 +177,12 @@ SEVERAL_HEADERS = {
     "a wrapped header": ("an event inside", [{"msg": json.dumps({"trace": 1})}, BY_A]),
     "a start after the events": (UNCLEAR, [HEAD, BY_A], [starting(a=1)]),
     "a start in a joined file": (UNCLEAR, [starting(a=1), BY_A, starting(b=2), BY_B]),
-    "a start that agrees": ("", [starting(a=1), BY_A], [starting(a=1, b=1), {**BY_B, "set": {"count": 2}}]),
+    "a start that adds a node": (UNCLEAR, [starting(a=1), BY_A], [starting(a=1, b=1), BY_B]),
+    "a rotation with messages": (
+        UNCLEAR,
+        [starting(a=0), PING],
+        [{**starting(a=0), "in_transit": [M1]}, receipt("m1")],
+    ),
     "a start that differs": (UNCLEAR, [starting(a=1), BY_A], [starting(a=2, b=2), BY_B]),
     "a start between events": (UNCLEAR, [HEAD, BY_A], [starting(a=0), BY_A]),
     "two spellings": ("whether the parts of `start`", [starting(a=1)], [{**HEAD, "start": {"a.count": 0}}, BY_A]),
@@ -409,3 +414,16 @@ def test_nodes_without_a_role_cannot_both_give_a_variable(tmp_path):
     logs = ([{**HEAD, "start": {node: {"count": n}}}, {"node": node, "action": "up"}] for n, node in enumerate("ab"))
     spec = spec_of(COUNTER + "sort Node\n")
     assert "parts of `start`" in unchecked(check(tmp_path, spec, *logs))
+
+
+def test_an_action_named_restart_does_not_postpone_the_crash(tmp_path):
+    more = "    volatile leads: Bool = false\n    action elect\n        leads := true\n"
+    more += "    action restart\n        count := 2\n"
+    lines = [HEAD, {"node": "a", "action": "elect"}, CRASH, RESTART, {**RESTART, "is": {"leads": True}}]
+    assert check(tmp_path, spec_of(PINGS.format("fifo, breaking") + more), lines).answer is NO
+
+
+def test_the_values_of_a_postponed_crash_are_named(tmp_path):
+    spec = spec_of(STORE.replace("role Node", "message Ping from Node to Node\nnetwork fifo, breaking\nrole Node"))
+    lines = [HEAD, {"node": "a", "action": "write"}, {**CRASH, "set": {"last": 0}}, {**RESTART, "set": {"last": 1}}]
+    assert "values of its `crash`" in unchecked(check(tmp_path, spec, lines))

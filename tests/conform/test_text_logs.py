@@ -81,6 +81,7 @@ HIDDEN = {
     "a hole": VOTE.encode() + b"vo" + bytes(99) + b"n 1\n",
     "an unknown escape": VOTE.encode() + b"voted in 1\x1b=\n",
     "utf-8 between utf-16": VOTE.encode("utf-16") + b"voted in 11\n" + "voted in 20\n".encode("utf-16-le"),
+    "utf-8 without spaces": VOTE.encode("utf-16") + b"vote=1,t=11\n" + "voted in 20\n".encode("utf-16-le"),
     "zlib": VOTE.encode() + zlib.compress(VOTE.encode()),
     "ebcdic": VOTE.encode() + VOTE.encode("cp037"),
 }

@@ -194,7 +194,7 @@ class Surveyor:
             found.kinds.setdefault(kind_of(self._spec, resolved), set()).add(lane)
         if event.missing:
             found.gaps[resolved.place] = Gap(event.missing, resolved.node)
-        if event.action == "restart":
+        if resolved.restored:  # not an action of the spec with this name
             found.restarts.add(resolved.place)
             found.started |= resolved.begins
         if resolved.node is not None:

@@ -163,7 +163,7 @@ class Header:
         for sort, names in other.nodes.items():
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
         new = [part for part in other.start if all(replace(part, where=each.where) != each for each in self.start)]
-        continues = any(a.node is not None and a.node == b.node for a in self.start for b in new)
+        continues = any(a.node is not None and a.node == b.node for a in self.start for b in other.start)
         return Header(
             spec=self.spec or other.spec,
             nodes=nodes,

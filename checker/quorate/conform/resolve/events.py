@@ -294,6 +294,8 @@ class EventResolver:
         if restart and event.sent is None and self.trace.headers[event.where.file].messages:
             self._note_unlogged(crashes)
         changes = self.places.changes(event, node)
+        if late and not restart and (event.args or any(self._is_durable(c.variable, node) for c in changes)):
+            self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
         present = self.places.values(event, node, event.present)
         return ResolvedEvent(

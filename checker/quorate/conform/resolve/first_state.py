@@ -44,8 +44,8 @@ def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearSta
         continues = before or any(not own or lane in own or not isinstance(lane, str) for lane in earlier)
         if continues or not all(any(replace(part, where=each.where) == each for each in clear) for part in parts):
             begun = {each.lane for each in used if each.node is not None} | earlier | before
-            is_unused = all(each.where != where for each in used)
-            yield UnclearStart(where, is_unused and all(part.node is None or part.lane in begun for part in parts))
+            is_later = bool(continues) and all(each.where != where for each in used)
+            yield UnclearStart(where, is_later and all(part.node is None or part.lane in begun for part in parts))
 
 
 def _renamed(lane: EventSource, renaming: Renaming) -> EventSource:
