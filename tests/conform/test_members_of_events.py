@@ -423,7 +423,18 @@ def test_an_action_named_restart_does_not_postpone_the_crash(tmp_path):
     assert check(tmp_path, spec_of(PINGS.format("fifo, breaking") + more), lines).answer is NO
 
 
-def test_the_values_of_a_postponed_crash_are_named(tmp_path):
+@pytest.mark.parametrize(
+    ("crash", "restart", "hidden", "named"),
+    [
+        ({}, {}, (), ""),
+        ({"set": {"last": 0}}, {"set": {"last": 1}}, (), "values of its `crash`"),
+        ({"is": {"last": 1}}, {"set": {"last": 0}}, (), "values of its `crash`"),
+        ({"seq": 2}, {"seq": 4}, (), "no hidden or missing step"),
+        ({}, {}, ("Node.write",), "no hidden or missing step"),
+    ],
+)
+def test_what_a_postponed_crash_leaves_open_is_named(crash, restart, hidden, named, tmp_path):
     spec = spec_of(STORE.replace("role Node", "message Ping from Node to Node\nnetwork fifo, breaking\nrole Node"))
-    lines = [HEAD, {"node": "a", "action": "write"}, {**CRASH, "set": {"last": 0}}, {**RESTART, "set": {"last": 1}}]
-    assert "values of its `crash`" in unchecked(check(tmp_path, spec, lines))
+    lines = [HEAD, {"node": "a", "action": "write", "seq": 1}, {**CRASH, **crash}, {**RESTART, **restart}]
+    found = unchecked(check(tmp_path, spec, lines, renaming=Renaming(hidden=hidden)))
+    assert named in found and bool(found) == bool(named)

@@ -32,7 +32,7 @@ from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, chec
 from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, UNDECIDED, Doubts, of_bound, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
-from quorate.conform.resolve.events import FIRST_RESTART, EventResolver
+from quorate.conform.resolve.events import FIRST_RESTART, STEPS_WHILE_DOWN, EventResolver
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.resolve.node_names import ambiguity, declared_nodes, spellings
 from quorate.conform.stepping.foldable import Foldable
@@ -168,6 +168,8 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             is_surveyed = not survey.ordered and not survey.earlier.events  # the places of all earlier events are known
             if not all(is_surveyed and task.search.commuting.is_private(role) for role in resolver.begun):
                 resolver.not_done[FIRST_RESTART] = None
+            if any(job.spec.actions[i].role in resolver.postponed for i in task.hidden):
+                resolver.not_done[STEPS_WHILE_DOWN] = None
             not_done = tuple(dict.fromkeys((*found.not_done, *resolver.not_done)))
             return replace(found, not_done=not_done, ambiguity=found.ambiguity or resolver.ambiguity)
         smaller, slack = slack, slack | task.grown()  # the missing step may exist in a larger instance

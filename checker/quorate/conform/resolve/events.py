@@ -12,7 +12,7 @@ from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
 from quorate.conform.resolve.patterns import Pattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
-from quorate.conform.stepping.action_bodies import sends
+from quorate.conform.stepping.action_bodies import picks, sends
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
 from quorate.language import ir
 from quorate.language import types as ty
@@ -20,6 +20,7 @@ from quorate.source import did_you_mean
 from quorate.verdict import CheckNotDone
 
 FIRST_RESTART = CheckNotDone("whether a first `restart` with `base` fits the spec and earlier steps")
+STEPS_WHILE_DOWN = CheckNotDone("that a node takes no hidden or missing step between its `crash` and its `restart`")
 
 
 class ResolvedEvent(NamedTuple):
@@ -105,6 +106,7 @@ class EventResolver:
         self.down, self.running = set(down), set(running)
         self.not_done, self.ambiguity = self.patterns.not_done, ""
         self.begun: set[str] = set()  # the roles of the nodes whose first state is given by a `restart`
+        self.postponed: set[str] = set()  # the roles of the nodes with a crash that takes effect at the restart
         self._has_foreign_start = False
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
@@ -294,8 +296,12 @@ class EventResolver:
         if restart and event.sent is None and self.trace.headers[event.where.file].messages:
             self._note_unlogged(crashes)
         changes = self.places.changes(event, node)
-        if late and not restart and (event.args or any(self._is_durable(c.variable, node) for c in changes)):
-            self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
+        if late and not restart:
+            self.postponed.add(node[0])
+            if (event.args or event.set or event.present) and self._has_choices(crashes):
+                self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
+        if late and restart and already and event.missing:
+            self.not_done[STEPS_WHILE_DOWN] = None
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
         present = self.places.values(event, node, event.present)
         return ResolvedEvent(
@@ -311,6 +317,11 @@ class EventResolver:
             nth=nth,
             killed=restart and not already,
         )
+
+    def _has_choices(self, crashes: Iterable[int]) -> bool:
+        """Whether a node's crash can have several outcomes."""
+        actions = [self.spec.actions[i] for i in crashes]
+        return len(actions) > 1 or any(len(a.parameters) > 1 or any(picks(self.spec, a.body)) for a in actions)
 
     def _note_stranger(self, event: Event) -> None:
         """A crash or restart without a role can be that of a client, but also that of a node."""
