@@ -186,7 +186,7 @@ SEVERAL_HEADERS = {
     "a start that differs": (UNCLEAR, [starting(a=1), BY_A], [starting(a=2, b=2), BY_B]),
     "a start between events": (UNCLEAR, [HEAD, BY_A], [starting(a=0), BY_A]),
     "two spellings": ("whether the parts of `start`", [starting(a=1)], [{**HEAD, "start": {"a.count": 0}}, BY_A]),
-    "an event beside a node": ("an event inside", [{"node": "a", "msg": json.dumps(BY_A)}]),
+    "an event beside a node": ("an event inside", [BY_A, {"node": "a", "msg": json.dumps(BY_A)}]),
     "a new file without events": (UNCLEAR, [starting(a=1), BY_A], [starting(b=1)]),
     "a start after events without a node": (UNCLEAR, [HEAD, {"is": {"a.count": 1}}], [starting(a=1), BY_A]),
     "a place of another node": (
@@ -438,3 +438,18 @@ def test_what_a_postponed_crash_leaves_open_is_named(crash, restart, hidden, nam
     lines = [HEAD, {"node": "a", "action": "write", "seq": 1}, {**CRASH, **crash}, {**RESTART, **restart}]
     found = unchecked(check(tmp_path, spec, lines, renaming=Renaming(hidden=hidden)))
     assert named in found and bool(found) == bool(named)
+
+
+VOLATILE = PINGS.format("fifo") + "    volatile leads: Bool = false\n    on restart\n        count := count + 1\n"
+
+
+@pytest.mark.parametrize("between", [{"node": "a", "msg": "opening the database"}, {"node": "a", "action": "tick"}])
+@pytest.mark.parametrize(("count", "answer"), [(1, YES), (2, NO)])
+def test_a_line_that_is_not_its_step_leaves_a_node_down(between, count, answer, tmp_path):
+    spec = spec_of(VOLATILE + "state ticked: Bool = false\naction tick\n    ticked := true\n")
+    assert check(tmp_path, spec, [HEAD, CRASH, between, {**RESTART, "set": {"count": count}}]).answer is answer
+
+
+def test_hidden_steps_of_a_node_that_is_down_are_named(tmp_path):
+    lines, renaming = [HEAD, CRASH, {**RESTART, "set": {"count": 2}}], Renaming(hidden=("Node.ping",))
+    assert "no hidden or missing step" in unchecked(check(tmp_path, spec_of(VOLATILE), lines, renaming=renaming))

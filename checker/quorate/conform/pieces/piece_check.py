@@ -168,7 +168,7 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             is_surveyed = not survey.ordered and not survey.earlier.events  # the places of all earlier events are known
             if not all(is_surveyed and task.search.commuting.is_private(role) for role in resolver.begun):
                 resolver.not_done[FIRST_RESTART] = None
-            if any(job.spec.actions[i].role in resolver.postponed for i in task.hidden):
+            if any(job.spec.actions[i].role in resolver.restarted for i in task.hidden):
                 resolver.not_done[STEPS_WHILE_DOWN] = None
             not_done = tuple(dict.fromkeys((*found.not_done, *resolver.not_done)))
             return replace(found, not_done=not_done, ambiguity=found.ambiguity or resolver.ambiguity)

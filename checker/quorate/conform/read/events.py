@@ -316,13 +316,14 @@ def _wraps_event(value: Json) -> bool:
 
 
 def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[str]) -> dict[str, Json] | None:
-    """The line without the members of a logger, or None if it has nothing else but a time."""
+    """The line without the members of a logger, or None if it has nothing else but a time, or a text's node."""
     if ignored.isdisjoint(data):
         return data
     if isinstance(data.get("message"), dict) and "type" in data["message"]:
         raise where.error("Q1001", "an event has no member `message`", "use `received` or `sent`")
     own = {name: value for name, value in data.items() if name not in ignored}
-    return own if own.keys() - {"time"} else None
+    is_prose = isinstance(data.get("msg", data.get("message")), str)  # a logger can add the node to each line
+    return own if own.keys() - ({"time", "node"} if is_prose else {"time"}) else None
 
 
 def _has_meaning(member: str) -> bool:

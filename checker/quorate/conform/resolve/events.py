@@ -106,7 +106,7 @@ class EventResolver:
         self.down, self.running = set(down), set(running)
         self.not_done, self.ambiguity = self.patterns.not_done, ""
         self.begun: set[str] = set()  # the roles of the nodes whose first state is given by a `restart`
-        self.postponed: set[str] = set()  # the roles of the nodes with a crash that takes effect at the restart
+        self.restarted: set[str] = set()  # the roles of the nodes with a `restart` after a `crash`
         self._has_foreign_start = False
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
@@ -195,7 +195,7 @@ class EventResolver:
                 self.not_done[FIRST_RESTART] = None
             return found._replace(begins=True, killed=False)
         numbers = self.actions.numbers(event, node)
-        if node is not None:
+        if node is not None and any(self.spec.actions[i].role is not None for i in numbers):
             for nodes in (self.down, self._interrupted):
                 (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
         content = self.patterns.received(event)
@@ -296,12 +296,12 @@ class EventResolver:
         if restart and event.sent is None and self.trace.headers[event.where.file].messages:
             self._note_unlogged(crashes)
         changes = self.places.changes(event, node)
-        if late and not restart:
-            self.postponed.add(node[0])
-            if (event.args or event.set or event.present) and self._has_choices(crashes):
-                self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
-        if late and restart and already and event.missing:
-            self.not_done[STEPS_WHILE_DOWN] = None
+        if late and not restart and (event.args or event.set or event.present) and self._has_choices(crashes):
+            self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
+        if restart and already:
+            self.restarted.add(node[0])
+            if event.missing:
+                self.not_done[STEPS_WHILE_DOWN] = None
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
         present = self.places.values(event, node, event.present)
         return ResolvedEvent(

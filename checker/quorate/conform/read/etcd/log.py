@@ -18,7 +18,7 @@ class EtcdLog:
     """The translation of all files. Each has all lines of its servers. Raises SpecError (Q1030, Q1031)."""
 
     limits = (
-        "outside the spec, and not compared: the content of entries, PreVote, learners, hints in rejections, `match` "
+        "outside the spec, and not compared: the content of entries, PreVote, learners, indices in rejections, `match` "
         "and `next`, and the timing of replies to heartbeats or to oneself"
     )
 
