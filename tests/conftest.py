@@ -30,7 +30,8 @@ os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 sys.dont_write_bytecode = False
 
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
-gc.set_threshold(1_000_000, 4, 20)
+# Collections run between tests, where they cannot use up a time limit. Within a test, only young objects are visited.
+gc.set_threshold(1_500_000, 1 << 30, 1 << 30)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -50,6 +51,9 @@ def pytest_sessionfinish() -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
+    young, since_middle, since_full = gc.get_count()
+    if young > 500_000 or since_middle > 8:
+        gc.collect(0 if since_middle <= 8 else 1 if since_full <= 20 else 2)
     if item.get_closest_marker("compiler") and build.find_compiler() is None:
         pytest.skip("no C compiler")
 
