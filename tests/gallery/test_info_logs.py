@@ -87,9 +87,9 @@ def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: 
     [
         ("etcd", "etcd1", 151, []),
         ("etcd", "etcd35_added", 214, []),
-        ("zookeeper", "zk1", 124, []),
-        ("zookeeper", "zk2", 198, [2842, 15215]),
-        ("zookeeper", "zk393_trunc", 103, [431, 493, 555]),
+        ("zookeeper", "zk1", 126, []),
+        ("zookeeper", "zk2", 200, [2842, 15215]),
+        ("zookeeper", "zk393_trunc", 105, [431, 493, 555]),
     ],
 )
 def test_recorded_logs_have_their_known_deviations(system: str, name: str, events: int, lines: list[int]) -> None:

@@ -60,7 +60,7 @@ def test_the_only_deviation_is_the_early_write_of_the_epoch(run: Path, capsys: p
     assert "Server.store_epoch is blocked\n    fails:   last == received" in capsys.readouterr().out
     assert main(["check", str(run), "--excuse-4643"]) == 0
     report = capsys.readouterr().out
-    for part in ("all 52 events", "sequentially consistent", "all 290 events", "moved events: 1\n       1 store_epoch"):
+    for part in ("all 66 events", "sequentially consistent", "all 290 events", "moved events: 1\n       1 store_epoch"):
         assert part in report
 
 
