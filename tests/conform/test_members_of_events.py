@@ -330,7 +330,6 @@ def test_a_map_file_applies_to_qualified_names(tmp_path):
         ("    volatile leads: Bool = false\n", HEAD, {"set": {"leads": True}}),
         ("    volatile seen: 0..2 = count\n", HEAD, {"set": {"count": 1, "seen": 0}}),
         ("    on restart\n        send Done(1)\n", HEAD, {"sent": []}),
-        ("", ORDERED, {}),
         ("    on restart\n        pick k in 0..2\n        count := k\n", HEAD, {"args": {"k": 2}}),
         ("action reset(n in Node)\n    n.count := 0\n", HEAD, {}),
     ],
@@ -453,3 +452,9 @@ def test_a_line_that_is_not_its_step_leaves_a_node_down(between, count, answer, 
 def test_hidden_steps_of_a_node_that_is_down_are_named(tmp_path):
     lines, renaming = [HEAD, CRASH, {**RESTART, "set": {"count": 2}}], Renaming(hidden=("Node.ping",))
     assert "no hidden or missing step" in unchecked(check(tmp_path, spec_of(VOLATILE), lines, renaming=renaming))
+
+
+def test_a_first_restart_in_an_ordered_trace_counts_unless_others_have_seen_the_node(tmp_path):
+    spec, restart = spec_of(PINGS.format("fifo")), {**RESTART, "base": {}, "set": {"count": 1}}
+    assert unchecked(check(tmp_path, spec, [ORDERED, BY_B, restart])) == ""
+    assert "a first `restart`" in unchecked(check(tmp_path, spec, [ORDERED, {**BY_B, "is": {"a.count": 0}}, restart]))

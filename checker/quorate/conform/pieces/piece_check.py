@@ -165,8 +165,8 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             continue
         if found is not None:
             resolver = task.matcher.resolver
-            is_surveyed = not survey.ordered and not survey.earlier.events  # the places of all earlier events are known
-            if not all(is_surveyed and task.search.commuting.is_private(role) for role in resolver.begun):
+            seen = (resolver.places.has_foreign(r) or not task.search.commuting.is_private(r) for r in resolver.begun)
+            if any(seen) or (resolver.begun and survey.earlier.events):
                 resolver.not_done[FIRST_RESTART] = None
             if any(job.spec.actions[i].role in resolver.restarted for i in task.hidden):
                 resolver.not_done[STEPS_WHILE_DOWN] = None

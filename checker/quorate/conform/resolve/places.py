@@ -95,6 +95,13 @@ class PlaceResolver:
     def values(self, event: Event, node: tuple[str, int] | None, places: Mapping[str, Json]) -> tuple[KnownValue, ...]:
         return tuple([self._change(event, node, place, raw) for place, raw in places.items()])
 
+    def has_foreign(self, role: str) -> bool:
+        """Whether a field of this role was named in a line of another node, or of none."""
+        return any(
+            self.spec.variables[variable].role == role and node != (role, path[0].number if path else None)
+            for (node, _), (variable, path, _) in self._places.items()
+        )
+
     def _change(self, event: Event, node: tuple[str, int] | None, place: str, raw: Json) -> KnownValue:
         found = self._places.get((node, place))
         if found is None:
