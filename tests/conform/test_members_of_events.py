@@ -4,7 +4,7 @@ import json
 
 import pytest
 from quorate.conform.conformance import conform
-from quorate.conform.resolve.events import FIRST_RESTART
+from quorate.conform.resolve.events import FIRST_RESTART, LINES_WHILE_DOWN
 from quorate.conform.resolve.map_file import Renaming
 from quorate.record import Recorder
 from quorate.source import SpecError
@@ -442,11 +442,18 @@ def test_what_a_postponed_crash_leaves_open_is_named(crash, restart, hidden, nam
 VOLATILE = PINGS.format("fifo") + "    volatile leads: Bool = false\n    on restart\n        count := count + 1\n"
 
 
-@pytest.mark.parametrize("between", [{"node": "a", "msg": "opening the database"}, {"node": "a", "action": "tick"}])
+@pytest.mark.parametrize("more", [{}, {"x-request": 7}, {"code": "main.go:9"}])
 @pytest.mark.parametrize(("count", "answer"), [(1, YES), (2, NO)])
-def test_a_line_that_is_not_its_step_leaves_a_node_down(between, count, answer, tmp_path):
+def test_a_line_of_a_logger_leaves_a_node_down(more, count, answer, tmp_path):
+    lines = [HEAD, CRASH, {"node": "a", "msg": "opening the database", **more}, {**RESTART, "set": {"count": count}}]
+    assert check(tmp_path, spec_of(VOLATILE), lines).answer is answer
+
+
+@pytest.mark.parametrize(("count", "answer"), [(1, Conforms.UNKNOWN), (2, YES)])
+def test_an_action_outside_of_roles_does_not_show_that_a_node_is_up(count, answer, tmp_path):
     spec = spec_of(VOLATILE + "state ticked: Bool = false\naction tick\n    ticked := true\n")
-    assert check(tmp_path, spec, [HEAD, CRASH, between, {**RESTART, "set": {"count": count}}]).answer is answer
+    found = check(tmp_path, spec, [HEAD, CRASH, {"node": "a", "action": "tick"}, {**RESTART, "set": {"count": count}}])
+    assert (found.answer, found.not_done) == (answer, (LINES_WHILE_DOWN,))
 
 
 def test_hidden_steps_of_a_node_that_is_down_are_named(tmp_path):

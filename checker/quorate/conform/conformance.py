@@ -16,7 +16,7 @@ from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
 from quorate.conform.read.text_logs import TextTrace, open_text
-from quorate.conform.resolve.events import FIRST_RESTART, crashes_at_restart
+from quorate.conform.resolve.events import FIRST_RESTART, LINES_WHILE_DOWN, crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.action_bodies import later_assertions
@@ -31,6 +31,8 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts, UnreadLines
+
+_ONE_START = "give the whole first state in the first line of the first file"
 
 ProgressCallback = Callable[[int, int], None]
 """Called with the number of checked events, and the number of all events or 0 if it is unknown."""
@@ -96,10 +98,15 @@ def conform(
         trace.unchecked.add("whether a `start` fits the other headers and events", each.where.file, each.where.line)
         if answer.answer is Conforms.NO and not each.is_later:
             answer = _doubted(
-                answer, f"the `start` in line {each.where.line} of {each.where.file} may not fit the others"
+                answer,
+                f"the `start` in line {each.where.line} of {each.where.file} may not fit the others; {_ONE_START}",
             )
+    if answer.answer is Conforms.NO and LINES_WHILE_DOWN in answer.not_done:
+        answer = _doubted(
+            answer, "a node has lines between its `crash` and its `restart`; remove them, or their `node`"
+        )
     if answer.answer is Conforms.NO and FIRST_RESTART in answer.not_done:
-        answer = _doubted(answer, "a first `restart` with `base` may not give the right state")
+        answer = _doubted(answer, "a first `restart` with `base` may not give the right state; use `start`")
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
         not_done = (*answer.not_done, *trace.unchecked.not_done())
@@ -108,8 +115,8 @@ def conform(
 
 
 def _doubted(answer: Conformance, why: str) -> Conformance:
-    """The answer for a rejection that may rest on a wrong first state."""
-    reason = f"an event is rejected, but {why}; give the whole first state in the first line of the first file"
+    """The answer for a rejection that may rest on a wrong reading of the trace."""
+    reason = f"an event is rejected, but {why}"
     deviations = tuple(replace(each, doubt=each.doubt or reason) for each in answer.deviations)
     return replace(answer, answer=Conforms.UNKNOWN, reason=reason, deviations=deviations)
 

@@ -322,8 +322,9 @@ def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[
     if isinstance(data.get("message"), dict) and "type" in data["message"]:
         raise where.error("Q1001", "an event has no member `message`", "use `received` or `sent`")
     own = {name: value for name, value in data.items() if name not in ignored}
-    is_prose = isinstance(data.get("msg", data.get("message")), str)  # a logger can add the node to each line
-    return own if own.keys() - ({"time", "node"} if is_prose else {"time"}) else None
+    if any(isinstance(data.get(name), str) for name in ignored & {"msg", "message", "event"}):
+        return own if set(filter(_has_meaning, own)) - {"node"} else None  # a logger can add the node to each line
+    return own if own.keys() - {"time"} else None
 
 
 def _has_meaning(member: str) -> bool:

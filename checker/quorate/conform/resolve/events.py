@@ -20,6 +20,7 @@ from quorate.source import did_you_mean
 from quorate.verdict import CheckNotDone
 
 FIRST_RESTART = CheckNotDone("whether a first `restart` with `base` fits the spec and earlier steps")
+LINES_WHILE_DOWN = CheckNotDone("whether a `crash` and a `restart` with other lines between them are one step")
 STEPS_WHILE_DOWN = CheckNotDone("that a node takes no hidden or missing step between its `crash` and its `restart`")
 
 
@@ -107,6 +108,7 @@ class EventResolver:
         self.not_done, self.ambiguity = self.patterns.not_done, ""
         self.begun: set[str] = set()  # the roles of the nodes whose first state is given by a `restart`
         self.restarted: set[str] = set()  # the roles of the nodes with a `restart` after a `crash`
+        self._maybe_down: set[tuple[str, int]] = set()  # no line since the crash has named a step of the node
         self._has_foreign_start = False
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
@@ -195,7 +197,11 @@ class EventResolver:
                 self.not_done[FIRST_RESTART] = None
             return found._replace(begins=True, killed=False)
         numbers = self.actions.numbers(event, node)
-        if node is not None and any(self.spec.actions[i].role is not None for i in numbers):
+        if node is not None:
+            if event.action is not None and any(self.spec.actions[i].role is not None for i in numbers):
+                self._maybe_down.discard(node)
+            elif node in self.down:
+                self._maybe_down.add(node)
             for nodes in (self.down, self._interrupted):
                 (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
         content = self.patterns.received(event)
@@ -298,6 +304,9 @@ class EventResolver:
         changes = self.places.changes(event, node)
         if late and not restart and (event.args or event.set or event.present) and self._has_choices(crashes):
             self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
+        if restart and node in self._maybe_down:
+            self._maybe_down.remove(node)
+            self.not_done[LINES_WHILE_DOWN] = None
         if restart and already:
             self.restarted.add(node[0])
             if event.missing:
