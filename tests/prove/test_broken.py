@@ -68,7 +68,6 @@ def test_mutant_is_not_proved(path: Path) -> None:
     assert next(results, None) is not None, "it should have a counterexample to induction"
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize("path", sample(11, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
 def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
     only = (BROKEN_AT[path.stem],)

@@ -282,7 +282,6 @@ def test_counts_and_depths_need_the_plain_search(line, options, needs):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("path", SPECS, ids=lambda path: path.stem)
 def test_no_verdict_of_the_gallery_depends_on_time(path):
     alone = (
