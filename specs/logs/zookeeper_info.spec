@@ -7,8 +7,8 @@
 #
 # Limits: a history is only its last zxid, so a hole or a transaction that nobody proposed is not
 # found. The log shows commits only when a server joins, so the loss of later ones is not found.
-# A leader's report is its `maxCommittedLog`. That describes a cache, so a low value is not a fault,
-# and can hide a loss. Quorums and the epochs of followers are not checked, and neither is a history
+# A leader's report is its `maxCommittedLog`, which describes a cache. A low value is not a fault,
+# but can hide a loss. Quorums and the epochs of followers are not checked, and neither is a history
 # that the log names only by its epoch, or not at all, as in the vote of an observer. A transaction
 # that returns after a leader has dropped it may not be found.
 #

@@ -33,6 +33,11 @@ from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts, UnreadLines
 
 _ONE_START = "give the whole first state in the first line of the first file"
+_DOUBTS = {
+    LINES_WHILE_DOWN: "a node has lines between its `crash` and its `restart`; remove them, or their `node`",
+    FIRST_RESTART: "a first `restart` with `base` may not give the right state; use `start`",
+}
+"""If one of these checks was not done, a rejection is not certain."""
 
 ProgressCallback = Callable[[int, int], None]
 """Called with the number of checked events, and the number of all events or 0 if it is unknown."""
@@ -94,19 +99,15 @@ def conform(
         progress,
     )
     answer = _as_a_whole(job) or _in_pieces(job, announce)
+    doubts = []
     for each in unclear_starts(trace, renaming):
-        trace.unchecked.add("whether a `start` fits the other headers and events", each.where.file, each.where.line)
-        if answer.answer is Conforms.NO and not each.is_later:
-            answer = _doubted(
-                answer,
-                f"the `start` in line {each.where.line} of {each.where.file} may not fit the others; {_ONE_START}",
-            )
-    if answer.answer is Conforms.NO and LINES_WHILE_DOWN in answer.not_done:
-        answer = _doubted(
-            answer, "a node has lines between its `crash` and its `restart`; remove them, or their `node`"
-        )
-    if answer.answer is Conforms.NO and FIRST_RESTART in answer.not_done:
-        answer = _doubted(answer, "a first `restart` with `base` may not give the right state; use `start`")
+        file, line = each.where.file, each.where.line
+        trace.unchecked.add("whether a `start` fits the other headers and events", file, line)
+        if not each.is_later:
+            doubts.append(f"the `start` in line {line} of {file} may not fit the others; {_ONE_START}")
+    doubts += [why for check, why in _DOUBTS.items() if check in answer.not_done]
+    if answer.answer is Conforms.NO and doubts:
+        answer = _doubted(answer, doubts[0])
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
         not_done = (*answer.not_done, *trace.unchecked.not_done())

@@ -48,18 +48,14 @@ class Reported:
             elif start.node is None and variable.kind == "state" and variable.role is None:
                 work[i] = self._before_base(start, variable.type, work[i])
         for change in (*start.set, *start.present):
+            before = work[change.variable]
             try:
-                before, work[change.variable] = (
-                    work[change.variable],
-                    put(work[change.variable], change.path, change.value),
-                )
-                if change not in start.set and not same(
-                    before, work[change.variable]
-                ):  # only `on restart` can explain it
-                    self.matcher.resolver.not_done[FIRST_RESTART] = None
+                work[change.variable] = put(before, change.path, change.value)
             except (LookupError, Undecided):
                 message = f"the first state does not have the place `{change.text}`"
                 raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None
+            if change not in start.set and not same(before, work[change.variable]):  # only `on restart` can explain it
+                self.matcher.resolver.not_done[FIRST_RESTART] = None
         for i, variable in enumerate(self.spec.variables):
             if start.node is not None and variable.role == start.node[0] and variable.copy_of is not None:
                 memory, node = work[self.matcher.resolver.variables[variable.copy_of]], start.node[1]

@@ -126,6 +126,10 @@ class Event:
     def lane(self) -> EventSource:
         return (self.where.file,) if self.node is None else str(self.node)
 
+    def is_among(self, events: Iterable[Event]) -> bool:
+        """Whether one of the events is equal to this one, except for its line."""
+        return any(replace(self, where=each.where) == each for each in events)
+
 
 @frozen
 class Header:
@@ -162,7 +166,7 @@ class Header:
         nodes = {**self.nodes}
         for sort, names in other.nodes.items():
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
-        new = [part for part in other.start if all(replace(part, where=each.where) != each for each in self.start)]
+        new = [part for part in other.start if not part.is_among(self.start)]
         continues = any(a.node is not None and a.node == b.node for a in self.start for b in other.start)
         return Header(
             spec=self.spec or other.spec,
@@ -316,7 +320,7 @@ def _wraps_event(value: Json) -> bool:
 
 
 def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[str]) -> dict[str, Json] | None:
-    """The line without the members of a logger, or None if it has nothing else but a time, or a text's node."""
+    """The line without the members of a logger, or None if only a time remains, or the `node` beside a `msg`."""
     if ignored.isdisjoint(data):
         return data
     if isinstance(data.get("message"), dict) and "type" in data["message"]:

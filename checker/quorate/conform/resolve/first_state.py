@@ -11,7 +11,6 @@ moments, so only these forms count as one state:
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from itertools import combinations
 
 from quorate.conform.read.events import Event, EventSource, Json, TraceFiles, TraceLine
@@ -42,7 +41,7 @@ def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearSta
         before = {lane for lane, line in own.items() if line < where.line}
         earlier = set[EventSource]().union(*(lanes[file] for file in trace.files[: trace.files.index(where.file)]))
         continues = before or any(not own or lane in own or not isinstance(lane, str) for lane in earlier)
-        if continues or not all(any(replace(part, where=each.where) == each for each in clear) for part in parts):
+        if continues or not all(part.is_among(clear) for part in parts):
             begun = {each.lane for each in used if each.node is not None} | earlier | before
             is_later = bool(continues) and all(each.where != where for each in used)
             yield UnclearStart(where, is_later and all(part.node is None or part.lane in begun for part in parts))

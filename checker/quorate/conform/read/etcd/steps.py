@@ -3,8 +3,7 @@
 A line shows the state at some point within a step, and a step can have several lines. The translation follows the state
 that the lines imply. If a line shows another state, an event reports it.
 
-Each line counts as unchecked until `_settle` is called for it. That happens if it becomes an event, or if it is one of
-these, and agrees with the events:
+A line counts as checked (`_settle`) only if it becomes an event, or if it is one of these and agrees with the events:
 
 * `Ready`, or an `InitState`, `BecomeFollower` or leader's `Commit` that changes nothing;
 * the receipt of a request, and the `BecomeFollower` that it causes, if the reply follows;
