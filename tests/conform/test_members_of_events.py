@@ -465,3 +465,15 @@ def test_a_first_restart_in_an_ordered_trace_counts_unless_others_have_seen_the_
     spec, restart = spec_of(PINGS.format("fifo")), {**RESTART, "base": {}, "set": {"count": 1}}
     assert unchecked(check(tmp_path, spec, [ORDERED, BY_B, restart])) == ""
     assert "a first `restart`" in unchecked(check(tmp_path, spec, [ORDERED, {**BY_B, "is": {"a.count": 0}}, restart]))
+
+
+def test_a_start_that_loses_an_unlogged_field_causes_no_rejection(tmp_path):
+    lines = [starting(a=1), {**PING, "sent": [M2]}]
+    spec = spec_of(PINGS.format("fifo"))
+    assert check(tmp_path, spec, lines).answer is YES
+    assert check(tmp_path, spec, lines, renaming=Renaming(unlogged=frozenset({"count"}))).answer is Conforms.UNKNOWN
+
+
+def test_a_numbered_line_of_a_logger_is_named(tmp_path):
+    lines = [HEAD, {"node": "a", "seq": 1, "msg": "listening"}]
+    assert "any step" in unchecked(check(tmp_path, spec_of(PINGS.format("fifo")), lines))

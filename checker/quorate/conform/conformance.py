@@ -77,7 +77,8 @@ def conform(
     options = options or ConformanceOptions()
     budget = Budget(options.timeout)
     renaming = replace(renaming or Renaming(), used=set())
-    trace = renaming.trace(_opened(spec, files, renaming, options))
+    opened = _opened(spec, files, renaming, options)
+    trace = renaming.trace(opened)
     if trace.header.spec is not None and trace.header.spec != spec.name:
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
@@ -105,6 +106,8 @@ def conform(
         trace.unchecked.add("whether a `start` fits the other headers and events", file, line)
         if not each.is_later:
             doubts.append(f"the `start` in line {line} of {file} may not fit the others; {_ONE_START}")
+    if any(len(new.set) < len(old.set) for old, new in zip(opened.header.start, trace.header.start, strict=True)):
+        doubts.append("the map file removes a field from `start`; take it out of `unlogged`")
     doubts += [why for check, why in _DOUBTS.items() if check in answer.not_done]
     if answer.answer is Conforms.NO and doubts:
         answer = _doubted(answer, doubts[0])

@@ -306,6 +306,8 @@ def _lines(
             for owner, name in repeated:
                 if _is_read(own, own if owner is data else owner, name):
                     raise where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
+            if "msg" in data and set(filter(_has_meaning, own)) == {"node", "seq"}:
+                unchecked.add("a numbered line of a logger, which can stand for any step", log.name, number)
             yield where, own
     if adapter is not None and number and not events:
         hint = "etcd writes this trace only if it is built with `-tags with_tla`; for its ordinary log, "
