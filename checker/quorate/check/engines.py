@@ -71,7 +71,7 @@ def engine(name: ir.EngineChoice) -> Engine:
         case "native":
             return first_of(name, (_NATIVE,))
         case "reduced":
-            return replace(REDUCED, explore=partial(_in_turn, name, (Stage(REDUCED),)))
+            return replace(REDUCED, explore=_InTurn(name, (Stage(REDUCED),)).explore)
         case "bmc":
             from quorate.prove.instance.bounded_check import ENGINE
 
@@ -85,23 +85,52 @@ def automatic(stages: Sequence[Stage]) -> Engine:
 
     No choice depends on time, so each is reproducible. `quorate.check.portfolio` lets other engines take turns with it.
     """
-    return replace(_NATIVE, name="auto", explore=_Automatic(stages).explore)
+    return replace(_NATIVE, name="auto", explore=_InTurn("auto", stages).explore)
 
 
 @dataclass
-class _Automatic:
+class _InTurn:
+    """The engine of this `name`, which tries its `stages` in turn. Those that suit the problem come first."""
+
+    name: str
     stages: Sequence[Stage]
     compiled: Interpreter | None = None
     """The instance of the last search, if that has used generated code. A steered series then skips brief stages."""
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
-        named = problem.interpreter.instance.decl.engine or "auto"
-        if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and not options.inspects_states)):
+        """The answer of the first stage that is available. Only the last may stop at a limit of states of its own."""
+        if self.name == "auto" and (named := _named_by_instance(problem, options)) != "auto":
             return engine(named).answer(problem, options, progress)
         stages = [each for each in self.stages if not (each.is_brief and problem.interpreter is self.compiled)]
-        answer = _in_turn("auto", stages, problem, options, progress)
-        self.compiled = problem.interpreter if _is_generated(answer) else None
-        return answer
+        clock, obstacle = Stopwatch(), ""
+        for each in sorted(stages, key=lambda each: not each.engine.suits(problem, options)):
+            spent = clock.seconds
+            try:
+                answer = each.engine.answer(problem, options, progress)
+            except Unavailable as reason:
+                obstacle = obstacle if each.is_brief or each.is_fallback else str(reason)
+                continue
+            if answer.end is not End.STATES or answer.states > (options.states or inf) or each is stages[-1]:
+                self.compiled = problem.interpreter if _is_generated(answer) else None
+                how = _BY_EVALUATOR if answer.is_evaluated else _BY_INTERPRETER
+                notes = (f"explored by {how}: {obstacle}", *answer.notes) if obstacle else answer.notes
+                return replace(answer, seconds=spent + answer.seconds, notes=notes)
+        raise _unavailable(self.name, problem.interpreter.instance.decl, obstacle)
+
+
+def _named_by_instance(problem: Problem, options: Options) -> ir.EngineChoice:
+    """The engine of the instance's `engine` line, unless it cannot do this search."""
+    named = problem.interpreter.instance.decl.engine or "auto"
+    return "auto" if named == "reduced" and (options.inspects_states or not _is_whole(problem, options)) else named
+
+
+def _unavailable(name: str, decl: ir.InstanceDecl, obstacle: str) -> SpecError:
+    if decl.engine == name:
+        hint = "delete this line of the instance, or select another engine with `--engine`"
+        return SpecError([Diagnostic("Q0714", f"`engine {name}`: {obstacle}", decl.span, hint)])
+    fallback = "the plain search" if name == "reduced" else "the interpreter"
+    hint = f"use `--engine auto`, which falls back to {fallback}"
+    return SpecError([Diagnostic("Q0714", f"`--engine {name}`: {obstacle}", hint=hint)])
 
 
 def _is_generated(answer: Answer) -> bool:
@@ -125,34 +154,7 @@ def has_compiler() -> bool:
 
 def first_of(name: str, engines: Sequence[Engine]) -> Engine:
     """An engine that tries others in turn. Its answer says what the one that did the search preserves."""
-    return replace(_NATIVE, name=name, explore=partial(_in_turn, name, [*map(Stage, engines)]))
-
-
-def _in_turn(name: str, stages: Sequence[Stage], problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    """The answer of the first engine that is available and does not stop at a limit of states of its own.
-
-    Those that suit the problem come first. The last of the `stages` may stop at such a limit.
-    """
-    clock, obstacle = Stopwatch(), ""
-    for each in sorted(stages, key=lambda each: not each.engine.suits(problem, options)):
-        spent = clock.seconds
-        try:
-            answer = each.engine.answer(problem, options, progress)
-        except Unavailable as reason:
-            obstacle = obstacle if each.is_brief or each.is_fallback else str(reason)
-            continue
-        if answer.end is not End.STATES or answer.states > (options.states or inf) or each is stages[-1]:
-            how = _BY_EVALUATOR if answer.is_evaluated else _BY_INTERPRETER
-            notes = (f"explored by {how}: {obstacle}", *answer.notes) if obstacle else answer.notes
-            return replace(answer, seconds=spent + answer.seconds, notes=notes)
-    decl = problem.interpreter.instance.decl
-    if decl.engine == name:
-        hint = "delete this line of the instance, or select another engine with `--engine`"
-        raise SpecError([Diagnostic("Q0714", f"`engine {name}`: {obstacle}", decl.span, hint)])
-    hint = "use `--engine auto`, which falls back to " + (
-        "the plain search" if name == "reduced" else "the interpreter"
-    )
-    raise SpecError([Diagnostic("Q0714", f"`--engine {name}`: {obstacle}", hint=hint)])
+    return replace(_NATIVE, name=name, explore=_InTurn(name, [*map(Stage, engines)]).explore)
 
 
 def _is_whole(problem: Problem, options: Options) -> bool:
@@ -195,7 +197,7 @@ def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
 
 
 def _automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    return _Automatic(STAGES).explore(problem, options, progress)
+    return _InTurn("auto", STAGES).explore(problem, options, progress)
 
 
 def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool) -> Answer:

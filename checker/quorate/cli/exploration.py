@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.cli.errors import exceeded, usage
@@ -68,29 +68,14 @@ class Exploration:
         with ResourceGuard(timeout, memory):
             found = read(self.files, invariants=self.invariants)
         self.console.diagnose_specs(found.errors, found.warnings)
-        results = found.results
-        if not results:
-            results += self._results(found, explore, single, timeout, memory)
-        verdicts = [result.verdict for result in results if result.verdict is not None]
-        if len(verdicts) > 1:
-            self._print_recap(verdicts)
-        return conclude(self.console, self.formats, results, found.warnings)
-
-    def _results(
-        self, found: LoadedSpecs, explore: Explore, single: str, timeout: float | None, memory: int | None
-    ) -> Iterator[Result]:
-        """The result of each instance, until an interrupt. Errors are printed immediately."""
+        results, chosen, watchers = found.results, [], {}
         try:
-            self._check_witnesses(found)
-            watchers = found.watchers(self.watches)
-            chosen = list(self._chosen(found))
-            if single and len(chosen) != 1:
-                names = ", ".join(f"`{decl.name}`" for _, _, decl in chosen)
-                raise usage("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
+            if not results:
+                self._check_witnesses(found)
+                watchers, chosen = found.watchers(self.watches), self._chosen(found, single)
         except SpecError as error:
-            yield self._refuse(error)
-            return
-        first = True
+            results.append(self._refuse(error))
+        verdicts: list[Verdict] = []
         for path, spec, decl in chosen:
             try:
                 with (
@@ -99,40 +84,49 @@ class Exploration:
                 ):
                     verdict = explore(spec, decl, Budget(timeout, memory), progress)
                 verdict = watchers[path].verdict(verdict) if watchers else verdict
-            except SpecError as error:
-                yield self._refuse(error, path, decl.name)
-                continue
-            except Stopped as reason:
-                self.console.diagnose([exceeded(reason)])
-                yield unknown(path, decl.name, "instance", str(reason))
-                continue
-            except KeyboardInterrupt:
-                result = interrupted(path, decl.name, "instance")
-                self.console.note(f"{result.title}: {result.message}")
-                yield result
-                return
-            self._print(verdict, first=first)
-            first = False
-            result = of_verdict(verdict, path)
-            yield result
-            if result.outcome is Outcome.INTERRUPTED:
-                return
+            except (SpecError, Stopped, KeyboardInterrupt) as reason:
+                results.append(self._without_verdict(reason, path, decl.name))
+            else:
+                self._print(verdict, first=not verdicts)
+                verdicts.append(verdict)
+                results.append(of_verdict(verdict, path))
+            if results[-1].outcome is Outcome.INTERRUPTED:
+                break
+        if len(verdicts) > 1:
+            self._print_recap(verdicts)
+        return conclude(self.console, self.formats, results, found.warnings)
+
+    def _without_verdict(self, reason: SpecError | Stopped | KeyboardInterrupt, path: str, name: str) -> Result:
+        """The result of an instance whose search has raised an exception, which is printed."""
+        if isinstance(reason, SpecError):
+            return self._refuse(reason, path, name)
+        if isinstance(reason, Stopped):
+            self.console.diagnose([exceeded(reason)])
+            return unknown(path, name, "instance", str(reason))
+        result = interrupted(path, name, "instance")
+        self.console.note(f"{result.title}: {result.message}")
+        return result
 
     def _refuse(self, error: SpecError, path: str = "", name: str = "") -> Result:
         self.console.diagnose(error.diagnostics)
         return invalid(error.diagnostics, path, name)
 
-    def _chosen(self, found: LoadedSpecs) -> Iterator[tuple[str, Spec, InstanceDecl]]:
+    def _chosen(self, found: LoadedSpecs, single: str) -> list[tuple[str, Spec, InstanceDecl]]:
         """The selected instances of all files; by default that of a saved run, or else all. Raises SpecError."""
         from quorate.interpret.instance import selected_instances
 
         start = self.route.start if self.route is not None and not self.instances else None
+        chosen = []
         for path, loaded in found.loaded:
             if start is not None:
-                yield path, loaded.spec, start.instance_in(loaded.spec, None, self.overrides)
-                continue
-            for decl in selected_instances(loaded.spec, self.instances, self.overrides):
-                yield path, loaded.spec, decl
+                chosen.append((path, loaded.spec, start.instance_in(loaded.spec, None, self.overrides)))
+            else:
+                decls = selected_instances(loaded.spec, self.instances, self.overrides)
+                chosen += [(path, loaded.spec, decl) for decl in decls]
+        if single and len(chosen) != 1:
+            names = ", ".join(f"`{decl.name}`" for _, _, decl in chosen)
+            raise usage("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
+        return chosen
 
     def _check_witnesses(self, found: LoadedSpecs) -> None:
         """Raises SpecError (Q0716) if `--witness` names something that is not a `reachable` property of any file."""

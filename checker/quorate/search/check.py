@@ -32,7 +32,7 @@ from quorate.search.engine import Engine, ReducedAnswer
 from quorate.search.interpreted.declared import replay_declared, sample_declared
 from quorate.search.interpreted.greater_choices import deadlock_doubt
 from quorate.search.interpreted.history_errors import interpreter_of
-from quorate.search.interpreted.left_out import with_left_out
+from quorate.search.interpreted.left_out import as_whole_answer, left_out, with_findings
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.search.liveness.results import of_error, why_undecided
@@ -70,7 +70,8 @@ def check(
         task = _prepared(spec, decl, options, engine)
         question, early = task.problem, EarlyResults(task.problem, progress)
         solve = partial(with_forecast, recommended, engine.answer) if recommended else engine.answer
-        answer = with_left_out(question, options, partial(solve, question, options, early.in_search))
+        first = left_out(question, options)
+        answer = as_whole_answer(question, first) or with_findings(solve(question, options, early.in_search), first)
         answer = with_hidden_findings(question, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
             task = replace(task, problem=replace(question, deadlock=False))

@@ -19,17 +19,23 @@ from quorate.support.frozen import frozen
 
 
 def with_left_out(problem: Problem, options: Options, solve: Callable[[], Answer]) -> Answer:
-    """The answer of `solve`, with the findings in the initial states that constraints leave out.
-
-    These states are not counted. If they end the search, or use up a limit, there is no other search.
-    """
+    """The answer of `solve`, with the findings in the initial states that constraints leave out."""
     first = left_out(problem, options)
-    runs = {each.subject: each.run for each in first.found}
-    if first.end is not End.COMPLETE or problem.last_level(runs) is not None:
-        end = End.FOUND if first.end is End.COMPLETE else first.end
-        return replace(first, end=end, states=0, frontier=0, engine=INTERPRETER.name, preserves=Preserves.EVERYTHING)
-    answer = solve()
-    return replace(answer, found=(*first.found, *(each for each in answer.found if each.subject not in runs)))
+    return as_whole_answer(problem, first) or with_findings(solve(), first)
+
+
+def as_whole_answer(problem: Problem, first: Answer) -> Answer | None:
+    """The answer if the states that are `left_out` end the search, or use up a limit. They are not counted."""
+    if first.end is End.COMPLETE and problem.last_level({each.subject: each.run for each in first.found}) is None:
+        return None
+    end = End.FOUND if first.end is End.COMPLETE else first.end
+    return replace(first, end=end, states=0, frontier=0, engine=INTERPRETER.name, preserves=Preserves.EVERYTHING)
+
+
+def with_findings(answer: Answer, first: Answer) -> Answer:
+    """The answer of a search, with the findings of `left_out`."""
+    known = {each.subject for each in first.found}
+    return replace(answer, found=(*first.found, *(each for each in answer.found if each.subject not in known)))
 
 
 def left_out(problem: Problem, options: Options) -> Answer:
