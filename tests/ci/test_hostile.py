@@ -163,7 +163,7 @@ def test_only_complete_libraries_from_the_users_cache_are_loaded(
     source, library, work = tmp_path / "x.c", tmp_path / "x.so", Work("int x;\n", (), "-O1")
     source.write_text(LIBRARY.replace("<fcntl.h>", "<fcntl.h>\n#include <unistd.h>"))
     subprocess.run([*build._compiler().command, "-shared", "-fPIC", str(source), "-o", str(library)], check=True)
-    place = build._store().put(build._library_name(work), library.read_bytes())
+    place = build.cache_store().put(build.library_name(work), library.read_bytes())
     assert place is not None
     content = place.read_bytes()
     place.write_bytes(content[: len(content) // 2])

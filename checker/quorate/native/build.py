@@ -117,7 +117,7 @@ class Work:
 
 def kept(work: Work) -> ctypes.CDLL | None:
     """The cached library of a program, or None. Raises BuildError if there is no compiler."""
-    place = _store().path(_library_name(work))  # loading a damaged library would crash this process
+    place = cache_store().path(library_name(work))  # loading a damaged library would crash this process
     try:
         return None if place is None else _load(place)
     except OSError:  # made for another system: compile it again
@@ -192,7 +192,7 @@ class Compilation:
             raise BuildError(f"the C compiler rejected the generated program: {failure}")
         made = self._place / "model.so"
         try:
-            _store().put(_library_name(self._work), made.read_bytes())
+            cache_store().put(library_name(self._work), made.read_bytes())
             return kept(self._work) or _load(made)
         except OSError as error:
             raise BuildError(f"the compiled library cannot be loaded: {error}") from None
@@ -227,6 +227,12 @@ class Optimiser:
                 with closing(self):
                     return self._compilation.result()
         return None
+
+    def finish(self, budget: Budget) -> None:
+        """Wait for the compiler if it runs, so that later searches find its library in the cache."""
+        if self._compilation is not None:
+            with suppress(BuildError, Stopped), closing(self):
+                self._compilation.result(budget)
 
     def suspended(self) -> AbstractContextManager[None]:
         """A block in which the compiler waits, if it runs."""
@@ -278,7 +284,7 @@ def _options(work: Work) -> list[str]:
 
 def _runtime_object(scratch: Path) -> Path:
     """The compiled search, which is the same for all programs. Raises BuildError or OSError."""
-    options, store, made = (*FLAGS, "-O2"), _store(), scratch / "runtime.o"
+    options, store, made = (*FLAGS, "-O2"), cache_store(), scratch / "runtime.o"
     name = _key(*options) + ".o"
     if (place := store.path(name)) is not None:
         return place
@@ -303,11 +309,11 @@ def _first_error(output: str, code: int) -> str:
 # --- the cache --------------------------------------------------------------------------------------
 
 
-def _store() -> Store:
+def cache_store() -> Store:
     return Store(directory("native"))
 
 
-def _library_name(work: Work) -> str:
+def library_name(work: Work) -> str:
     return _key(work.source, work.kernel or "", *_options(work)) + ".so"
 
 

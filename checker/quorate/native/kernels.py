@@ -53,10 +53,10 @@ def runtime(file: Path) -> Work:
     return Work(including(file), (), "-O2", kernel=None)
 
 
-def with_runtime(file: Path, model: Work) -> tuple[ctypes.CDLL, ctypes.CDLL]:
+def with_runtime(shared: Work, model: Work) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The libraries of a runtime and of a model, which are compiled at the same time. Raises BuildError."""
-    if (found := kept(runtime(file))) is not None:
+    if (found := kept(shared)) is not None:
         return found, build(model)
-    with closing(Compilation(runtime(file))) as compilation:
+    with closing(Compilation(shared)) as compilation:
         made = build(model)
         return compilation.result(), made

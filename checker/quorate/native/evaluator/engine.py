@@ -130,7 +130,7 @@ def _model(
     if options.hash_compact or options.inspects_states:
         raise Unavailable("the evaluator does not store hashes, count branches or keep its states")
     require(ALLOWED, problem)
-    with compiling(), opened(kernel, defines, options.budget) as runtime:
+    with compiling(), opened(kernel, defines, options.budget, brief=brief) as runtime:
         model = EvaluatedModel(runtime, problem, sorts, BRIEFLY_LISTED if brief else MOST_VALUES)
         try:
             model.load(options.budget, fairness=kernel == FAIR_RUNS)

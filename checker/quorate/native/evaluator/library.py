@@ -21,7 +21,8 @@ from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 
 SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
-LEVEL = "-O2"
+LEVEL, BRIEF_LEVEL = "-O2", "-Og"
+"""A brief search gains too little from optimisation: a tenth of its time, for three times that of the compiler."""
 BUNDLES = 6  # as in program.h
 
 
@@ -81,12 +82,13 @@ _IN_USE: dict[Work, object] = {}
 
 
 @contextmanager
-def opened(kernel: str, defines: Sequence[str], budget: Budget) -> Iterator[Runtime]:
+def opened(kernel: str, defines: Sequence[str], budget: Budget, *, brief: bool) -> Iterator[Runtime]:
     """The evaluator with a kernel, for one problem. Raises BuildError, GaveUp and Stopped.
 
     A library has static variables, so problems that are open at the same time get copies of their own.
     """
-    copies = (Work(including(SOURCE), (*defines, f"COPY={n}"), LEVEL, kernel) for n in itertools.count())
+    level = BRIEF_LEVEL if brief else LEVEL
+    copies = (Work(including(SOURCE), (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
     work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
     try:
         library = build(work, budget)

@@ -20,7 +20,7 @@ from quorate.native.build import SOURCES, WALKER, Work
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.engine import QUICK
-from quorate.native.kernels import TooManyItems, capacities, compiling, with_runtime
+from quorate.native.kernels import TooManyItems, capacities, compiling, runtime, with_runtime
 from quorate.native.library import SearchEnd, Stop
 from quorate.native.models import packed_form, state_of
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
@@ -125,7 +125,7 @@ class Walker:
                 program = generate(problem, each, symmetric=False, fairness=cls.FAIRNESS, walks=True)
                 for state in starts:
                     _packed(program, state)
-                searches, model = with_runtime(cls.RUNTIME, Work(program.text, (), QUICK, WALKER))
+                searches, model = with_runtime(runtime(cls.RUNTIME), Work(program.text, (), QUICK, WALKER))
                 return cls(problem, program, model, searches)
         raise TooManyItems
 

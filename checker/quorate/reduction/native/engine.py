@@ -13,9 +13,10 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.kernels import FIRST_CAPACITY, MOST_CAPACITY, TooManyItems, compiling
 from quorate.native.library import SearchEnd
+from quorate.native.runtimes import TieredRuntime
 from quorate.reduction.native import coverage, parts
 from quorate.reduction.native.description import Description
-from quorate.reduction.native.library import FindingFlags, ReducedSearch, compiled
+from quorate.reduction.native.library import SEARCH, FindingFlags, ReducedSearch, compiled
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import Reductions, Searched, Split
 from quorate.search.answer import ERROR, End, Found
@@ -55,15 +56,16 @@ def search(
                 program = generate(problem, split, capacity, symmetric=symmetric, careful=careful)
                 description = Description(problem, split, program)
                 task = description.task(careful=careful)
-                libraries = compiled(program.text)
+                runtime = TieredRuntime(SEARCH)
+                libraries = compiled(runtime, program.text)
             task.reductions, task.census, task.threads = reductions.value, census, options.threads or machine.cores()
             task.most_bytes = options.budget.memory_left
             task.most_states = min(options.states or 1 << 63, 1 << 63)
             running = ReducedSearch(*libraries, task)
         except STOPS as stop:
             return Searched(End.by(stop), 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset())
-        with closing(running):
-            ending = _run(running, options, clock, progress)
+        with closing(running), closing(runtime):
+            ending = _run(running, runtime, options, clock, progress)
             if ending not in (SearchEnd.CAPACITY, SearchEnd.CAREFUL):
                 searched = _results(description, running, ending.end)
                 found = {each.subject for each in searched.found}
@@ -76,13 +78,17 @@ def search(
     raise TooManyItems
 
 
-def _run(running: ReducedSearch, options: Options, clock: Stopwatch, progress: OnProgress) -> SearchEnd:
+def _run(
+    running: ReducedSearch, runtime: TieredRuntime, options: Options, clock: Stopwatch, progress: OnProgress
+) -> SearchEnd:
     def check_work() -> None:
         if running.counts().work > options.reduced_work:
             raise TooCostly
 
     def watch() -> None:
         check_work()
+        if (optimised := runtime.poll()) is not None:
+            running.adopt(optimised)
         counts = running.counts()
         if options.budget.is_late:
             running.stop("time")
@@ -91,6 +97,8 @@ def _run(running: ReducedSearch, options: Options, clock: Stopwatch, progress: O
 
     ending = running.run(watch)
     check_work()
+    if ending is not SearchEnd.INTERRUPTED:
+        runtime.optimiser.finish(options.budget)
     return ending
 
 

@@ -13,9 +13,11 @@ from quorate.native.build import Work
 from quorate.native.engine import EVERY, QUICK
 from quorate.native.kernels import including, with_runtime
 from quorate.native.library import OutOfMemory, SearchEnd, in_thread
+from quorate.native.runtimes import TieredRuntime
 from quorate.support.budget import Cause
 
 SOURCES = Path(__file__).parent / "runtime"
+SEARCH = SOURCES / "search.c"
 MOST_NODES, MOST_SAMPLES, NO_KIND = 63, 512, (1 << 32) - 1
 NO_SUMMARY = (1 << 32) - 1
 
@@ -68,10 +70,10 @@ class ReducedCounts(ctypes.Structure):
     _fields_ = _words("stored expanded waiting transitions work")
 
 
-def compiled(text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
+def compiled(runtime: TieredRuntime, text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The search, and a model that is compiled quickly, as nearly all of its results are cached. Raises BuildError."""
     model = including(SOURCES / "note.h") + text + including(SOURCES / "adaptor.c")
-    return with_runtime(SOURCES / "search.c", Work(model, (), QUICK, kernel=None))
+    return with_runtime(runtime.work, Work(model, (), QUICK, kernel=None))
 
 
 class ReducedSearch:
@@ -89,6 +91,10 @@ class ReducedSearch:
     def run(self, watch: Callable[[], None]) -> SearchEnd:
         """Run the search until it ends, and call `watch` from time to time. Each of `STOPS` stops the search."""
         return SearchEnd(in_thread(lambda: self._c.reduced_run(self._search), watch, EVERY, self.stop))
+
+    def adopt(self, optimised: ctypes.CDLL) -> None:
+        """Continue with the same search from a library that was compiled with more optimisation."""
+        optimised.reduced_adopt(self._search)
 
     def stop(self, why: Cause) -> None:
         self._c.reduced_stop(self._search, SearchEnd[why.upper()])

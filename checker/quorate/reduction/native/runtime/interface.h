@@ -114,6 +114,8 @@ Search *reduced_new(const Task *task); /* NULL: out of memory; the task must out
 Ending reduced_run(Search *search);
 void reduced_stop(Search *search, Ending why);             /* from any thread */
 void reduced_counts(const Search *search, Counts *out); /* from any thread */
+/* From any thread: continue with the code of this library, which must stay loaded. Another one has made the search. */
+void reduced_adopt(Search *search);
 /* Whether an action has a step. The bounds follow the actions: whether the bound disables a step. */
 int reduced_occurs(const Search *search, uint32_t mark);
 /* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step sends. */

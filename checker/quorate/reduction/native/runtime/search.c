@@ -126,12 +126,15 @@ static void collect_census(Worker *w)
         APPEND(w, w->search->census, all[i]->words, w->task->variable_words);
 }
 
+static const Jobs jobs = {explore, guess, begin_analysis, find_own_classes, end_analysis};
+
 /* --- rounds --------------------------------------------------------------------------------------------------------- */
 
 static bool analyse(Search *search)
 {
-    return run(search, begin_analysis, 1) && run(search, find_own_classes, search->task->threads)
-           && run(search, end_analysis, 1);
+    const Jobs *code = GET(search->jobs);
+    return run(search, code->begin_analysis, 1) && run(search, code->find_own_classes, search->task->threads)
+           && run(search, code->end_analysis, 1);
 }
 
 /* A number that grows with everything that the classes depend on. */
@@ -148,7 +151,7 @@ static bool run_round(Search *search)
     if (!run(search, begin_round, 1)) return false;
     for (;;) {
         SET(search->paused, false);
-        if (!run(search, explore, search->pause_at > FEW_STATES ? task->threads : 1)) return false;
+        if (!run(search, GET(search->jobs)->explore, search->pause_at > FEW_STATES ? task->threads : 1)) return false;
         if (search->expanded >= search->pause_at) search->pause_at *= 2;
         if (search->rounds > 1 && confirmed_edges != count_of(search, EDGES)) {
             analysed = knowledge(search);
@@ -176,7 +179,8 @@ Ending reduced_run(Search *search)
     run(search, prepare, 1);
     while (run_round(search)) {
         uint64_t analysed = knowledge(search);
-        if (run(search, guess, 1) && (analysed == knowledge(search) || analyse(search))) adopt_classes(search);
+        if (run(search, GET(search->jobs)->guess, 1) && (analysed == knowledge(search) || analyse(search)))
+            adopt_classes(search);
     }
     return GET(search->end);
 }
@@ -200,6 +204,7 @@ Search *reduced_new(const Task *task)
     size_t workers = task->threads * sizeof(Worker), findings = (FIRST_GOAL + task->goal_count) * sizeof(Finding);
     Search *search = own_memory(sizeof(Search) + workers + findings + 8 * mark_words);
     if (!search) return NULL;
+    search->jobs = &jobs;
     search->task = task;
     search->end = RUNNING;
     search->workers = (Worker *)(search + 1);
@@ -228,6 +233,11 @@ Search *reduced_new(const Task *task)
     pthread_mutex_init(&search->queue_lock, NULL);
     pthread_cond_init(&search->queue_changed, NULL);
     return search;
+}
+
+void reduced_adopt(Search *search)
+{
+    SET(search->jobs, &jobs);
 }
 
 void reduced_counts(const Search *search, Counts *out)

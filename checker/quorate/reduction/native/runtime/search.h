@@ -322,7 +322,14 @@ struct Worker {
     uint64_t edges[KNOWN_EDGES]; /* some that are learnt, as the numbers of their ends */
 };
 
+/* The jobs that take most of the time. They can come from another library, while the search runs (`reduced_adopt`). */
+typedef struct {
+    void (*explore)(Worker *w), (*guess)(Worker *w);
+    void (*begin_analysis)(Worker *w), (*find_own_classes)(Worker *w), (*end_analysis)(Worker *w);
+} Jobs;
+
 struct Search {
+    const Jobs *_Atomic jobs;
     const Task *task;
     Worker *workers;
     void (*job)(Worker *w);
