@@ -9,13 +9,13 @@ import pytest
 from quorate.check.engines import engine
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
+from quorate.language import load as loading
 from quorate.native import engine as native
 from quorate.native import fair_runs
 from quorate.native.compiler import affected_properties, code_tree
 from quorate.native.compiler.lower.functions import actions
 from quorate.native.library import Search
 from quorate.reduction import engine as reduced
-from quorate.reduction import widening
 from quorate.search.answer import End
 from quorate.search.check import check
 from quorate.search.interpreted import sample
@@ -249,13 +249,13 @@ def test_a_state_that_is_subsumed_despite_another_inbox_is_found():
 
 @pytest.mark.slow
 def test_a_wider_problem_that_lacks_runs_is_found(monkeypatch):
-    reload = widening.reload
+    reload = loading.reload
 
     def without_handlers(spec, network):
         wider = reload(spec, network)
         return replace(wider, actions=tuple(action for action in wider.actions if not action.handles))
 
-    monkeypatch.setattr(widening, "reload", without_handlers)
+    monkeypatch.setattr(loading, "reload", without_handlers)
     spec = spec_of(TOKEN.format(network="reordering", invariant="not first.inside"))
     with pytest.raises(EnginesDiffer, match="`Fine` is violated"):
         check(spec, first(spec), OPTIONS, engine=engine("reduced"))

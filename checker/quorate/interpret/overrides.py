@@ -11,9 +11,7 @@ from typing import TypeVar
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.instances import LIMITS
 from quorate.language.element_names import position, prefixes
-from quorate.language.load import setting
 from quorate.source import Diagnostic, SpecError, did_you_mean
 
 _T = TypeVar("_T")
@@ -59,6 +57,8 @@ class _Reader:
     problems: list[Diagnostic] = field(default_factory=list)
 
     def read(self, name: str, text: str) -> None:
+        from quorate.language.elaborate.instances import LIMITS  # a member of the portfolio starts without the parser
+
         sorts = {d.name for d in (*self.spec.sorts, *self.spec.orders)}
         constants = {c.name: c for c in self.spec.constants}
         if name in sorts:
@@ -109,6 +109,8 @@ class _Reader:
             self.constants[constant.name] = value
 
     def _read_compound(self, name: str, text: str) -> None:
+        from quorate.language.load import setting
+
         try:
             self.constants[name] = setting(self.spec, name, text)
         except SpecError as error:

@@ -6,7 +6,6 @@ from typing import Literal
 
 from quorate.language import ir
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import compose
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -29,6 +28,8 @@ class WrittenBranches:
     """The branches of a spec and of those that it extends. `in_steps` has those of steps and procedures."""
 
     def __init__(self, spec: ir.Spec) -> None:
+        from quorate.language.syntax.compose import compose  # a member of the portfolio starts without the parser
+
         file, _ = compose(spec.source, {source.name: source for source in spec.bases}.__getitem__)
         trees = tuple(s.walk(file.items))
         steps = tuple(tree for tree in trees if isinstance(tree, _STEPS))
