@@ -6,13 +6,14 @@ from typing import Any
 
 import pytest
 from quorate.native import engine
-from quorate.native.capacities import Capacities
+from quorate.native.capacities import Capacities, probed
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import lay_out
 from quorate.native.kernels import MOST_CAPACITY, TooManyItems
 
 from tests.native.agreeing import both
+from tests.reduction.native.test_reduced_search import problem_of
 from tests.search.exploring import first, spec_of
 
 SETS = """
@@ -41,10 +42,22 @@ def test_short_lists_stay_short_until_one_is_full(
         return generate(*arguments)
 
     monkeypatch.setattr(engine, "generate", recorded)
+    monkeypatch.setattr(engine, "probed", lambda _: Capacities())
     spec = spec_of(SETS.replace("LAST", last))
     interpreted, compiled = both(spec, first(spec))
     assert interpreted == compiled and compiled.states == 21
     assert tried[:2] == [{}, {"inbox": 4}] and tried[2:][-1:] == further
+
+
+@pytest.mark.parametrize(
+    ("most", "expected"), [(16, Capacities()), (17, Capacities(32, {"inbox": 16})), (99, Capacities(32, {"inbox": 16}))]
+)
+def test_a_probe_finds_the_list_that_the_search_would_fill(most, expected):
+    """Most steps lead away from the full list."""
+    drop = "action drop(n in archive)\n    archive := archive minus {n}\ninvariant Known"
+    text = SETS.replace("LAST", "{1}").replace("20", str(most)).replace("invariant Known", drop)
+    text = text.replace("union inbox[2] ", "")
+    assert probed(problem_of(text).interpreter) == expected
 
 
 def grown(now: Capacities, **lengths: int) -> Capacities:

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.cli import run
-from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document
 from quorate.search.answer import End
+from quorate.search.engine import nothing
 from quorate.verdict import Assurance, Outcome, Status
 
 from tests.edits import replaced

@@ -4,8 +4,8 @@ An instance becomes one C file, which is compiled with the hot path of the searc
 once. The key of each cached object is a digest of all that it depends on. Each module describes its own technique.
 These span several:
 
-* States are packed into bits, and have one size. Large sets are lists with a fixed capacity. If one overflows, the
-  search starts again with larger capacities where they are needed (`capacities`), so no state is truncated.
+* States are packed into bits, and have one size. Large sets are lists with a fixed capacity, which a probe chooses. If
+  one overflows, the search starts again with larger capacities (`capacities`), so no state is truncated.
 * The search collects successors and prefetches their slots and states before it compares them, so that cache misses
   overlap. Once the table exceeds the processor's cache, these two misses for each lookup are the main cost.
 * A step that changes nothing ends early: only the words that it writes are compared. Such steps are common, because a

@@ -1,6 +1,7 @@
-"""The capacities of lists for the next program, after a list was full.
+"""The capacities of lists for the first program, and for the next one after a list was full.
 
-They are a guess from the states so far. A wrong guess costs only another start, because a full list ends any search.
+They are a guess from a probe, or from the states so far. A wrong guess costs only another start, because a full list
+ends any search. Stored states cannot move to the next program: their hashes and canonical forms depend on the layout.
 """
 
 from __future__ import annotations
@@ -8,12 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import field
 
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.probes import probe_steps
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.state_packing import Layout
+from quorate.native.compiler.lower.encoding import encoding_of
+from quorate.native.compiler.state_packing import Layout, TooLong, encode
 from quorate.native.kernels import FIRST_CAPACITY, MOST_CAPACITY, TooManyItems
 from quorate.support.frozen import frozen
 
 _RESERVE = 4  # a list gets room for this many times its items
+_PROBE_STEPS, _PROBE_WORK = 24, 150_000  # a search that ends with a violation seldom gets deeper
 
 
 @frozen
@@ -40,6 +45,28 @@ class Capacities:
             raise TooManyItems
         is_explained = any(capacity < most for capacity in crowded)
         return Capacities(most, {name: own for name, own in wanted.items() if is_explained and own < most})
+
+
+def probed(interpreter: Interpreter) -> Capacities:
+    """The first capacities. A breadth-first search fills a list only late, so a greedy run tries this beforehand."""
+    fields = encoding_of(interpreter.instance, FIRST_CAPACITY).layout.fields
+    lists = {i: f for i, f in enumerate(fields) if sh.shortened(f.shape, MOST_CAPACITY) != f.shape}
+    full: set[str] = set()
+
+    def score(state: State) -> int:
+        items = 0
+        for i, each in lists.items():
+            try:
+                items += max(_lengths(each.shape, encode(each.shape, state[i])), default=0)
+            except TooLong:
+                full.add(each.name)
+        return items
+
+    for step in probe_steps(interpreter, _PROBE_STEPS, _PROBE_WORK, score) if lists else ():
+        if full or step.run:
+            break
+    others = {each.name: FIRST_CAPACITY for each in lists.values() if each.name not in full}
+    return Capacities(2 * FIRST_CAPACITY, others) if full else Capacities()
 
 
 def _with_reserve(lengths: list[int]) -> int:

@@ -16,7 +16,7 @@ from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import Optimiser, Work, build, compiler_notes, kept
-from quorate.native.capacities import Capacities
+from quorate.native.capacities import Capacities, probed
 from quorate.native.comparison import StoredStates, compare
 from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
@@ -26,7 +26,7 @@ from quorate.native.models import GeneratedModel, NativeModel, packed_form, stat
 from quorate.native.spread import stored_spread
 from quorate.native.symmetric_runs import unfold
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
-from quorate.search.engine import GOALS, require
+from quorate.search.engine import GOALS, nothing, require
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import LEVELS, Growth, Progress
 from quorate.search.visited import Visited
@@ -95,10 +95,13 @@ def explore(
     unused = ("hash compaction is not used: the instance has a view",) if problem.view and options.hash_compact else ()
     if problem.view is not None:  # with more threads, chance would decide which state of a view comes first
         options = replace(options, threads=1, hash_compact=False)
-    capacities = Capacities()
+    # A checkpoint on disk has the capacities with which its search began.
+    is_whole = searcher is None and options.depth is None and not problem.starts
+    capacities = None if is_whole else Capacities()
     while True:
         try:
             with compiling():
+                capacities = capacities or probed(problem.interpreter)
                 program = generate(problem, capacities.most, symmetry, (*capacities.shorter.items(),))
                 work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
                 library, better = libraries(work, options.budget)
@@ -228,14 +231,6 @@ def settings(problem: Problem, options: Options) -> Settings:
     memory = None if most is None else max(1, most - memory_used())
     seconds = None if left is None else max(1e-3, left)
     return Settings(options.threads or machine.cores(), stop_on, options.depth, memory, seconds, states=options.states)
-
-
-def nothing(problem: Problem, end: End) -> Answer:
-    """The answer if the search was stopped before it started."""
-    none = (0,) * len(problem.interpreter.spec.actions)
-    return Answer(
-        end=end, states=0, transitions=0, depth=0, frontier=0, taken=none, discovered=none, bounds={}, found=()
-    )
 
 
 def answer_of(problem: Problem, model: NativeModel, library: Library, search: SearchResults, end: End) -> Answer:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from quorate.language.constructs.allowlist import Allowlist, named
-from quorate.search.answer import Answer
+from quorate.search.answer import Answer, End
 from quorate.search.capabilities import Accepts, Preserves
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.questions import FairRuns
@@ -28,6 +28,14 @@ def require(allowed: Allowlist, problem: Problem) -> None:
     instance = problem.interpreter.instance
     if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.evaluated):
         raise Unavailable(obstacle)
+
+
+def nothing(problem: Problem, end: End) -> Answer:
+    """The answer if the search was stopped before it started."""
+    none = (0,) * len(problem.interpreter.spec.actions)
+    return Answer(
+        end=end, states=0, transitions=0, depth=0, frontier=0, taken=none, discovered=none, bounds={}, found=()
+    )
 
 
 @frozen

@@ -24,7 +24,7 @@ from quorate.native.compiler.interchangeable_sorts import (
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.views import compiled_view
 from quorate.native.compiler.shapes import Unsupported
-from quorate.native.engine import EVERY, SearchWatch, answer_of, nothing, settings
+from quorate.native.engine import EVERY, SearchWatch, answer_of, settings
 from quorate.native.evaluator.hand_over import allowance
 from quorate.native.evaluator.library import BUNDLES, Allowance, GaveUp, Trouble, opened
 from quorate.native.evaluator.program import OBSERVED, EvaluatedModel
@@ -33,7 +33,7 @@ from quorate.native.fair_runs import NativeRuns, explored
 from quorate.native.kernels import FIRST_CAPACITY, compiling
 from quorate.native.library import Search, SearchEnd
 from quorate.search.answer import Answer, End
-from quorate.search.engine import GOALS, Unavailable, require
+from quorate.search.engine import GOALS, Unavailable, nothing, require
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError

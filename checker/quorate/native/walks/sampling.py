@@ -6,12 +6,12 @@ import random
 from dataclasses import replace
 
 from quorate.native.build import compiler_notes
-from quorate.native.engine import EVERY, nothing
+from quorate.native.engine import EVERY
 from quorate.native.library import SearchEnd, in_thread
 from quorate.native.walks.walker import Walker, Walking, WalkResult, WalkTask, first_capacity
 from quorate.search.answer import Answer, End, Found
 from quorate.search.capabilities import Preserves
-from quorate.search.engine import Unavailable
+from quorate.search.engine import Unavailable, nothing
 from quorate.search.interpreted.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
