@@ -28,13 +28,18 @@ KINDS = ("invariant", "step")
 WITHOUT_DEADLOCK = ("raft", "multi_paxos", "paxos_proposers")
 """The specs for `--deadlock`, unless others are named."""
 WARM_UP = """import quorate
+from quorate.native import build, kernels
+from quorate.reduction.native.library import SOURCES
+build.build(kernels.runtime(SOURCES / "search.c"))
 spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
 spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)"""
 """Compiles the searches, which happens once for each installation."""
 
 
-def decide(name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...] = KINDS) -> None:
+def decide(
+    name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...] = KINDS, threads: int | None = 1
+) -> None:
     """Check an instance until its claims are decided. Prints the engine for each, which is null if there is none."""
     import quorate
     from quorate.support.budget import Stopped
@@ -49,7 +54,7 @@ def decide(name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...]
         if {each.engine for each in now.decided if each.name in claims} - {"native"} and claims.isdisjoint(now.open):
             raise Stopped("time")
 
-    verdict = spec.check("measured", engine=engine, timeout=seconds, memory=2 << 30, threads=1, progress=watch)
+    verdict = spec.check("measured", engine=engine, timeout=seconds, memory=2 << 30, threads=threads, progress=watch)
     results = (p for p in verdict.properties if p.kind in kinds)
     print(json.dumps([None if p.status is quorate.Status.UNKNOWN else verdict.source(p).engine for p in results]))
 

@@ -3,6 +3,7 @@
 import json
 import os
 from dataclasses import replace
+from math import inf
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -225,22 +226,11 @@ def test_a_search_that_grows_tenfold_in_its_first_levels_is_far_from_its_end():
     assert Policy().share(Progress(1_000_000, 0, 3, 900_000, 0.0)) == Policy().most
 
 
-def test_a_member_has_worked_only_while_it_had_a_processor():
-    attempt = AtOnce(None)
-    attempt.pulse = Pulse(processor_seconds=2.0)
-    seat, worked = team.Seat(REDUCED, seconds=5.0), []
-    for _ in range(3):
-        seat.attempt = attempt
-        worked.append(seat.worked)
-        seat.close()
-    assert worked == [2.0, 4.0, 5.0]
-
-
 def test_a_member_that_is_near_its_end_has_more_weight():
     policy = Policy(small_frontier=0)
     weights = [policy.weight(REDUCED, policy.trial, Progress(900, 0, 0, n, 0.0)) for n in (900, 600, 450, 300, 1)]
     assert weights == [1 / policy.bias, 0.25, 1, 4, policy.bias]
-    assert policy.weight(REDUCED, 0, Progress(900, 0, 0, 900, 0.0)) > 1
+    assert policy.weight(REDUCED, 0, Progress(900, 0, 0, 900, 0.0)) == inf
     assert policy.weight(HUNT, 0, None) == policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0)) == 1
     assert policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0, found=(2,))) == policy.bias
 

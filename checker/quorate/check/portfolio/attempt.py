@@ -27,8 +27,6 @@ class Pulse:
 
     memory: int = 0
     progress: Progress | None = None
-    processor_seconds: float = 0.0
-    """The time that it and its finished compilers have had."""
 
 
 @frozen

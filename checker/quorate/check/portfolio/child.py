@@ -53,7 +53,7 @@ class _Work:
         self.progress = now
 
     def _pulse(self) -> Pulse:
-        return Pulse(memory_used(), self.progress, sum(os.times()[:4]))
+        return Pulse(memory_used(), self.progress)
 
     def talk(self) -> None:
         """Send pulses and then the end. Afterwards, or if the parent is gone, end the whole group."""

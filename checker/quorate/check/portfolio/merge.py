@@ -133,7 +133,7 @@ class Results:
             contributions=tuple(
                 Contribution(part.engine, names, part.census, part.seed)
                 for part, names in shares
-                if names or part.cut or part is lead
+                if names or (part.cut and part.census.states) or part is lead
             ),
         )
         is_new = any(p.name not in self.options.known for p in verdict.failures)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextvars import copy_context
+from functools import partial
 
 from greenlet import getcurrent, greenlet
 
@@ -22,8 +23,7 @@ class PlainSearch:
     """
 
     def __init__(self, check: Callable[[OnProgress], Verdict]) -> None:
-        caller = getcurrent()
-        self._coroutine = greenlet(lambda: check(caller.switch))
+        self._coroutine = greenlet(partial(check, getcurrent().switch))
         self._coroutine.gr_context = copy_context()
         self.progress: Progress | None = None
         self.verdict: Verdict | None = None

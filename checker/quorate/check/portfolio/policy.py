@@ -1,11 +1,11 @@
 """When the members of the portfolio run, and for how long.
 
-1. The plain search begins alone. If it passes in a `moment`, its verdict is the whole answer. The moment
-   begins after a brief search of the evaluator.
-2. Then the members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
+1. The plain search begins alone, with its brief stages. If the instance has many messages (`head_start`), the first
+   member then has its `trial`, before the plain search is compiled.
+2. The members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
    progress. So they cost little if it wins, and get most of the time if it is far from its end, or if one
-   of them is confirming a run.
-3. The members divide their time by their `weight`, which is greater for one that seems near its end.
+   of them is confirming a run. Without a head start, they begin when it has had a `moment`, and their share is one too.
+3. After the trial, the members divide their time by their `weight`, which is greater for one that seems near its end.
 4. The members use the memory that the plain search does not need yet. If it is short, the largest one must wait until
    the plain search has ended.
 5. If the plain search runs out of memory, the members continue. A hunt does not end by itself, so if it is the last
@@ -17,7 +17,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from math import exp, log, sqrt
+from math import exp, inf, log
 
 from quorate.check.portfolio.members import HUNT, REDUCED, Member
 from quorate.language import ir
@@ -31,15 +31,17 @@ from quorate.verdict.check import ERROR_NAMES
 @frozen
 class Policy:
     members: tuple[Member, ...] = (REDUCED, HUNT)
-    moment: float = 2.0
-    """The seconds of the plain search before the first turn. They count only as far as it has had a processor."""
+    moment: float = 1.0
+    """About the seconds that a member needs to begin. The plain search counts only its time on a processor."""
     fraction: float = 0.2
     most: float = 9.0
     """The members together never get more than this multiple of the time of the plain search."""
     bias: float = 8.0
     """The most factor by which the weight of a member differs from 1. So none is ever left without time."""
-    trial: float = 4.0
-    """The first seconds of an exhaustive member. Each search begins with a large frontier, so this says little then."""
+    trial: float = 3.0
+    """The seconds in which no member runs but the first. A search begins with a large frontier, which says little."""
+    preparation: float = 0.25
+    """How much the seconds before a member's first report count for its trial. They grow with the spec."""
     small_frontier: int = 10_000
     """A frontier below this says little, since a few costly states can be all there are."""
     turn: float = 0.25
@@ -56,6 +58,12 @@ class Policy:
             return self
         exhaustive = (each for each in self.members if each.is_exhaustive)
         return replace(self, members=tuple(replace(each, stages=(max(each.stages, key=len),)) for each in exhaustive))
+
+    def for_liveness(self) -> Policy:
+        """The policy if liveness is checked. Only a violation can then spare the plain search, so a hunt is first."""
+        members = tuple(sorted(self.members, key=lambda each: each.is_exhaustive))
+        has_hunt = not all(each.is_exhaustive for each in members)
+        return replace(self, members=members, trial=self.trial if has_hunt else 0, small_frontier=0)
 
     def share(self, now: Progress) -> float:
         """The seconds that the members may have for each second of a plain search that has come this far.
@@ -75,13 +83,13 @@ class Policy:
         One with a finding only has to report it. A search whose frontier is larger than the part that it has explored
         is still growing fast, and seldom ends soon. Walks have no frontier, so their weight stays 1.
         """
-        least = sqrt(self.bias) if member.is_exhaustive and seconds < self.trial else 1 / self.bias
+        if seconds < self.trial and member is self.members[0]:
+            return inf
         if now is not None and (now.found or now.is_confirming):
             return self.bias
         if now is None or not now.frontier:
-            return max(least, 1.0)
-        if now.frontier < self.small_frontier:
-            least = max(least, 1.0)
+            return 1.0
+        least = 1.0 if now.frontier < self.small_frontier else 1 / self.bias
         promise = ((now.states - now.frontier) / now.frontier) ** 2
         return min(self.bias, max(least, promise))
 

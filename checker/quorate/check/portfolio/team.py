@@ -19,13 +19,13 @@ class Seat:
     """A member with the `seconds` that it has had, and its current attempt on some `names`.
 
     `charged` has the seconds of each turn, divided by the weight of the member. The one with the least is next.
-    `processor_seconds` are those of the attempts that have ended.
+    `tried` has the seconds that count for a trial.
     """
 
     member: Member
     seconds: float = 0.0
-    processor_seconds: float = 0.0
     charged: float = 0.0
+    tried: float = 0.0
     attempt: Attempt | None = None
     names: tuple[str, ...] = ()
     decided: frozenset[str] = frozenset()
@@ -41,13 +41,7 @@ class Seat:
     def memory(self) -> int:
         return self.pulse.memory
 
-    @property
-    def worked(self) -> float:
-        """The `seconds`, as far as the member has had a processor. On a busy machine, they are fewer."""
-        return min(self.seconds, self.processor_seconds + self.pulse.processor_seconds)
-
     def close(self) -> None:
-        self.processor_seconds += self.pulse.processor_seconds
         attempt, self.attempt = self.attempt, None
         if attempt is not None:
             attempt.close()
@@ -121,7 +115,8 @@ class Team:
             end = NoVerdict(f"it cannot be started: {error}")
         finally:
             seat.seconds += clock.seconds
-            seat.charged += clock.seconds / self.policy.weight(seat.member, seat.worked, seat.pulse.progress)
+            seat.tried += clock.seconds * (self.policy.preparation if seat.pulse.progress is None else 1)
+            seat.charged += clock.seconds / self.policy.weight(seat.member, seat.tried, seat.pulse.progress)
         if isinstance(end, NoVerdict) and end.error:
             self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
         if end is not None:

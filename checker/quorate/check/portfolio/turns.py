@@ -8,6 +8,7 @@ from functools import partial
 from math import inf
 
 from quorate.check.engines import has_compiler
+from quorate.check.portfolio.head_start import HeadStart
 from quorate.check.portfolio.merge import Results, harmless, wanted
 from quorate.check.portfolio.plain_search import PlainSearch
 from quorate.check.portfolio.policy import Policy
@@ -31,13 +32,20 @@ def take_turns(
     """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
     results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
     if any(p.kind == "liveness" for p in results.wanted):
-        # No exhaustive member can spare the plain search, so none gets a head start.
-        policy = replace(policy, trial=0, small_frontier=0)
+        policy = policy.for_liveness()
     search = PlainSearch(partial(check, spec, decl, options, engine=plain))
     with closing(Team(spec, results, policy)) as team, closing(search):
         scheduler = _Scheduler(search, team, results, policy, progress)
         try:
-            scheduler.run()
+            while not scheduler.has_answer():
+                if (seconds := scheduler.due_to_members()) > 0 and (ready := scheduler.ready()):
+                    team.give_turn(ready[0], scheduler.open(), min(seconds, policy.turn))
+                elif search.verdict is None:
+                    search.resume()
+                    scheduler.after_plain_turn()
+                else:
+                    break
+                scheduler.report()
         except STOPS as stop:
             return scheduler.verdict(stop)
         return scheduler.verdict(None)
@@ -55,50 +63,49 @@ class _Scheduler:
     has_members: bool = False
     """Whether the members get turns. Before, the plain search runs alone."""
 
-    def run(self) -> None:
-        """Give turns until the answer is known, or no engine can go on. Raises one of `STOPS`."""
-        while not self._has_answer():
-            seconds = self._due_to_members()
-            if seconds > 0 and (ready := self._ready()):
-                self.team.give_turn(ready[0], self._open(), min(seconds, self.policy.turn))
-            elif self.plain.verdict is None:
-                self.plain.resume()
-                self._after_plain_turn()
-            else:
-                return
-            self._report()
-
-    def _has_answer(self) -> bool:
+    def has_answer(self) -> bool:
         """Whether no engine is needed any more."""
         results, plain = self.results, self.plain.verdict
         if plain is not None and (not plain.cut or replace(results, parts=[plain]).has_failed):
             return True
         if not self.has_members:
             return False
-        return results.has_failed or bool(results.doubts) or (results.is_conclusive and not self._open())
+        return results.has_failed or bool(results.doubts) or (results.is_conclusive and not self.open())
 
-    def _after_plain_turn(self) -> None:
-        plain = self.plain
-        if plain.verdict is None:
-            is_long = plain.is_timed and min(plain.seconds, plain.processor_seconds) >= self.policy.moment
-        else:
+    def after_plain_turn(self) -> None:
+        plain, now = self.plain, self.plain.progress
+        if plain.verdict is not None:
             is_long = plain.verdict.cut == "memory"
             self.team.memory_is_free()
+        elif now is not None and plain.is_timed:
+            seconds = min(plain.seconds, plain.processor_seconds)
+            is_long = min(seconds, seconds * self.policy.share(now)) >= self.policy.moment
+        else:
+            is_long = isinstance(now, HeadStart)
         self.has_members = self.has_members or (is_long and has_compiler())
 
-    def _due_to_members(self) -> float:
+    def due_to_members(self) -> float:
         """The seconds that the members may still have before the plain search goes on."""
         plain = self.plain
         if not self.has_members or self.results.options.budget.is_late:
             return 0.0
         if plain.verdict is not None:
             return 0.0 if plain.verdict.cut == "interrupted" else inf
+        if isinstance(plain.progress, HeadStart):
+            return self._rest_of_head_start()
         share = self.policy.most if self.team.is_confirming else self.policy.share(plain.progress or _NO_PROGRESS)
         return plain.seconds * share - self.team.seconds
 
-    def _ready(self) -> list[Seat]:
+    def _rest_of_head_start(self) -> float:
+        """It is the trial of the first member, but leaves the plain search half of a time limit."""
+        first, left = self.team.seats[0], self.results.options.budget.seconds_left
+        if first not in self.ready() or first.tried >= self.policy.trial:
+            return 0.0
+        return inf if left is None else (left - first.seconds) / 2
+
+    def ready(self) -> list[Seat]:
         """The members that can go on, with the next one first. If only hunts are left, they get half of all time."""
-        ready = self.team.ready(self._open())
+        ready = self.team.ready(self.open())
         has_end = self.plain.verdict is None or any(seat.member.is_exhaustive for seat in ready)
         return ready if has_end or all(2 * seat.seconds < self.clock.seconds for seat in ready) else []
 
@@ -111,28 +118,28 @@ class _Scheduler:
         found = (*(Decision(name, result.status, part.engine) for name, (result, part) in decided), *early)
         return {each.name: each for each in found}
 
-    def _open(self) -> tuple[str, ...]:
+    def open(self) -> tuple[str, ...]:
         decided = self._decisions()
         return tuple(p.name for p in self.results.wanted if p.name not in decided)
 
-    def _report(self) -> None:
-        """Report the progress of the plain search, or after its end that of the first member at work."""
-        if self.progress is None or self._has_answer():
+    def report(self) -> None:
+        """Report the progress of the plain search, or before and after it that of the first member at work."""
+        if self.progress is None or self.has_answer():
             return
         now = self.plain.progress
-        if self.plain.verdict is not None:
+        if self.plain.verdict is not None or isinstance(now, HeadStart):
             busy = (seat for seat in self.team.seats if seat.attempt is not None)
             now = next((replace(s.pulse.progress or _NO_PROGRESS, stage=f"engine {s.member.name}") for s in busy), None)
         if now is not None and self.has_members:
-            now = replace(now, seconds=self.clock.seconds, decided=(*self._decisions().values(),), open=self._open())
+            now = replace(now, seconds=self.clock.seconds, decided=(*self._decisions().values(),), open=self.open())
         if now is not None:
             self.progress(now)
 
     # --- the end ------------------------------------------------------------------------------------
 
     def verdict(self, stop: BaseException | None) -> Verdict:
-        """End all engines, and merge what they have found. `stop` is the exception that has ended `run`."""
-        has_answer = self._has_answer()
+        """End all engines, and merge what they have found. `stop` is the exception that has ended the turns."""
+        has_answer = self.has_answer()
         plain = self._plain_verdict(stop or Stopped("superseded"))
         if not self.has_members:
             return plain

@@ -1,0 +1,119 @@
+"""In an instance with many messages, the first member runs before the plain search is compiled."""
+
+from dataclasses import replace
+
+import pytest
+import quorate
+from quorate.check import engines
+from quorate.check.portfolio.attempt import NoVerdict, Pulse
+from quorate.check.portfolio.head_start import has_many_messages, plain_engine
+from quorate.check.portfolio.members import HUNT, REDUCED
+from quorate.check.portfolio.policy import Policy
+from quorate.check.portfolio.turns import take_turns
+from quorate.report.text.exploration import report
+from quorate.report.text.style import Style
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.problem import Options
+from quorate.search.progress import Progress
+from quorate.verdict import Outcome
+
+from tests.check.portfolio.portfolios import AtOnce
+from tests.reduction.native.test_reduced_search import problem_of
+
+pytestmark = pytest.mark.compiler
+
+VOTES = """
+sort Node
+message Vote(voter: Node)
+network lossy, duplicating, reordering
+role Node
+    durable voted: Bool = false
+    action vote
+        require not voted
+        voted := true
+        send Vote(self)
+invariant Claim
+    {claim}
+instance only
+    Node = {nodes}
+    allow deadlock
+"""
+TRUE, FALSE = "forall n in Node: n.voted or not n.voted", "forall n in Node: not n.voted"
+
+
+@pytest.mark.parametrize(("nodes", "expected"), [(3, False), (12, False), (13, True), (40, True)])
+def test_messages_are_many_if_they_have_more_than_four_billion_orders(nodes, expected):
+    assert has_many_messages(problem_of(VOTES.format(claim=TRUE, nodes=nodes)).interpreter) is expected
+
+
+@pytest.fixture
+def checked(monkeypatch):
+    """Checks with a brief stage that gives up, and the interpreter for generated code. Also gives who has run."""
+    ran = []
+
+    def give_up(*_):
+        raise Unavailable("the search is long")
+
+    def compiled(problem, options, progress):
+        ran.append("plain")
+        return INTERPRETER.answer(problem, options, progress)
+
+    def check(claim, nodes, attempt=AtOnce, **policy):
+        def begin(question):
+            ran.append(question.member.name)
+            return attempt(question)
+
+        monkeypatch.setattr("quorate.check.portfolio.team.Attempt", begin)
+        spec = quorate.loads("spec Votes" + VOTES.format(claim=claim, nodes=nodes)).typed
+        policy = Policy(moment=1e9, fraction=0, **policy)
+        return take_turns(spec, spec.instances[0], Options(), None, plain_engine(), policy), ran
+
+    brief, last = (replace(INTERPRETER, explore=each) for each in (give_up, compiled))
+    monkeypatch.setattr(engines, "STAGES", (engines.Stage(brief, is_brief=True), engines.Stage(last)))
+    return check
+
+
+class Endless(AtOnce):
+    def run(self, seconds):
+        self.pulse = Pulse(progress=Progress(1, 0, 0, 1, 0.0))
+
+    def interrupt(self):
+        self.run = lambda _: NoVerdict()
+
+
+class Refusing(AtOnce):
+    def run(self, seconds):
+        return NoVerdict()
+
+
+@pytest.mark.parametrize(("claim", "outcome"), [(TRUE, Outcome.PASSED), (FALSE, Outcome.VIOLATED)])
+def test_the_plain_search_is_not_compiled_if_the_head_start_decides_everything(checked, claim, outcome):
+    verdict, ran = checked(claim, 13)
+    assert (verdict.outcome, ran) == (outcome, ["reduced"])
+    assert "engine native" not in report(verdict, Style())
+
+
+def test_a_small_instance_has_no_head_start(checked):
+    verdict, ran = checked(TRUE, 3)
+    assert (verdict.census.states, ran) == (8, ["plain"])
+
+
+@pytest.mark.parametrize(("attempt", "trial"), [(Refusing, 1e9), (Endless, 0.01)])
+def test_the_plain_search_follows_a_head_start_without_a_result(checked, attempt, trial):
+    verdict, ran = checked(FALSE, 13, attempt, trial=trial)
+    assert ran == ["reduced", "plain"] and verdict.outcome is Outcome.VIOLATED
+
+
+def test_an_interrupt_ends_the_head_start(checked):
+    class Interrupted(Endless):
+        def run(self, seconds):
+            raise KeyboardInterrupt
+
+    verdict, ran = checked(TRUE, 13, Interrupted)
+    assert (verdict.outcome, ran) == (Outcome.INTERRUPTED, ["reduced"])
+
+
+def test_only_a_hunt_can_spare_the_check_of_liveness():
+    assert Policy().for_liveness().members == (HUNT, REDUCED)
+    assert Policy(members=(REDUCED,)).for_liveness().trial == 0
