@@ -1,4 +1,4 @@
-# What the INFO log of ZooKeeper shows: votes, synchronisations, leaders and some commits.
+# Votes, synchronisations, leaders and some commits in the INFO log of ZooKeeper.
 #
 #     quorate conform zookeeper_info.spec --map zookeeper_info.toml s1.log s2.log s3.log
 #
@@ -10,7 +10,8 @@
 # A leader's report is its `maxCommittedLog`, which describes a cache. A low value is not a fault,
 # but can hide a loss. Quorums and the epochs of followers are not checked, and neither is a history
 # that the log names only by its epoch, or not at all, as in the vote of an observer. A transaction
-# that returns after a leader has dropped it may not be found.
+# that returns after a leader has dropped it may not be found. `lastProcessedZxid` and
+# `peerLastZxid` are not checked: they only excuse a truncation of proposals that are sent again.
 #
 # If a guard in `undecided` of the map file is false, the logs do not show whether this is a fault.
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 from quorate.conform.conformance import conform
-from quorate.conform.resolve.events import FIRST_RESTART, LINES_WHILE_DOWN
+from quorate.conform.match.coverage import FIRST_RESTART, LINES_WHILE_DOWN
 from quorate.conform.resolve.map_file import Renaming
 from quorate.record import Recorder
 from quorate.source import SpecError

@@ -9,6 +9,7 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
+from quorate.conform.match.coverage import FIRST_RESTART, LINES_WHILE_DOWN
 from quorate.conform.match.successors import GivenUp
 from quorate.conform.pieces.doubts import CUT_OFF
 from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, check_piece
@@ -16,7 +17,7 @@ from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
 from quorate.conform.read.text_logs import TextTrace, open_text
-from quorate.conform.resolve.events import FIRST_RESTART, LINES_WHILE_DOWN, crashes_at_restart
+from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.action_bodies import later_assertions

@@ -133,23 +133,28 @@ class EventMatcher:
             if in_order and any(self.route(*each) == self.route(kind, message) for each in left[:i]):
                 continue  # an earlier message in the same queue is not assigned yet
             tried.add((kind, message))
-            copies = self._to_all(left, i) if pattern.to_all else (left[i],)
+            copies = self._to_all(left, left[i]) if pattern.to_all else (left[i],)
             if copies:
                 others = list(left)
                 for copy in copies:
                     others.remove(copy)
                 yield from ((copies, *following) for following in self._assignments(rest, tuple(others)))
 
-    def _to_all(self, left: SentMessages, i: int) -> SentMessages:
-        """The copies of a message to all nodes; none if a possible receiver other than the sender has no copy."""
-        kind, message = left[i]
-        copies = tuple(dict.fromkeys(each for each in left if are_copies(each, left[i])))
-        (*_, (_, receiver)) = layout = self.resolver.reader.fields(ty.Message(kind))
-        if receiver not in self.resolver.roles.values():
-            return copies  # the receivers are not nodes of a role, so it is not known how many there are
-        sender = message[-2] if len(layout) > 1 and layout[-2] == ("from", receiver) else None
-        missing = {*range(self.domains.size(receiver))} - {m[-1] for _, m in copies}
-        return copies if missing <= {sender} else ()
+    def _to_all(self, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
+        """The copies of a message to all nodes; none if a node of a role has no copy."""
+        if not self.is_to_strangers(one[0]) and not self.reaches_all(sent, one):
+            return ()
+        return tuple(dict.fromkeys(each for each in sent if are_copies(each, one)))
+
+    def is_to_strangers(self, kind: str) -> bool:
+        """Whether the receivers have no role, so that they may not be the nodes of the trace."""
+        return self.resolver.reader.fields(ty.Message(kind))[-1][1] not in self.resolver.roles.values()
+
+    def reaches_all(self, sent: SentMessages, one: tuple[str, Value]) -> bool:
+        """Whether each possible receiver other than the sender gets a copy of a message."""
+        (*_, (_, receiver)) = layout = self.resolver.reader.fields(ty.Message(one[0]))
+        sender = one[1][-2] if len(layout) > 1 and layout[-2] == ("from", receiver) else None
+        return {*range(self.domains.size(receiver))} <= {sender, *(m[1][-1] for m in sent if are_copies(m, one))}
 
     def kind(self, variable: int) -> str:
         message = self.driver.spec.variables[variable].message
@@ -187,13 +192,13 @@ class EventMatcher:
                     break
             else:
                 if expected != after[i]:
-                    yield from self._differing(i, expected, after[i], self._nodes(resolved, i, changes.get(i, ())))
+                    yield from self._differing(i, expected, after[i], self.compared_nodes(resolved, i))
         for change in resolved.present:
             found = get(after[change.variable], change.path)
             if found != change.value:
                 yield change.text, found, change.value, change.type
 
-    def _nodes(self, resolved: ResolvedEvent, i: int, changes: Sequence[KnownValue]) -> Collection[int] | None:
+    def compared_nodes(self, resolved: ResolvedEvent, i: int) -> Collection[int] | None:
         """The nodes whose field is compared: those that `set` names, and the event's own if complete; None for all."""
         role = self.driver.spec.variables[i].role
         if role is None or (resolved.node is None and i in resolved.complete):
@@ -203,7 +208,7 @@ class EventMatcher:
             if resolved.node is not None and resolved.node[0] == role and i in resolved.complete
             else set()
         )
-        return own | {change.path[0].number for change in changes}
+        return own | {change.path[0].number for change in resolved.set if change.variable == i}
 
     def before_changes(self, resolved: ResolvedEvent, i: int, before: State) -> Value:
         """The expected value of a variable before the changes in `set` are applied.

@@ -59,7 +59,7 @@ class Posted(NamedTuple):
 class Hypothesis:
     """A possible state of the run. `past` has the last steps before it, `steps` the number of steps of each action, and
     `unseen` the number of hidden and missing steps. `lost` counts the steps that a kill kept out of the trace. `posted`
-    has all sent messages, if a lost step or a later piece can need them."""
+    has all sent messages, if a lost step or a later piece can need them. `not_done` is from `Coverage.of_step`."""
 
     state: State
     known: AwaitedMessages = _NOTHING
@@ -68,6 +68,7 @@ class Hypothesis:
     unseen: int = field(default=0, compare=False)
     lost: int = field(default=0, compare=False)
     posted: Posted | None = field(default=None, compare=False, repr=False)
+    not_done: frozenset[str] = field(default=frozenset(), compare=False)
 
     def mail(self) -> Iterator[Posted]:
         posted = self.posted
@@ -84,7 +85,7 @@ class Hypothesis:
         """The hypothesis after a step. `state` is its result, without the messages that are forgotten."""
         past = (*self.past[1 - KEPT :], (self.state, done))
         steps = {**self.steps, done.taken.action: self.steps.get(done.taken.action, 0) + 1}
-        return Hypothesis(state, known, past, steps, self.unseen + unseen, self.lost, posted)
+        return Hypothesis(state, known, past, steps, self.unseen + unseen, self.lost, posted, self.not_done)
 
 
 class MessageMatcher:

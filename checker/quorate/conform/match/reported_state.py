@@ -10,13 +10,12 @@ from itertools import islice
 from quorate.conform.match.differences import distance
 from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
-from quorate.conform.resolve.events import FIRST_RESTART, ResolvedEvent
+from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.resolve.places import put
-from quorate.conform.stepping.folding import Undecided, Unknown, same
+from quorate.conform.stepping.folding import Undecided, Unknown
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
-from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 
 _MOST_COMPARED = 10_000  # steps, to find the one that is closest to an event
@@ -48,33 +47,18 @@ class Reported:
             elif start.node is None and variable.kind == "state" and variable.role is None:
                 work[i] = self._before_base(start, variable.type, work[i])
         for change in (*start.set, *start.present):
-            before = work[change.variable]
             try:
-                work[change.variable] = put(before, change.path, change.value)
+                work[change.variable] = put(work[change.variable], change.path, change.value)
             except (LookupError, Undecided):
                 message = f"the first state does not have the place `{change.text}`"
                 raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None
-            if change not in start.set and not same(before, work[change.variable]):  # only `on restart` can explain it
-                self.matcher.resolver.not_done[FIRST_RESTART] = None
         for i, variable in enumerate(self.spec.variables):
             if start.node is not None and variable.role == start.node[0] and variable.copy_of is not None:
                 memory, node = work[self.matcher.resolver.variables[variable.copy_of]], start.node[1]
                 work[i] = (*work[i][:node], memory[node], *work[i][node + 1 :])
             if variable.copy_of is not None and not start.begins:  # a header can name the field of any node
                 work[i] = work[self.matcher.resolver.variables[variable.copy_of]]
-        if start.begins and not self._is_restarted(tuple(work), start):
-            self.matcher.resolver.not_done[FIRST_RESTART] = None
         return self._with_sent(replace(run, state=tuple(work)), start, ())
-
-    def _is_restarted(self, state: State, restart: ResolvedEvent) -> bool:
-        """Whether a restart can end in this state, because it would change no field and no message there."""
-        parts = [i for i, v in enumerate(self.spec.variables) if v.role is not None or v.holds_messages]
-        with suppress(Undecided):
-            for candidate in restart.candidates:
-                for step in self.driver.attempt(state, candidate.action, candidate.given):
-                    if isinstance(step, Done) and all(same(state[i], step.taken.state[i]) for i in parts):
-                        return True
-        return restart.idle and not restart.candidates
 
     def _before_base(self, start: ResolvedEvent, type_: ty.Type, value: Value) -> Value:
         """The value of a field, with unknown entries up to the base."""

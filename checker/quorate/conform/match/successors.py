@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
+from dataclasses import replace
 from typing import TypeAlias
 
 from quorate.bounds import EndOf
+from quorate.conform.match.coverage import Coverage
+from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.kills import LostSteps
 from quorate.conform.match.messages import UNKNOWN_CONTENT, Hypothesis, MessageMatcher
 from quorate.conform.match.reported_state import Reported
@@ -78,6 +81,7 @@ class Successors:
         self.unnamed = UnnamedChoices(self.matcher.domains, slack)
         self.cells = Cells(self.driver, self.matcher.domains)
         self.reported = Reported(messages)
+        self.coverage = Coverage(self.reported)
         self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
         self._choices = [list(self._chosen(action, slack.keys())) for action in self.driver.spec.actions]
         spec, transit = self.driver.spec, messages.transit
@@ -103,7 +107,7 @@ class Successors:
         """The runs that the event may lead to. Failed attempts are added to `tried`."""
         name = resolved.received
         if resolved.begins:
-            yield self.reported.started(run, resolved)
+            yield self.coverage.started(run, resolved)
         elif isinstance(name, str) and (name in self.survey.before_start or run.copies(name) == UNKNOWN_CONTENT):
             self.assumed.add(resolved.place)
             yield self.reported.after(run, resolved)
@@ -124,7 +128,7 @@ class Successors:
 
     def _accept(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         if resolved.idle and self._is_unchanged(run, resolved):
-            yield run
+            yield self._noted(run, resolved, run.state, ())
         name = resolved.received if isinstance(resolved.received, str) else None
         for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
             for candidate, given in self.messages.candidates(before, resolved):
@@ -158,10 +162,15 @@ class Successors:
         try:
             sent = self.matcher.sent(run.state, done)
             if self.matcher.fits(resolved, run.state, done, sent) and self._is_exact(done):
+                run = self._noted(run, resolved, done.taken.state, sent)
                 return list(self.messages.after(run, resolved, done, sent))
         except Undecided as reason:
             self.doubt(reason)
         return []
+
+    def _noted(self, run: Hypothesis, resolved: ResolvedEvent, after: State, sent: SentMessages) -> Hypothesis:
+        not_done = {*self.coverage.of_step(resolved, run.state, after, sent)}
+        return run if not_done <= run.not_done else replace(run, not_done=run.not_done | not_done)
 
     def _is_exact(self, done: Done) -> bool:
         reason = self.driver.folded_choice(done)

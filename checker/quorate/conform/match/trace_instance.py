@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from itertools import count, islice
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from quorate.conform.match.event_order import Breaks
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles, TraceLine
@@ -49,6 +49,13 @@ def kind_of(spec: ir.Spec, resolved: ResolvedEvent) -> EventKind:
     return tuple(c.action for c in resolved.candidates), names[0], names[1]
 
 
+class Content(NamedTuple):
+    """A sent message: a hash of all its members, and its receiver if the trace gives one."""
+
+    digest: int
+    to: str | None
+
+
 @frozen
 class Gap:
     """Missing events: how many, and the role and number of their node, if the spec has this node."""
@@ -69,13 +76,13 @@ class Earlier:
     nodes: Mapping[EventSource, int] = field(default_factory=dict)
     down: frozenset[tuple[str, int]] = frozenset()
     running: frozenset[tuple[str, int]] = frozenset()
-    contents: tuple[Mapping[str, int], ...] = ()
+    contents: tuple[Mapping[str, Content], ...] = ()
     expired: bool = False
     before_start: frozenset[str] = frozenset()
     started: bool = False
 
-    def sent(self, ids: Mapping[str, object]) -> dict[str, int]:
-        """Those of the ids that were sent, with the hashes of their content."""
+    def sent(self, ids: Mapping[str, object]) -> dict[str, Content]:
+        """Those of the ids that were sent, with their content."""
         return {name: each[name] for each in self.contents for name in each.keys() & ids.keys()}
 
 
@@ -88,7 +95,7 @@ class Survey:
     all_logged: bool  # each file says that all messages are logged
     events: int = 0
     lanes: Counter[EventSource] = field(default_factory=Counter)  # the number of events of each
-    sent: dict[str, int] = field(default_factory=dict)  # by the id of a message, a hash of its content
+    sent: dict[str, Content] = field(default_factory=dict)  # by id
     anonymous: set[str] = field(default_factory=set)  # kinds of messages of which some are sent without an id
     receipts: Counter[str] = field(default_factory=Counter)  # how often each message is received, by id
     unnamed: set[str] = field(default_factory=set)  # kinds of messages of which some are received without an id
@@ -112,7 +119,7 @@ class Survey:
     consumed: set[str] = field(default_factory=set)  # in a piece, ids of messages to one node that a handler receives
     first_lines: dict[str, list[TraceLine]] = field(default_factory=dict)  # by sort, where its first elements occur
 
-    def following(self, contents: tuple[Mapping[str, int], ...], expired: bool) -> Earlier:
+    def following(self, contents: tuple[Mapping[str, Content], ...], expired: bool) -> Earlier:
         """The pieces up to this one."""
         return Earlier(
             self.earlier.events + self.events,
@@ -282,7 +289,8 @@ def _note_sent(found: Survey, event: Event) -> None:
         if name is None:
             found.anonymous.add(message["type"])
             continue
-        content = hash((event.node, repr(message)))
+        to = (message.get("fields") or {}).get("to") if message.get("to") is None else message["to"]
+        content = Content(hash((event.node, repr(message))), None if to is None else str(to))
         if found.sent.setdefault(name, content) != content:
             raise _id_in_use(event, name)
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 
 from quorate.conform.match.messages import Hypothesis, MessageMatcher, Posted
-from quorate.conform.match.trace_instance import Earlier, Survey
+from quorate.conform.match.trace_instance import Content, Earlier, Survey
 from quorate.conform.match.transit import GONE, AwaitedMessages, Copy
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import EventSource
@@ -29,7 +29,7 @@ class Mail:
     end: int
     exporter: Exporter
     copies: Mapping[str, tuple[Copy, ...]]
-    contents: Mapping[str, int]
+    contents: Mapping[str, Content]
     open: Collection[str]
     received: Collection[tuple[str, EventSource]]
 

@@ -14,7 +14,7 @@ from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
 from quorate.conform.match.last_steps import last_steps
-from quorate.conform.match.messages import UNKNOWN_IDS, Hypothesis, MessageMatcher, distinct
+from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
 from quorate.conform.match.rejection import cause, rejected_event
 from quorate.conform.match.search import BehaviourSearch, Rejection, Unseen
@@ -32,7 +32,7 @@ from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, chec
 from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, UNDECIDED, Doubts, of_bound, of_division, of_size
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
-from quorate.conform.resolve.events import FIRST_RESTART, STEPS_WHILE_DOWN, EventResolver
+from quorate.conform.resolve.events import EventResolver
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.resolve.node_names import ambiguity, declared_nodes, spellings
 from quorate.conform.stepping.foldable import Foldable
@@ -164,14 +164,9 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             refused, slack, smaller = {name for name in slack if slack[name] != smaller[name]}, smaller, None
             continue
         if found is not None:
-            resolver = task.matcher.resolver
-            seen = (resolver.places.has_foreign(r) or not task.search.commuting.is_private(r) for r in resolver.begun)
-            if any(seen) or (resolver.begun and survey.earlier.events):
-                resolver.not_done[FIRST_RESTART] = None
-            if any(job.spec.actions[i].role in resolver.restarted for i in task.hidden):
-                resolver.not_done[STEPS_WHILE_DOWN] = None
-            not_done = tuple(dict.fromkeys((*found.not_done, *resolver.not_done)))
-            return replace(found, not_done=not_done, ambiguity=found.ambiguity or resolver.ambiguity)
+            coverage = task.steps.coverage
+            not_done = dict.fromkeys((*found.not_done, *coverage.not_done(task.search.commuting, task.hidden, last)))
+            return replace(found, not_done=tuple(not_done), ambiguity=found.ambiguity or coverage.ambiguity)
         smaller, slack = slack, slack | task.grown()  # the missing step may exist in a larger instance
 
 
@@ -291,11 +286,9 @@ class _Task:
         every = len(self.messages.all_sent) == len(self.job.spec.messages)
 
         def is_sent(name: str) -> bool:
-            if name not in sent and name not in before and not every and survey.all_logged:
-                self.matcher.resolver.not_done[UNKNOWN_IDS] = None
             return name in sent or (every and name not in before)
 
-        return Tape(ordered, self.matcher.resolver.resolve, survey.lanes, survey.after, is_sent, survey.open_order)
+        return Tape(ordered, self.steps.coverage.resolve, survey.lanes, survey.after, is_sent, survey.open_order)
 
     def _progress(self, accepted: int) -> None:
         if self.job.progress is not None and accepted % 100 == 0:
@@ -424,7 +417,7 @@ class _Task:
             self.matcher.resolver.not_done[left] = None
         runs = [Hypothesis(state) for state in states]
         for start in map(self.matcher.resolver.start, starts):
-            runs = [self.steps.reported.started(run, start) for run in runs]
+            runs = [self.steps.coverage.started(run, start) for run in runs]
         return distinct(runs)
 
     def _stopped(self) -> Findings:
@@ -444,6 +437,7 @@ class _Task:
             steps=found.steps + Counter(run.steps),
             unseen=found.unseen + run.unseen,
             lost=found.lost + run.lost,
+            not_done=(*found.not_done, *map(CheckNotDone, sorted(run.not_done))),
             assumed=found.assumed + len(self.steps.assumed),
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)

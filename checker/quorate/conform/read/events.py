@@ -11,7 +11,6 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from functools import partial, reduce
-from itertools import chain
 from typing import Any, Protocol
 
 from quorate.conform.read.log_files import LogFile
@@ -72,7 +71,7 @@ class Translation(Protocol):
 
 @frozen
 class Adapter:
-    """Another format. `read` gets the lines of all logs, of which only those that contain `event` are events."""
+    """Another format. `read` consumes the lines of all logs, of which only those that contain `event` are events."""
 
     read: Callable[[Iterable[JsonLine], UncheckedLines], Translation]
     event: re.Pattern[bytes]
@@ -250,10 +249,11 @@ def open_trace(
     logs = {file: LogFile(file, follow) for file in files}
     skipped, unchecked = (_LOGGER | set(ignored)) - {*MEMBERS, *_HEADER}, UncheckedLines()
 
-    def lines(file: str) -> Iterator[JsonLine | None]:
-        return _lines(logs[file], True, adapter, skipped, unchecked)
+    def lines(file: str, checks_text: bool = False) -> Iterator[JsonLine | None]:
+        return _lines(logs[file], True, adapter, skipped, unchecked, checks_text)
 
-    translation = adapter.read(filter(None, chain.from_iterable(map(lines, logs))), unchecked) if adapter else None
+    every = (line for file in logs for line in lines(file, checks_text=True) if line is not None)
+    translation = adapter.read(every, unchecked) if adapter else None
     firsts = {file: _first_header(_translated(lines(file), translation)) for file in logs}
     header = reduce(Header.with_, [*filter(None, firsts.values())] or [Header()])
     headers = {file: first or Header() for file, first in firsts.items()}
@@ -278,7 +278,12 @@ def _translated(lines: Iterator[JsonLine | None], translation: Translation | Non
 
 
 def _lines(
-    log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset[str], unchecked: UncheckedLines
+    log: LogFile,
+    hold: bool,
+    adapter: Adapter | None,
+    ignored: frozenset[str],
+    unchecked: UncheckedLines,
+    checks_text: bool = False,
 ) -> Iterator[JsonLine | None]:
     number = events = 0
     for line in log.lines(hold):
@@ -286,7 +291,7 @@ def _lines(
             yield None
             continue
         number += 1
-        if adapter is not None and not is_text(shown_text(line)):
+        if checks_text and not is_text(shown_text(line)):
             unchecked.add(NOT_TEXT, log.name, number)
         if line.isspace() or (adapter is not None and not adapter.event.search(line)):
             continue

@@ -3,25 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import fields
 from functools import cached_property
 from typing import NamedTuple
 
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
 from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
+from quorate.conform.resolve.members import Reading, check_members, needs_step
 from quorate.conform.resolve.patterns import Pattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
-from quorate.conform.stepping.action_bodies import picks, sends
+from quorate.conform.stepping.action_bodies import sends
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
-from quorate.verdict import CheckNotDone
-
-FIRST_RESTART = CheckNotDone("whether a first `restart` with `base` fits the spec and earlier steps")
-LINES_WHILE_DOWN = CheckNotDone("whether a `crash` and a `restart` with other lines between them are one step")
-STEPS_WHILE_DOWN = CheckNotDone("that a node takes no hidden or missing step between its `crash` and its `restart`")
 
 
 class ResolvedEvent(NamedTuple):
@@ -35,7 +30,6 @@ class ResolvedEvent(NamedTuple):
       role this applies only to this node.
     * `nth`: the number of earlier events of the same lane.
     * `killed`: the event is a restart, and the trace does not have the crash.
-    * `begins`: the event gives the first state of its node.
     * `base`: for some orders, the element up to which the event does not list all entries of maps.
     """
 
@@ -52,31 +46,17 @@ class ResolvedEvent(NamedTuple):
     complete: frozenset[int] = frozenset()
     nth: int = 0
     killed: bool = False
-    begins: bool = False
+    reading: Reading = Reading.STEP
     base: tuple[tuple[str, int], ...] = ()
 
     @property
     def place(self) -> Nth:
         return self.event.lane, self.nth
 
-
-_WITHOUT_STEP = ("where", "node", "action", "heard", "set", "present", "seq", "missing", "base", "code")
-"""The members of an event that are checked even if it is not a step, or that claim nothing."""
-
-_OF_STEPS = [each.name for each in fields(Event) if each.name not in _WITHOUT_STEP]
-
-
-def _members_of_steps(event: Event) -> list[str]:
-    """The members of the event that only a step can confirm."""
-    return [name for name in _OF_STEPS if getattr(event, name) not in (None, (), {})]
-
-
-def _check_members(event: Event, allowed: Mapping[str, bool]) -> None:
-    """Raise SpecError (Q1001) if a crash or a restart has a member that would not be compared."""
-    for name in _members_of_steps(event):
-        if not allowed.get(name):
-            hint = "remove it, or log the step to which it belongs as an event of its own"
-            raise event.where.error("Q1001", f"this `{event.action}` cannot have `{name}`", hint)
+    @property
+    def begins(self) -> bool:
+        """Whether the event gives the first state of its node."""
+        return self.reading is Reading.FIRST_STATE
 
 
 class EventResolver:
@@ -85,7 +65,7 @@ class EventResolver:
     Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong type (Q1003). The role of
     a node is known from the header, or from the first event whose action belongs to only one role. `down` has the
     nodes that have crashed before the first event, and `running` those that already have a state.
-    `not_done` collects what the events leave unchecked, and `ambiguity` says why they may hide a fault.
+    `not_done` collects what the events leave unchecked; see `Coverage`.
     """
 
     def __init__(
@@ -105,11 +85,7 @@ class EventResolver:
         )
 
         self.down, self.running = set(down), set(running)
-        self.not_done, self.ambiguity = self.patterns.not_done, ""
-        self.begun: set[str] = set()  # the roles of the nodes whose first state is given by a `restart`
-        self.restarted: set[str] = set()  # the roles of the nodes with a `restart` after a `crash`
-        self._maybe_down: set[tuple[str, int]] = set()  # no line since the crash has named a step of the node
-        self._has_foreign_start = False
+        self.not_done = self.patterns.not_done
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
 
@@ -156,19 +132,7 @@ class EventResolver:
                 raise event.where.error("Q1003", message, "give `from` and all of its fields")
         if node is not None:
             self.running.add(node)
-        self._has_foreign_start |= self._is_foreign(found)
-        if self._has_foreign_start and sum(bool(each.set) for each in self.trace.header.start) > 1:
-            self.not_done[CheckNotDone("whether the parts of `start` agree (one has a place of another)")] = None
         return found
-
-    def _is_foreign(self, start: ResolvedEvent) -> bool:
-        """Whether a part of the first state has a place that does not belong to its node, or to no node."""
-        for change in (*start.set, *start.present):
-            role = self.spec.variables[change.variable].role
-            owner = role and (role, change.path[0].number if change.path else None)
-            if owner != start.node or (role is None and start.event.node is not None):
-                return True
-        return False
 
     def _base(self, event: Event) -> tuple[tuple[str, int], ...]:
         orders = [order.name for order in self.spec.orders]
@@ -183,25 +147,13 @@ class EventResolver:
         first = node is not None and node not in self.running
         if node is not None:
             self.running.add(node)
-        if event.base is not None and (
-            event.action != "restart" or node is None or self.actions.declares("restart", node)
-        ):
-            hint = "remove it, or list the node in `nodes` of the header"
-            raise event.where.error("Q1001", "only the `restart` of a known node can have a `base`", hint)
         if event.action in ("crash", "restart") and not self.actions.declares(event.action, node):
             found = self._crash(event, node, nth)._replace(base=self._base(event))
-            if not first or event.base is None:
-                return found
-            self.begun.update(node[:1] if node else ())
-            if event.sent or event.args or self._has_foreign_start or self._is_foreign(found):
-                self.not_done[FIRST_RESTART] = None
-            return found._replace(begins=True, killed=False)
+            begins = first and event.base is not None
+            return found._replace(reading=Reading.FIRST_STATE, killed=False) if begins else found
+        check_members(event, Reading.STEP)
         numbers = self.actions.numbers(event, node)
         if node is not None:
-            if event.action is not None and any(self.spec.actions[i].role is not None for i in numbers):
-                self._maybe_down.discard(node)
-            elif node in self.down:
-                self._maybe_down.add(node)
             for nodes in (self.down, self._interrupted):
                 (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
         content = self.patterns.received(event)
@@ -212,7 +164,7 @@ class EventResolver:
             event,
             node,
             self.actions.candidates(event, node, numbers),
-            idle=event.action is None and not _members_of_steps(event),
+            idle=event.action is None and not needs_step(event),
             received=content if event.receipt is None else event.receipt,
             content=content,
             set=changes,
@@ -282,10 +234,9 @@ class EventResolver:
             raise event.where.error("Q1002", message, "use the groups in `set`, or declare this action in the spec")
         restart = event.action == "restart"
         if node is None:
-            _check_members(event, {})
-            self._note_stranger(event)
+            check_members(event, Reading.NO_STEP)
             present = (*self.places.changes(event, None), *self.places.values(event, None, event.present))
-            return ResolvedEvent(event, None, (), idle=True, present=present, nth=nth)
+            return ResolvedEvent(event, None, (), idle=True, present=present, nth=nth, reading=Reading.NO_STEP)
         crashes = [i for i, a in enumerate(self.spec.actions) if a.kind == "crash" and a.role == node[0]]
         stops = [i for i, a in enumerate(self.spec.actions) if a.kind == "stop" and a.role == node[0]]
         already = node in self.down
@@ -297,27 +248,17 @@ class EventResolver:
         else:
             idle = not crashes or (restart and already and not late)
             step, possible = bool(crashes) and (not idle or event.missing > 0), crashes
-        _check_members(event, {"sent": restart, "args": step})
+        as_step, otherwise = (Reading.RESTART, Reading.RECOVERY) if restart else (Reading.CRASH, Reading.NO_STEP)
+        check_members(event, reading := as_step if step else otherwise)
         candidates = tuple(c for i in possible if step and (c := self.actions.candidate(event, node, i)))
-        if restart and event.sent is None and self.trace.headers[event.where.file].messages:
-            self._note_unlogged(crashes)
         changes = self.places.changes(event, node)
-        if late and not restart and (event.args or event.set or event.present) and self._has_choices(crashes):
-            self.not_done[CheckNotDone("whether a `restart` agrees with the values of its `crash`")] = None
-        if restart and node in self._maybe_down:
-            self._maybe_down.remove(node)
-            self.not_done[LINES_WHILE_DOWN] = None
-        if restart and already:
-            self.restarted.add(node[0])
-            if event.missing:
-                self.not_done[STEPS_WHILE_DOWN] = None
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
         present = self.places.values(event, node, event.present)
         return ResolvedEvent(
             event,
             node,
             candidates,
-            idle=idle and not _members_of_steps(event),
+            idle=idle and not needs_step(event),
             restored=restart,
             set=restored,
             present=(*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
@@ -325,27 +266,8 @@ class EventResolver:
             complete=frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
             nth=nth,
             killed=restart and not already,
+            reading=reading,
         )
-
-    def _has_choices(self, crashes: Iterable[int]) -> bool:
-        """Whether a node's crash can have several outcomes."""
-        actions = [self.spec.actions[i] for i in crashes]
-        return len(actions) > 1 or any(len(a.parameters) > 1 or any(picks(self.spec, a.body)) for a in actions)
-
-    def _note_stranger(self, event: Event) -> None:
-        """A crash or restart without a role can be that of a client, but also that of a node."""
-        crashing, stopping = ({a.role for a in self.spec.actions if a.kind == kind} for kind in ("crash", "stop"))
-        if crashing or stopping:
-            self.not_done[CheckNotDone("crashes and restarts of nodes that have no role in the trace")] = None
-        roles = sorted(filter(None, stopping - crashing - self.reader.names.closed))
-        if roles and event.action == "restart" and event.node is not None and not self.ambiguity:
-            self.ambiguity = f"`{event.node}` restarts, which a {roles[0]} cannot do; "
-            self.ambiguity += f"list the elements of {roles[0]} in `nodes` of the header"
-
-    def _note_unlogged(self, crashes: Iterable[int]) -> None:
-        """`Recorder` promises all messages in its header, but cannot log those of a restart."""
-        if any(sends(self.spec, self.spec.actions[i]) for i in crashes if not self.spec.actions[i].interrupts):
-            self.not_done[CheckNotDone("the messages of `on restart` (a `restart` has no `sent`)")] = None
 
     def _is_durable(self, variable: int, node: tuple[str, int]) -> bool:
         decl = self.spec.variables[variable]

@@ -83,7 +83,7 @@ class Renaming:
         tables |= {f"values.{name}": table for name, table in self.values.items()}
         for name, table in tables.items():
             if keys := sorted(f"`{key}`" for key in table if (name, key) not in self.used):
-                yield f"nothing in the trace matches {', '.join(keys)} in `{name}` of the map file"
+                yield f"the trace has no match for {', '.join(keys)} in `{name}` of the map file"
         if self.most_hidden is not None and not self.hidden:
             yield "`most_hidden` in the map file has no effect without `hidden`"
 

@@ -68,7 +68,7 @@ class PatternResolver:
         return replace(pattern, to_all=True)
 
     def pattern(self, event: Event, message: Mapping[str, Json], sender: tuple[str, int] | None) -> Pattern:
-        """The known fields of a message. If the trace does not give the sender, it is `sender`."""
+        """The known fields of a message. `sender` is the node of the event, if it has a role."""
         kind = message["type"]
         if kind not in self.messages:
             hint = did_you_mean(kind, self.messages) or "rename it in a map file, under `messages`"
@@ -81,20 +81,29 @@ class PatternResolver:
                     raise event.where.error("Q1001", reason, "remove one of them")
                 given[end] = message[end]
         layout = self.messages[kind]
-        places = {}
+        places, own = {}, "to" if message is event.received else "from"
         for i, (name, type_) in enumerate(layout.items()):
             if name in given:
                 raw = given.pop(name)
                 places[i] = self.node_number(type_, raw) if name in ("from", "to") else self.reader.value(type_, raw)
-            elif name == "from" and sender is not None and self.roles.get(sender[0]) == type_:
-                places[i] = sender[1]
+            elif name == own == "from" and (number := self._sender(event, sender, type_)) is not None:
+                places[i] = number
         for name in given.keys() - {"from", "to"}:
             hint = did_you_mean(name, layout) or f"the fields are {', '.join(layout)}"
             raise event.where.error("Q1002", f"`{kind}` has no field `{name}`", hint)
-        own = "to" if message is event.received else "from"
         for end in sorted(end for end in given if end != own or str(given[end]) != str(event.node)):
             self.not_done[CheckNotDone(f"`{end}` of `{kind}` (the spec declares this message without it)")] = None
         return _pattern(kind, places, len(layout))
+
+    def _sender(self, event: Event, node: tuple[str, int] | None, type_: ty.Type) -> int | None:
+        """The number of the event's node among the senders of this type; None if it is not known as one of them."""
+        if node is not None:
+            return node[1] if self.roles[node[0]] == type_ else None
+        names, number = self.reader.names, as_integer(event.node)
+        if isinstance(type_, ty.Order) and type_.name in names.closed:
+            return number if number in range(names.greatest.get(type_.name, 0) + 1) else None
+        known = names.elements.get(sort := ty.show(type_), {})
+        return None if event.node is None else known.get(names.key(sort, str(event.node)))
 
     def node_number(self, type_: ty.Type, node: str | int) -> int:
         """The number of a node that sends or receives a message."""

@@ -69,6 +69,10 @@ def get(value: Value, path: tuple[Selector, ...]) -> Value:
     return value
 
 
+def _last(change: KnownValue) -> int:
+    return change.path[-1].number if change.path else 0
+
+
 class PlaceResolver:
     """Translates the names of places. A name without a node refers to the node of the event."""
 
@@ -83,8 +87,12 @@ class PlaceResolver:
         changes = self.values(event, node, event.set)
         if self.reader.domains is not None and len({c.variable for c in changes}) < len(changes):
             known: dict[tuple[int, tuple[Selector, ...]], KnownValue] = {}
+            ends = {(c.variable, c.path[:-1]): c for c in sorted(changes, key=_last, reverse=True) if c.value is END}
             for change in sorted(changes, key=lambda c: len(c.path)):
                 for i in range(len(change.path) + 1):
+                    end = ends.get((change.variable, change.path[:i])) if i < len(change.path) else None
+                    if end is not None and change.value is not END and change.path[i].number >= _last(end):
+                        raise InvalidValue(f"`{end.text}` ends the sequence before `{change.text}`", "remove one")
                     other = known.get((change.variable, change.path[:i]))
                     if other is not None and get(other.value, change.path[i:]) != change.value:
                         message = f"`{other.text}` and `{change.text}` give different values for the same place"
@@ -94,13 +102,6 @@ class PlaceResolver:
 
     def values(self, event: Event, node: tuple[str, int] | None, places: Mapping[str, Json]) -> tuple[KnownValue, ...]:
         return tuple([self._change(event, node, place, raw) for place, raw in places.items()])
-
-    def has_foreign(self, role: str) -> bool:
-        """Whether a field of this role was named in a line of another node, or of none."""
-        return any(
-            self.spec.variables[variable].role == role and node != (role, path[0].number if path else None)
-            for (node, _), (variable, path, _) in self._places.items()
-        )
 
     def _change(self, event: Event, node: tuple[str, int] | None, place: str, raw: Json) -> KnownValue:
         found = self._places.get((node, place))

@@ -94,7 +94,7 @@ def sentence(found: Conformance) -> str:
             return f"conforms in part: {steps} are steps of the spec{start}; not checked: {checks}"
         case Conforms.YES if found.assumed:
             steps = f"{found.events - found.assumed:,} of {found.events:,} events are steps of the spec{start}"
-            return f"conforms: {steps}; the others depend on messages from before the start, and were not checked"
+            return f"conforms in part: {steps}; not checked: the others, which need messages from before the start"
         case Conforms.YES:
             return f"conforms: all {found.events:,} events are steps of the spec{start}"
         case Conforms.NO if found.fault is not None:
