@@ -64,6 +64,7 @@ CLAIMS = {
     "a message to one node without `to`": ("went to all nodes", TOKENS, HEAD, token("a", "give")),
     "a message to all without `to`": ("", TOKENS, HEAD, token("a", "spread")),
     "a node that is not a sender": ("", TOKENS, HEAD, token("proxy", "give", to="b")),
+    "a node that may be one": ("the sender of", TOKENS, token("b", "give", to="c")),
     "another sender in `from`": ("", TOKENS, HEAD, token("b", "give", to="b", **{"from": "a"})),
     "a message that its receiver hears": ("", NODES, HEAD, GREET, {"node": "b", "heard": ["m"]}),
     "a message that another hears": ("in `heard`", NODES, HEAD, GREET, *[SLEEP] * 3, {"node": "c", "heard": ["m"]}),

@@ -80,7 +80,7 @@ class PatternResolver:
                     reason = f"`{end}` occurs twice, with different values"
                     raise event.where.error("Q1001", reason, "remove one of them")
                 given[end] = message[end]
-        layout = self.messages[kind]
+        layout, closed = self.messages[kind], self.reader.names.closed
         places, own = {}, "to" if message is event.received else "from"
         for i, (name, type_) in enumerate(layout.items()):
             if name in given:
@@ -88,6 +88,8 @@ class PatternResolver:
                 places[i] = self.node_number(type_, raw) if name in ("from", "to") else self.reader.value(type_, raw)
             elif name == own == "from" and (number := self._sender(event, sender, type_)) is not None:
                 places[i] = number
+            elif name == own == "from" and event.node is not None and sender is None and ty.show(type_) not in closed:
+                self.not_done[CheckNotDone(f"the sender of `{kind}` (give `from`, or `nodes` in the header)")] = None
         for name in given.keys() - {"from", "to"}:
             hint = did_you_mean(name, layout) or f"the fields are {', '.join(layout)}"
             raise event.where.error("Q1002", f"`{kind}` has no field `{name}`", hint)
