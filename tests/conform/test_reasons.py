@@ -141,7 +141,7 @@ def test_each_unused_entry_of_a_map_file_is_a_warning(tmp_path: Path) -> None:
     tables |= {"actions": {"x": "y", "get": "take"}, "values": {"s": {"x": "y", "a": "b"}}}
     renaming = Renaming(**tables, ignore=frozenset("x"), unlogged=frozenset("x"), most_hidden=2)
     *unused, last = check(tmp_path, spec_of(SLOTS), [step("get", s="a")], renaming=renaming).warnings
-    assert ["matches `x` in" in each for each in unused] == [True] * 9 and "most_hidden" in last
+    assert ["match for `x` in" in each for each in unused] == [True] * 9 and "most_hidden" in last
 
 
 @pytest.mark.parametrize(("one", "other"), [("svc", "SVC"), ("svc", "svc "), (1, "1")])
