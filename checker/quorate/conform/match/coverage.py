@@ -69,6 +69,11 @@ class Coverage:
                 self._found[UNKNOWN_IDS] = None
             elif event.node is not None and content.to not in (None, str(event.node)):
                 self._note("that a message in `heard` arrived (it was sent to another node)")
+        has_own_ids = self._resolver.trace.translation is None  # a translation derives them from the logged fields
+        for id_, pattern in (resolved.sent or ()) if has_own_ids and self._survey.repeated else ():
+            size = len(self._resolver.patterns.messages[pattern.kind])
+            if id_ in self._survey.repeated and len(pattern.places) + pattern.to_all < size:
+                self._note(f"that each `{pattern.kind}` with the same id is the same message (give all its fields)")
         if self._survey.started:
             self._named |= self._foreign(resolved)
         if resolved.node is not None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from quorate.conform.resolve.actions import Candidate
@@ -10,7 +10,7 @@ from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.resolve.places import END, KnownValue, get, put
 from quorate.conform.stepping.action_bodies import sends, writes
-from quorate.conform.stepping.folding import Undecided
+from quorate.conform.stepping.folding import Undecided, same
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
@@ -18,7 +18,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
-from quorate.verdict import show
+from quorate.verdict import CheckNotDone, show
 
 SentMessages = tuple[tuple[str, Value], ...]
 
@@ -78,24 +78,41 @@ class EventMatcher:
         recorded = tuple((self.kind(i), message) for i, message in done.sent)
         if not (carried := self.carried):
             return recorded
-        return (
-            *(each for each in self._writer.sent_by(before, done.taken) if each[0] in carried),
-            *(each for each in recorded if each[0] not in carried),
-        )
+        found = [each for each in self._writer.sent_by(before, done.taken) if each[0] in carried]
+        for each, at in zip(recorded, done.sent_at, strict=True):
+            if each[0] not in carried:
+                found.insert(self._position(found, each, done.transit_changes[at:]), each)
+        return tuple(found)
+
+    def _position(
+        self, sent: Sequence[tuple[str, Value]], new: tuple[str, Value], later: Sequence[tuple[int, Value, Value]]
+    ) -> int:
+        """The place of a message without a handler: before those that the `later` changes add to its queue."""
+        queued = [i for i, each in enumerate(sent) if each[0] in self.carried and self._same_link(each, new)]
+        count = 0
+        for variable, old, now in later if queued else ():
+            match self.driver.spec.variables[variable].type:
+                case ty.Map(_, ty.Map(_, ty.Queue(kinds))) if sent[queued[0]][0] in kinds:
+                    sender, receiver = new[1][-2:]
+                    count += max(0, len(now[sender][receiver]) - len(old[sender][receiver]))
+        return queued[-count:][0] if count else len(sent)
+
+    def _same_link(self, one: tuple[str, Value], other: tuple[str, Value]) -> bool:
+        return self._routes[one[0]] == self._routes[other[0]] and one[1][-2:] == other[1][-2:]
 
     @cached_property
     def carried(self) -> frozenset[str]:
         """The kinds of messages that can be in transit. The others are only in the record of sent messages."""
         return frozenset(kind for kind in self.handled if self.driver.spec.network_of(kind).kind != "set")
 
-    def route(self, kind: str, message: Value) -> tuple[int, Value]:
-        """A value that is equal for messages with the same sender, receiver and network."""
-        return self._routes[kind], message[-2:]
+    def route(self, kind: str, message: Value) -> tuple[int, bool, Value]:
+        """A value that is equal for the messages of one queue."""
+        return self._routes[kind], kind in self.handled, message[-2:]
 
     @cached_property
     def _routes(self) -> dict[str, int]:
         spec = self.driver.spec
-        routes = [(m.sender, m.receiver, spec.network_of(m.name), m.name in self.handled) for m in spec.messages]
+        routes = [(m.sender, m.receiver, spec.network_of(m.name)) for m in spec.messages]
         return {m.name: routes.index(route) for m, route in zip(spec.messages, routes, strict=True)}
 
     @cached_property
@@ -130,10 +147,10 @@ class EventMatcher:
         for i, (kind, message) in enumerate(left):
             if kind != pattern.kind or (kind, message) in tried or not pattern.fits(message):
                 continue
-            if in_order and any(self.route(*each) == self.route(kind, message) for each in left[:i]):
-                continue  # an earlier message in the same queue is not assigned yet
             tried.add((kind, message))
             copies = self._to_all(left, left[i]) if pattern.to_all else (left[i],)
+            if in_order and any(self._same_link(each, copy) for copy in copies for each in left[: left.index(copy)]):
+                continue  # an earlier message to the same receiver is not assigned yet
             if copies:
                 others = list(left)
                 for copy in copies:
@@ -220,10 +237,27 @@ class EventMatcher:
         type_ = self.driver.spec.variables[i].type
         assert resolved.node is not None and isinstance(type_, ty.Map)
         number = resolved.node[1]
-        own, kept = self.initial[i][number], self.before_base(resolved, type_.value)
+        first, kept = self._initial_values[before[-1]][i], self.before_base(resolved, type_.value)
+        if first is None:
+            if not any(change.variable == i and len(change.path) == 1 for change in resolved.set):
+                name = self.driver.spec.variables[i].short_name
+                self.resolver.not_done[CheckNotDone(f"what a `restart` omits of `{name}` (it starts with `any`)")] = (
+                    None
+                )
+            return before[i]
+        own = first[number]
         if kept:
             own = (*own[: kept.start], *before[i][number][kept.start : kept.stop], *own[kept.stop :])
         return (*before[i][:number], own, *before[i][number + 1 :])
+
+    @cached_property
+    def _initial_values(self) -> dict[int, State]:
+        """By world, the initial value of each variable; None if it has several."""
+        found: dict[int, State] = {}
+        for state in self.driver.initial():
+            pairs = zip(found.get(state[-1], state), state, strict=True)
+            found[state[-1]] = tuple(old if same(old, new) else None for old, new in pairs)
+        return found
 
     def before_base(self, resolved: ResolvedEvent, type_: ty.Type) -> range:
         """The keys of a map up to the base of the event, without `zero`."""
@@ -249,10 +283,13 @@ class EventMatcher:
     def other_picks(self, resolved: ResolvedEvent, done: Done) -> list[str]:
         """The names for which the step picked another value than the event."""
         picks = [each for c in resolved.candidates if c.action == done.taken.action for each in c.picks.items()]
-        return [name for name, value in picks if self._picked(done, name) != value]
+        return [name for name, values in picks if not self._has_picked(done, name, values)]
 
-    def _picked(self, done: Done, name: str) -> Value:
-        return next((value for binder, value in reversed(done.taken.choices) if binder.name == name), None)
+    def _has_picked(self, done: Done, name: str, values: Mapping[ty.Type, Value]) -> bool:
+        for binder, value in reversed(done.taken.choices):
+            if binder.name == name:
+                return binder.type in values and bool(value == values[binder.type])
+        return any(value is None for value in values.values())
 
 
 def _differs(state: State, change: KnownValue) -> bool:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.read.events import Event, EventSource, Nth, TraceFiles
 from quorate.conform.read.line_nodes import PATH_HINT
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.map_file import Renaming
@@ -17,20 +17,25 @@ from quorate.support.frozen import frozen
 class Lines:
     """Translates lines into events with the names of the spec, and counts missing lines by `seq`.
 
-    Lines that the map file excludes are not missing.
+    Lines that the map file excludes are not missing, nor are those without `seq` or with another name of the node.
+    If it is unclear whether `seq` counts such lines, the gap stays, and the verdict names it.
     """
 
-    def __init__(self, renaming: Renaming, header: Header) -> None:
-        self._started = bool(header.start)
-        self._renaming = renaming
+    def __init__(self, renaming: Renaming, trace: TraceFiles) -> None:
+        self._trace, self._renaming = trace, renaming
         self._last: dict[EventSource, int] = {}  # by lane: the `seq` of the last line
+        self._counted: Counter[EventSource] = (
+            Counter()
+        )  # by renamed lane: the number of the last line, even without `seq`
+        self._unclear: set[EventSource] = set()  # the renamed lanes in which `seq` may not count all lines
+        self._with_gap: set[EventSource] = set()
         self._missing: dict[EventSource, int] = {}  # how many lines are missing since the last event
         self._files: dict[EventSource, str] = {}
 
     def event(self, line: Event) -> Event | None:
         """The event of the next line; None if the map file excludes it. Raises SpecError (Q1001, Q1004)."""
-        self._count_missing(line)
         event = self._renaming.event(line)
+        self._count_missing(line, event)
         if event is not None and self._renaming.text is not None:
             self._check_file(event)
         if event is None or line.lane not in self._missing:
@@ -43,22 +48,34 @@ class Lines:
             hint = f"join rotated logs from the oldest to the newest. For different nodes, {PATH_HINT}"
             raise event.where.error("Q1004", f"the node `{event.node}` also has events in `{first}`", hint)
 
-    def _count_missing(self, line: Event) -> None:
+    def _count_missing(self, line: Event, event: Event | None) -> None:
+        lane = self._renaming.lane(line.lane) if event is None else event.lane
+        counted = self._counted[lane]
+        self._counted[lane] = counted + 1 if line.seq is None else line.seq
         if line.seq is None:
+            if event is None or event.action in ("crash", "restart"):  # another program can have written it
+                self._unclear.add(lane)
             return
-        anywhere = self._started or line.base is not None
+        if line.seq <= counted:
+            self._unclear.add(lane)
+        anywhere = self._trace.header.start or line.base is not None
         before = self._last.get(line.lane, max(line.seq - 1, 0) if anywhere else 0)
         self._last[line.lane] = line.seq
         if line.seq <= before:
             hint = "number the lines of each node 1, 2, 3, ..."
             raise line.where.error("Q1001", f"`seq` is {line.seq}, but must be greater than {before}", hint)
-        if line.seq > before + 1:
-            self._missing[line.lane] = self._missing.get(line.lane, 0) + line.seq - before - 1
+        if gap := line.seq - 1 - (before if lane in self._unclear else max(before, counted)):
+            self._missing[line.lane] = self._missing.get(line.lane, 0) + gap
+            self._with_gap.add(lane)
+        if lane in self._with_gap and (lane in self._unclear or (line.node is None and len(self._trace.files) > 1)):
+            self._with_gap.remove(lane)
+            what = "whether a gap in `seq` stands for missing lines, or for other lines of the trace"
+            self._trace.unchecked.add(what, line.where.file, line.where.line)
 
 
 def read(trace: TraceFiles, renaming: Renaming) -> Iterator[Event]:
     """All events with the names of the spec, file by file and line by line."""
-    lines = Lines(renaming, trace.header)
+    lines = Lines(renaming, trace)
     for file in trace.files:
         yield from (event for line in trace.events(file) if (event := lines.event(line)) is not None)
 
@@ -79,7 +96,7 @@ def in_order(
     if trace.header.ordered:
         yield from ((event, "") for event in read(trace, renaming))
         return
-    merge, lines = _Merge(sent, after), Lines(renaming, trace.header)
+    merge, lines = _Merge(sent, after), Lines(renaming, trace)
     sources = deque(_Source(trace.events(file)) for file in trace.files)
     while sources:
         # Do not read the file of a waiting node, unless all nodes wait: this limits the buffer.

@@ -96,6 +96,7 @@ class Survey:
     events: int = 0
     lanes: Counter[EventSource] = field(default_factory=Counter)  # the number of events of each
     sent: dict[str, Content] = field(default_factory=dict)  # by id
+    repeated: set[str] = field(default_factory=set)  # ids that are sent more than once
     anonymous: set[str] = field(default_factory=set)  # kinds of messages of which some are sent without an id
     receipts: Counter[str] = field(default_factory=Counter)  # how often each message is received, by id
     unnamed: set[str] = field(default_factory=set)  # kinds of messages of which some are received without an id
@@ -146,6 +147,11 @@ class Surveyor:
     ) -> None:
         self._spec, self._header, self._renaming = spec, trace.header, renaming
         names = replace(_nodes(spec, trace.header, renaming), rigid=lambda order: foldable.rigid.get(order))
+        for order in filter(names.unlisted.get, names.unlisted):
+            what = (
+                f"the nodes of {order} that the header skips, such as {min(names.unlisted[order])}, which the spec has"
+            )
+            trace.unchecked.add(what, trace.header.where.file, trace.header.where.line)
         found = self._found = Survey(names, trace.header.ordered, trace.header.messages, is_piece=earlier is not None)
         found.earlier = earlier or Earlier()
         found.started = found.earlier.started or bool(trace.header.start)
@@ -246,6 +252,7 @@ class Surveyor:
         """Find the needed messages that were sent before these events. Raises SpecError (Q1001)."""
         found = self._found
         for name, content in found.earlier.sent(found.sent).items():
+            found.repeated.add(name)
             if content != found.sent[name]:
                 raise _id_in_use(next(event for event in events if name in event.ids), name)
         found.sent_before |= found.earlier.sent(self._unsent).keys()
@@ -291,6 +298,8 @@ def _note_sent(found: Survey, event: Event) -> None:
             continue
         to = (message.get("fields") or {}).get("to") if message.get("to") is None else message["to"]
         content = Content(hash((event.node, repr(message))), None if to is None else str(to))
+        if name in found.sent:
+            found.repeated.add(name)
         if found.sent.setdefault(name, content) != content:
             raise _id_in_use(event, name)
 
@@ -316,6 +325,8 @@ def _nodes(spec: ir.Spec, header: Header, renaming: Renaming) -> ElementNames:
                 _add_listed(names, sort, names.in_spec(sort, node), sort in orders)
             except InvalidValue as error:
                 raise header.where.error("Q1003", str(error), error.hint) from None
+    for order in sorted(orders & names.of_nodes & header.nodes.keys()):
+        names.unlisted[order] = set(range(names.greatest.get(order, 0) + 1)) - names.numbers.get(order, set())
     names.closed = frozenset(header.nodes)
     return names
 

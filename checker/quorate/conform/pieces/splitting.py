@@ -26,7 +26,7 @@ class Pieces:
 
     def __init__(self, trace: TraceFiles, renaming: Renaming, size: int, window: int, budget: Budget) -> None:
         self._trace, self._size, self._window, self._budget = trace, size, window, budget
-        self._lines = Lines(renaming, trace.header)
+        self._lines = Lines(renaming, trace)
         self._groups = [[file] for file in trace.files] if trace.follow else _rotated(trace)
         self._group_of: dict[EventSource, int] = {}
         self.side_by_side = len(self._groups) == len(trace.files)

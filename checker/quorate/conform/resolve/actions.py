@@ -7,7 +7,7 @@ from dataclasses import field
 
 from quorate.conform.read.events import Event
 from quorate.conform.stepping.action_bodies import picks
-from quorate.conform.stepping.trace_values import InvalidValue, ValueReader
+from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, sorts_in
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
@@ -17,11 +17,14 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Candidate:
-    """An action that the event can be, by number, with the parameters (by uid) and picks (by name) that it gives."""
+    """An action that the event can be, by number, with the parameters (by uid) and picks that it gives.
+
+    Several picks can have one name, so `picks` has the value for each of their types that it fits.
+    """
 
     action: int
     given: Mapping[int, Value]
-    picks: Mapping[str, Value] = field(default_factory=dict)
+    picks: Mapping[str, Mapping[ty.Type, Value]] = field(default_factory=dict)
 
 
 class ActionResolver:
@@ -31,7 +34,7 @@ class ActionResolver:
         self.spec, self.reader = spec, reader
         self._without_args: dict[object, tuple[Candidate, ...]] = {}
         self._numbers: dict[tuple[str | None, str | None, bool], list[int]] = {}
-        self._choices: dict[int, tuple[dict[str, ir.Binder], dict[str, ir.Binder]]] = {}
+        self._choices: dict[int, tuple[dict[str, ir.Binder], dict[str, list[ty.Type]]]] = {}
 
     def declares(self, name: str, node: tuple[str, int] | None) -> bool:
         """Whether the spec itself declares an action with this name for this node."""
@@ -94,37 +97,38 @@ class ActionResolver:
             hint = "if the node received the message before this step, list its id in `heard` instead"
             raise event.where.error("Q1002", f"`{action.qualified}` does not receive a message", hint)
         binders, choices = self._named_choices(number)
-        picks: dict[str, Value] = {}
+        picks: dict[str, Mapping[ty.Type, Value]] = {}
         for name, raw in event.args.items():
-            binder = binders.get(name) or choices.get(name)
-            if binder is None and event.action is not None:
+            is_known = name in binders or name in choices
+            if not is_known and event.action is not None:
                 hint = did_you_mean(name, (*binders, *choices)) or (
                     f"the parameters are {', '.join((*binders, *choices))}" if binders or choices else "remove it"
                 )
                 raise event.where.error("Q1002", f"`{action.qualified}` has no parameter `{name}`", hint)
-            if binder is None:
+            if not is_known:
                 return None
             try:
-                value = self.reader.value(binder.type, raw)
+                if name in binders:
+                    given[binders[name].uid] = self.reader.value(binders[name].type, raw)
+                else:
+                    picks[name] = self.reader.readings(choices[name], raw)
             except InvalidValue:
                 if event.action is None:
                     return None
                 raise
-            if name in binders:
-                given[binder.uid] = value
-            else:
-                picks[name] = value
         return Candidate(number, given, picks)
 
-    def _named_choices(self, number: int) -> tuple[dict[str, ir.Binder], dict[str, ir.Binder]]:
-        """By name, the parameters that an event can give for an action, and the choices of its `pick` statements."""
+    def _named_choices(self, number: int) -> tuple[dict[str, ir.Binder], dict[str, list[ty.Type]]]:
+        """By name, the parameters that an event can give for an action, and the types of its `pick` statements."""
         known = self._choices.get(number)
         if known is None:
             action = self.spec.actions[number]
             message = message_parameter(action)
             parameters = [b for b in action.parameters[action.role is not None :] if b is not message]
-            picked = picks(self.spec, action.body)
-            known = self._choices[number] = {b.name: b for b in parameters}, {b.name: b for b in picked}
+            # An open sort fits any name, so the types without sorts come first.
+            picked = sorted(picks(self.spec, action.body), key=lambda b: not sorts_in(b.type, self.spec))[::-1]
+            types = {b.name: [*dict.fromkeys(c.type for c in picked if c.name == b.name)] for b in picked}
+            known = self._choices[number] = {b.name: b for b in parameters}, types
         return known
 
 

@@ -212,7 +212,7 @@ class EventResolver:
         names = self.reader.names
         if isinstance(self.roles[role], ty.Order):
             number = as_integer(node)
-            return number is not None and (role not in names.closed or 0 <= number <= names.greatest.get(role, 0))
+            return number is not None and (role not in names.closed or names.lists(role, number))
         return names.key(role, str(node)) in names.elements.get(role, {})
 
     def _meant(self, event: Event, known: list[str], owners: Collection[str]) -> list[str]:

@@ -31,7 +31,7 @@ def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearSta
     if not trace.starts:
         return
     lanes = {
-        file: {_renamed(lane, renaming): line for lane, line in reversed(trace.lanes.get(file, {}).items())}
+        file: {renaming.lane(lane): line for lane, line in reversed(trace.lanes.get(file, {}).items())}
         for file in trace.files
     }
     used = trace.header.start
@@ -45,10 +45,6 @@ def unclear_starts(trace: TraceFiles, renaming: Renaming) -> Iterator[UnclearSta
             begun = {each.lane for each in used if each.node is not None} | earlier | before
             is_later = bool(continues) and all(each.where != where for each in used)
             yield UnclearStart(where, is_later and all(part.node is None or part.lane in begun for part in parts))
-
-
-def _renamed(lane: EventSource, renaming: Renaming) -> EventSource:
-    return str(renaming.node(lane)) if isinstance(lane, str) else lane
 
 
 def _is_by_node(trace: TraceFiles, lanes: Mapping[str, Mapping[EventSource, int]]) -> bool:

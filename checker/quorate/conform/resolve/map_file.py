@@ -12,7 +12,17 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from functools import cached_property
 
-from quorate.conform.read.events import VERSION, Event, Header, Json, TraceFiles, TraceLine, header_of, is_name
+from quorate.conform.read.events import (
+    VERSION,
+    Event,
+    EventSource,
+    Header,
+    Json,
+    TraceFiles,
+    TraceLine,
+    header_of,
+    is_name,
+)
 from quorate.conform.read.line_nodes import NodePatterns
 from quorate.conform.read.line_patterns import compiled, line_pattern
 from quorate.conform.read.text_logs import TextFormat
@@ -154,17 +164,19 @@ class Renaming:
         """The name of a node in the spec."""
         return self.nodes[str(name)] if self._applies("nodes", str(name)) else name
 
+    def lane(self, lane: EventSource) -> EventSource:
+        return str(self.node(lane)) if isinstance(lane, str) else lane
+
     def _message(self, message: Mapping[str, Json]) -> dict[str, Json]:
         kind = message["type"]
-        renamed: dict[str, Json] = dict(
-            message,
+        return dict(
+            self._ends(message),
             type=self.messages[kind] if self._applies("messages", kind) else kind,
-            fields=self._fields(kind, message.get("fields") or {}),
+            fields=self._ends(self._fields(kind, message.get("fields") or {})),
         )
-        for end in ("from", "to"):
-            if renamed.get(end) is not None:
-                renamed[end] = self.node(renamed[end])
-        return renamed
+
+    def _ends(self, given: Mapping[str, Json]) -> dict[str, Json]:
+        return {name: self.node(raw) if name in ("from", "to") and is_name(raw) else raw for name, raw in given.items()}
 
     def _fields(self, scope: str, given: Mapping[str, Json]) -> dict[str, Json]:
         return _distinct((n, self._name(scope, n), self._value(scope, n, value)) for n, value in given.items())

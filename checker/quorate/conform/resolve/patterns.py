@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from quorate.conform.read.events import Event, Json, TraceFiles
+from quorate.conform.read.events import Event, Json, TraceFiles, is_name
 from quorate.conform.stepping.folding import same
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer
 from quorate.interpret.domains import Value
@@ -103,16 +103,20 @@ class PatternResolver:
             return node[1] if self.roles[node[0]] == type_ else None
         names, number = self.reader.names, as_integer(event.node)
         if isinstance(type_, ty.Order) and type_.name in names.closed:
-            return number if number in range(names.greatest.get(type_.name, 0) + 1) else None
+            return number if names.lists(type_.name, number) else None
         known = names.elements.get(sort := ty.show(type_), {})
         return None if event.node is None else known.get(names.key(sort, str(event.node)))
 
     def node_number(self, type_: ty.Type, node: str | int) -> int:
         """The number of a node that sends or receives a message."""
         names = self.reader.names
+        if not is_name(node):
+            raise InvalidValue("`from` and `to` must be strings or integers")
         if isinstance(type_, ty.Order):
             if (number := as_integer(node)) is None or number < 0:
                 raise InvalidValue(f"`{node}` is not an element of {type_.name}", "the elements are 0, 1, 2, ...")
+            if number in names.unlisted.get(type_.name, ()):
+                raise InvalidValue(f"`{node}` is not a listed node of {type_.name}", "add it to `nodes` of the header")
             names.see(type_.name, number)
             return number
         assert isinstance(type_, ty.Sort)

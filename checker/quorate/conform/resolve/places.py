@@ -146,8 +146,8 @@ class PlaceResolver:
         for i in dots:
             name, field_ = place[:i], place[i + 1 :]
             for role, type_ in self.roles.items():
-                known = self.reader.names.elements.get(role, {})
-                number = as_integer(name) if isinstance(type_, ty.Order) else known.get(name)
+                known, key = self.reader.names.elements.get(role, {}), self.reader.names.key(role, name)
+                number = as_integer(name) if isinstance(type_, ty.Order) else known.get(key)
                 if number is not None:
                     yield (role, number), field_
 

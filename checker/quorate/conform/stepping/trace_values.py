@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any, assert_never
 
 from quorate.conform.read.events import Json
@@ -44,6 +44,7 @@ class ElementNames:
     elements: dict[str, dict[str | int, int]] = field(default_factory=dict)
     greatest: dict[str, int] = field(default_factory=dict)
     closed: frozenset[str] = frozenset()  # sorts and orders whose elements the header lists
+    unlisted: dict[str, set[int]] = field(default_factory=dict)  # by order of nodes, the numbers that the header skips
     nodes: Callable[[Json], Json] | None = None
     of_nodes: frozenset[str] = frozenset()
     keys: dict[str, set[str]] = field(default_factory=dict)  # by sort, the keys of maps, which are always text
@@ -61,6 +62,10 @@ class ElementNames:
         """The name of an element that is written as the key of a map: `"1"` can be the element 1."""
         known, number = self.elements.get(sort, {}), as_integer(text)
         return text if text in known or number is None or number not in known else number
+
+    def lists(self, order: str, number: int | None) -> bool:
+        """Whether this number is one of the nodes that the header lists for an order."""
+        return number in range(self.greatest.get(order, 0) + 1) and number not in self.unlisted.get(order, ())
 
     def settle(self) -> None:
         """Add the elements that appear only as keys of maps."""
@@ -162,12 +167,28 @@ class ValueReader:
             case _:
                 assert_never(type_)
 
+    def readings(self, types: Sequence[ty.Type], raw: Json) -> dict[ty.Type, Value]:
+        """The value in each type that it fits. Only the first of them can add nodes. Raises InvalidValue if none."""
+        found: dict[ty.Type, Value] = {}
+        for type_ in types:
+            reader = (
+                replace(self, names=replace(self.names, closed=self.names.closed | self.names.of_nodes))
+                if found
+                else self
+            )
+            try:
+                found[type_] = reader.value(type_, raw)
+            except InvalidValue:
+                if not found and type_ is types[-1]:
+                    raise
+        return found
+
     def key(self, type_: ty.Type, text: str) -> Value:
         """Convert the key of a map, which is written as text."""
         match type_:
             case ty.Order() | ty.Range() | ty.Int():
-                if isinstance(type_, ty.Order):
-                    text = self.names.in_spec(type_.name, text)
+                if isinstance(type_, ty.Order) and type_.name in self.names.of_nodes:
+                    return self.value(type_, text)
                 if (number := as_integer(text)) is None:
                     raise InvalidValue(f"`{text}` is not a valid key of type {ty.show(type_)}")
                 return self.value(type_, number)
@@ -300,7 +321,7 @@ class ValueReader:
         seen: dict[Value, Json] = {}
         for (place, value), written in zip(given, raw.values(), strict=True):
             values[self.place_of(key, place)] = value
-            if seen.setdefault(place, written) != written and isinstance(key, ty.Sort):  # orders can be folded
+            if seen.setdefault(place, written) != written and ty.show(key) not in self.names.axes:
                 raise InvalidValue(f"{_shown(raw)} has two values for one key")
         return tuple(values)
 

@@ -1,0 +1,210 @@
+"""Faulty traces that differ from a correct one in a name, a number or an order. Each has its correct neighbour."""
+
+import json
+import re
+from itertools import permutations
+
+import pytest
+from quorate.conform.resolve.map_file import Renaming
+from quorate.source import SpecError
+from quorate.verdict import Conforms
+
+from tests.conform.checking import check, spec_of
+from tests.edits import replaced
+
+ACKS = """spec Acks
+order Node
+message Ok(about: Node) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable acked: Map[Node, Bool] = [n in Node -> false]
+    action ack(n in Node)
+        send Ok(n) to n
+    on Ok(m)
+        acked[m.from] := true
+"""
+COUNTER = """spec Counter
+sort Node
+constant first: Node
+enum Fruit = apple, pear
+enum Why = busy, stale
+message A(x: 0..9) from Node to Node
+message B from Node to Node
+network fifo
+role Node
+    durable c: 0..9 = 0
+    durable holds: Bool = self == first
+    volatile v: Bool = false
+    action inc
+        c := c + 1
+    action take
+        require not holds
+        holds := true
+    action select
+        if c == 0
+            pick r in Fruit
+        else
+            pick r in Why
+    action go(n in Node)
+        c := c + 1
+        send A(c) to n
+        send B to n
+        send A(0) to n
+    action spread(n in Node)
+        send A(0) to n
+        send A(1) to each p in Node
+    on A(m)
+        skip
+state g: 0..9 = 0
+action tick
+    g := g + 1
+"""
+HEAD = {"trace": 1, "nodes": {"Node": ["a", "b"]}}
+
+
+def verdict(directory, text, *files, **options):
+    found = check(directory, spec_of(text), *files, **options)
+    return {Conforms.YES: "in part" if found.not_done else "yes", Conforms.NO: "no"}[found.answer]
+
+
+RECEIPTS = [
+    '"received": "m", "set": {"acked[N9]": true}',
+    '"received": "m", "set": {"acked": {"N9": true}}',
+    '"received": "m", "is": {"N2.acked[N9]": true}',
+    '"received": {"id": "m", "type": "Ok", "from": N9, "to": N2}',
+    '"received": {"id": "m", "type": "Ok", "fields": {"from": N9, "to": N2, "about": N2}}',
+    '"received": {"type": "Ok", "fields": {"src": "N9"}}',
+]
+
+
+@pytest.mark.parametrize("kind", ["order", "sort"])
+@pytest.mark.parametrize("receipt", RECEIPTS)
+def test_a_renaming_that_permutes_the_nodes_keeps_the_verdict(tmp_path, kind, receipt):
+    spec = spec_of(replaced(ACKS, ("order Node", f"{kind} Node")))
+    text = f"""[{{"trace": 1, "nodes": {{"Node": [N0, N1, N2]}}}},
+        {{"node": N0, "action": "ack", "args": {{"n": N2}}, "sent": [{{"id": "m", "type": "Ok", "to": N2}}]}},
+        {{"node": N2, "action": "on Ok", {receipt}}}]"""
+    for names in permutations("012"):
+        renaming = Renaming(nodes={name: i for i, name in enumerate(names)}, fields={"src": "from"})
+        for sender, answer in (("N0", Conforms.YES), ("N1", Conforms.NO)):
+            lines = json.loads(re.sub(r"N(\d)", lambda m, n=names: n[int(m[1])], text.replace("N9", sender)))
+            assert check(tmp_path, spec, lines, renaming=renaming).answer is answer
+
+
+def test_two_names_of_a_node_cannot_have_two_values_in_a_map(tmp_path):
+    with pytest.raises(SpecError, match="two values for one key"):
+        lines = [{"node": 0, "is": {"acked": {"x": True, "0": False}}}]
+        verdict(tmp_path, ACKS, lines, renaming=Renaming(nodes={"x": 0}))
+
+
+def inc(node, seq, c):
+    return {"node": node, "seq": seq, "action": "inc", "set": {"c": c}}
+
+
+@pytest.mark.parametrize(
+    ("lines", "answer"),
+    [
+        ([inc("a", 1, 1), inc("x", 2, 3)], "no"),
+        ([inc("a", 1, 1), inc("x", 2, 2), inc("a", 3, 4)], "no"),
+        ([inc("a", 1, 1), inc("x", 3, 3)], "yes"),
+        ([inc("a", 1, 1), inc("x", 1, 2)], "yes"),
+        ([inc("x", 2, 2), inc("a", 1, 3)], "in part"),
+        ([inc("a", 1, 1), inc("a", None, 2), inc("a", 3, 4)], "no"),
+        ([inc("a", None, 1), inc("a", 2, 3)], "no"),
+        ([inc("a", 1, 1), inc("a", None, 2), inc("a", 4, 4)], "yes"),
+        ([inc("a", None, 1), inc("a", 1, 2), inc("a", None, 3), inc("a", 3, 5)], "in part"),
+        ([inc("a", 1, 1), {"node": "a", "action": "noise"}, inc("a", 3, 3)], "in part"),
+    ],
+)
+def test_a_line_of_the_trace_is_not_missing(tmp_path, lines, answer):
+    assert verdict(tmp_path, COUNTER, lines, renaming=Renaming(nodes={"x": "a"}, ignore={"noise"})) == answer
+
+
+@pytest.mark.parametrize(("seq", "g", "answer"), [(2, 3, "in part"), (1, 2, "yes"), (1, 3, "no")])
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_gap_without_a_node_can_be_in_another_file(tmp_path, seq, g, answer, order):
+    files = [[{"seq": n, "action": "tick", "set": {"g": value}}] for n, value in ((1, 1), (seq, g))]
+    assert verdict(tmp_path, COUNTER, *files[::order]) == answer
+
+
+@pytest.mark.parametrize(
+    ("other", "count", "value", "answer"),
+    [
+        ("Why", 0, "stale", "no"),
+        ("Why", 0, "pear", "yes"),
+        ("Why", 1, "pear", "no"),
+        ("Why", 1, "stale", "yes"),
+        ("0..3", 0, 1, "no"),
+        ("Bool", 0, True, "no"),
+        ("Node", 0, "a", "no"),
+        ("Node", 1, "a", "yes"),
+        ("Node", 1, "pear", "no"),
+    ],
+)
+def test_a_picked_value_has_the_type_of_its_own_pick(tmp_path, other, count, value, answer):
+    lines = [*[inc("a", None, 1)] * count, {"node": "a", "action": "select", "args": {"r": value}}]
+    assert verdict(tmp_path, replaced(COUNTER, ("r in Why", f"r in {other}")), lines) == answer
+
+
+@pytest.mark.parametrize("nodes", ["ab", "ba"])
+@pytest.mark.parametrize(
+    ("initial", "read", "answer"),
+    [
+        ("self == first", {}, "no"),
+        ("self == first", {"holds": True}, "yes"),
+        ("self != first", {}, "no"),
+        ("any", {}, "in part"),
+        ("any", {"holds": True}, "yes"),
+        ("any", {"holds": False}, "no"),
+    ],
+)
+def test_a_restart_omits_only_the_initial_value_of_its_own_run(tmp_path, nodes, initial, read, answer):
+    head = {"trace": 1, "nodes": {"Node": [*nodes]}, "complete": ["holds"]}
+    steps = [("take", {"holds": True}), ("crash", {}), ("restart", read)]
+    lines = [head, *({"node": "a", "action": name, "set": values} for name, values in steps)]
+    assert verdict(tmp_path, replaced(COUNTER, ("self == first", initial)), lines) == answer
+
+
+def go(*sent, action="go"):
+    return {"node": "a", "action": action, "args": {"n": "b"}, "sent": [{"to": "b", **each} for each in sent]}
+
+
+A, B = {"type": "A"}, {"type": "B"}
+NAMED, ZERO = {**A, "id": "m"}, {**A, "id": "m", "fields": {"x": 0}}
+
+
+@pytest.mark.parametrize("window", [1, 100])
+@pytest.mark.parametrize(
+    ("events", "answer"),
+    [([go(NAMED, B, A)] * 2, "in part"), ([go(NAMED, B, NAMED)], "in part"), ([go(A, B, ZERO)] * 2, "yes")],
+)
+def test_a_repeated_id_needs_all_fields(tmp_path, events, answer, window):
+    assert verdict(tmp_path, COUNTER, [{**HEAD, "constants": {"first": "a"}}, *events], window=window) == answer
+
+
+@pytest.mark.parametrize(
+    ("event", "answer"),
+    [
+        (go(A, B, A), "yes"),
+        (go(B, A, A), "no"),
+        (go(A, A, B), "no"),
+        (go(ZERO, {**A, "to": None}, action="spread"), "yes"),
+        (go({**A, "to": None, "fields": {"x": 1}}, ZERO, action="spread"), "no"),
+    ],
+)
+def test_all_messages_to_a_receiver_are_in_order(tmp_path, event, answer):
+    assert verdict(tmp_path, COUNTER, [HEAD, event]) == answer
+
+
+@pytest.mark.parametrize(
+    "event",
+    [{"node": 1}, {"node": 0}, {"node": 2, "sent": [{"type": "Ok", "to": 1}]}],
+)
+def test_an_unlisted_node_of_an_order_cannot_act(tmp_path, event):
+    with pytest.raises(SpecError, match="is not a listed node of Node"):
+        verdict(tmp_path, ACKS, [{"trace": 1, "nodes": {"Node": [2, 3]}}, {"action": "ack", **event}])
+
+
+@pytest.mark.parametrize(("nodes", "answer"), [([2, 0, 1], "yes"), ([1, 2], "in part"), ([0, 2], "in part")])
+def test_the_verdict_names_nodes_that_the_header_skips(tmp_path, nodes, answer):
+    assert verdict(tmp_path, ACKS, [{"trace": 1, "nodes": {"Node": nodes}}, {"node": 2, "action": "ack"}]) == answer
