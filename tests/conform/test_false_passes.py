@@ -208,3 +208,50 @@ def test_an_unlisted_node_of_an_order_cannot_act(tmp_path, event):
 @pytest.mark.parametrize(("nodes", "answer"), [([2, 0, 1], "yes"), ([1, 2], "in part"), ([0, 2], "in part")])
 def test_the_verdict_names_nodes_that_the_header_skips(tmp_path, nodes, answer):
     assert verdict(tmp_path, ACKS, [{"trace": 1, "nodes": {"Node": nodes}}, {"node": 2, "action": "ack"}]) == answer
+
+
+JOBS = """spec Jobs
+sort Node
+message Job to Node
+network reordering
+role Node
+    durable n: 0..9 = 0
+    action start(k in Node)
+        send Job to k
+    on Job
+        n := n + 1
+        if n < 2
+            send Job to self
+"""
+
+
+@pytest.mark.parametrize(("name", "answer"), [("first", "no"), ("second", "yes")])
+def test_an_equal_message_does_not_replace_one_that_was_handled(tmp_path, name, answer):
+    events = [
+        {"node": "a", "action": "start", "sent": [{"id": "first", "type": "Job", "to": "b"}]},
+        {"node": "b", "action": "on Job", "sent": [{"id": "second", "type": "Job", "to": "b"}]},
+        {"node": "b", "action": "on Job", "received": name},
+    ]
+    assert verdict(tmp_path, JOBS, [{**HEAD, "messages": True}, *events]) == answer
+
+
+INSTALL = """spec Install
+sort Node
+role Node
+    fault crash
+    fault stop
+    durable begun: Bool = false
+    durable ended: Bool = false
+    action install
+        require not begun
+        begun := true
+        sync
+        ended := true
+"""
+
+
+@pytest.mark.parametrize(("fault", "answer"), [("stop in install", "no"), ("crash in install", "yes"), ("stop", "no")])
+@pytest.mark.parametrize("values", [{}, {"ended": False}])
+def test_a_node_that_has_stopped_cannot_restart(tmp_path, fault, answer, values):
+    events = [{"node": "a", "action": fault}, {"node": "a", "action": "restart", "set": values}]
+    assert verdict(tmp_path, INSTALL, [HEAD, *events]) == answer

@@ -182,7 +182,19 @@ class EventMatcher:
 
     def unchanged(self, resolved: ResolvedEvent, state: State) -> bool:
         """Whether the state already has all values of the event, so that the event does not have to be a step."""
+        if resolved.restored and resolved.node is not None and self._has_stopped(resolved.node, state):
+            return False
         return not any(True for _ in self.differing_fields(resolved, state, state))
+
+    def _has_stopped(self, node: tuple[str, int], state: State) -> bool:
+        """Whether a `stop` has set the flag of a node. No `crash` writes this."""
+        spec = self.driver.spec
+        stops, crashes = (
+            {v for i, action in enumerate(spec.actions) if action.kind == kind for v in self.writes[i]}
+            for kind in ("stop", "crash")
+        )
+        flags = (v for v in stops - crashes if (spec.variables[v].kind, spec.variables[v].role) == ("fault", node[0]))
+        return any(state[v][node[1]] is True for v in flags)
 
     def count_differing(self, resolved: ResolvedEvent, state: State) -> int:
         """How much a state differs from the event; 0 if it has all of its values."""
@@ -241,9 +253,8 @@ class EventMatcher:
         if first is None:
             if not any(change.variable == i and len(change.path) == 1 for change in resolved.set):
                 name = self.driver.spec.variables[i].short_name
-                self.resolver.not_done[CheckNotDone(f"what a `restart` omits of `{name}` (it starts with `any`)")] = (
-                    None
-                )
+                omitted = CheckNotDone(f"what a `restart` omits of `{name}` (it starts with `any`)")
+                self.resolver.not_done[omitted] = None
             return before[i]
         own = first[number]
         if kept:

@@ -24,9 +24,7 @@ class Lines:
     def __init__(self, renaming: Renaming, trace: TraceFiles) -> None:
         self._trace, self._renaming = trace, renaming
         self._last: dict[EventSource, int] = {}  # by lane: the `seq` of the last line
-        self._counted: Counter[EventSource] = (
-            Counter()
-        )  # by renamed lane: the number of the last line, even without `seq`
+        self._counted = Counter[EventSource]()  # by renamed lane: the number of the last line, even without `seq`
         self._unclear: set[EventSource] = set()  # the renamed lanes in which `seq` may not count all lines
         self._with_gap: set[EventSource] = set()
         self._missing: dict[EventSource, int] = {}  # how many lines are missing since the last event

@@ -57,7 +57,7 @@ class Transit:
         """The known messages, without the copies that the step removed from the network."""
         if known and self.in_queues:
             known = self._left_in_queues(known, before, done, sent)
-        yield from self._left_in_bag(known, done.taken.state) if known and self._in_bags else (known,)
+        yield from self._left_in_bag(known, done.taken.state, sent) if known and self._in_bags else (known,)
 
     def _left_in_queues(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> AwaitedMessages:
         off = consumed(self.spec.actions[done.taken.action], done.taken)
@@ -74,15 +74,15 @@ class Transit:
 
         return _moved(known, moved)
 
-    def _left_in_bag(self, known: AwaitedMessages, after: State) -> Iterator[AwaitedMessages]:
-        """Try each of several equal messages as the one that was removed."""
+    def _left_in_bag(self, known: AwaitedMessages, after: State, sent: SentMessages = ()) -> Iterator[AwaitedMessages]:
+        """Try each of several equal messages as the one that was removed. Those that were just `sent` are others."""
         named = [(name, copy) for name, (_, copies) in known.items() for copy in copies if copy[2] != GONE]
         for copy, count in Counter(copy for _, copy in named if copy[0] in self._in_bags).items():
-            there = dict(after[self.places[copy[0]]]).get(copy[1], 0)
+            there = max(0, dict(after[self.places[copy[0]]]).get(copy[1], 0) - sent.count(copy[:2]))
             if count > there:
                 owners = [name for name, each in named if each == copy]
                 for gone in dict.fromkeys(combinations(owners, count - there)):
-                    yield from self._left_in_bag(_taken_away(known, copy, gone), after)
+                    yield from self._left_in_bag(_taken_away(known, copy, gone), after, sent)
                 return
         yield known
 
