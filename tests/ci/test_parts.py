@@ -235,7 +235,7 @@ def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch)
     assert settings.limits.assurance == "exhaustive"
     files = find_specs(settings, ())
     assert set(files) == {path.relative_to(ROOT).as_posix() for path in ROOT.glob("specs/**/*.spec")}
-    found = plan(settings, files, VerdictCache(None))
+    found = plan(settings, files, VerdictCache.default())
     assert not any(job.skipped for job in found.jobs)
     assert not found.refused
     assert "quorate ci" in map(str.strip, (ROOT / ".ci" / "run").read_text().splitlines())
