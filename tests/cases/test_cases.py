@@ -191,7 +191,7 @@ def runs() -> Iterator[object]:
             if name in ("native", "evaluator", "reduced"):
                 marks.append(pytest.mark.compiler)
                 if not any(name in each.engines for each in answers.values()):
-                    marks.append(pytest.mark.rotating(per=lambda case, name: name))
+                    marks.append(pytest.mark.rotating(per=lambda case, name: name, turns=6))
             yield pytest.param(case, name, id=f"{case}-{name}", marks=marks)
 
 

@@ -76,6 +76,7 @@ def test_an_expected_violation_passes(command, verb):
     assert "as expected" in out and "holds" not in out
 
 
+@pytest.mark.slow
 def test_the_api_hunts():
     spec = quorate.loads(SAFE)
     assert (spec.check().engine, spec.check().outcome) == ("hunt", quorate.Outcome.PASSED)

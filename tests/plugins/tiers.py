@@ -1,19 +1,19 @@
 """Decides which tests run: the quick tier, or the long tier, which is all the rest.
 
-The long tier can be split into shards for several machines, and its `rotating` cases can be spread over several runs.
+The long tier can be split into shards for several machines, and `rotations.py` spreads parts of it over commits.
 """
 
 from __future__ import annotations
 
 import re
 import zlib
-from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
 
 from tests.plugins.durations import Duration, module_of, recorded
+from tests.plugins.rotations import ROTATIONS, function_of, in_other_rotations, rotation
 
 BUDGET = 70
 """The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
@@ -28,8 +28,6 @@ COLLECTION = 0.2
 
 WITH_GALLERY = "tests/gallery/test_specs.py"
 """This module reads the cached verdicts of `quorate ci`. Together they are the first shard."""
-
-ROTATIONS = 6
 
 _QUICK = pytest.StashKey[set[str]]()
 
@@ -54,14 +52,10 @@ def shard(text: str) -> tuple[int, int]:
     return number, count
 
 
-def rotation(commit: str) -> int:
-    return int(commit, 16) % ROTATIONS
-
-
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=["quick", "long"], help="default: quick, unless a path, -k or -m selects tests")
     parser.addoption("--shard", type=shard, default="1/1", metavar="K/N", help="run the part for machine K of N")
-    parser.addoption("--rotation", type=rotation, metavar="HASH", help="run only this commit's `rotating` cases")
+    parser.addoption("--rotation", type=rotation, metavar="HASH", help="run only this commit's rotating tests")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -83,7 +77,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     option = config.option
     number, count = option.shard
     with_tlc = "tlc" in re.findall(r"\w+", option.markexpr)
-    postponed = set() if option.rotation is None else set(_in_other_rotations(items, option.rotation))
+    postponed = set() if option.rotation is None else set(in_other_rotations(items, option.rotation))
 
     def runs(item: pytest.Item) -> bool:
         if item.get_closest_marker("tlc") and not (with_tlc or item.session.isinitpath(item.path)):
@@ -99,26 +93,10 @@ def _tier_of(item: pytest.Item) -> str:
     return "quick" if is_quick else "long"
 
 
-def _function_of(item: pytest.Item) -> str:
-    return item.nodeid.partition("[")[0]
-
-
 def _shard_of(item: pytest.Item, count: int) -> int:
     if count == 1 or module_of(item.nodeid) == WITH_GALLERY:
         return 1
-    return 2 + zlib.crc32(_function_of(item).encode()) % (count - 1)
-
-
-def _in_other_rotations(items: list[pytest.Item], current: int) -> Iterator[pytest.Item]:
-    """Each slow case runs in one rotation. With the marker's `per(**parameters)`, each has a case for each value."""
-    groups = defaultdict(list)
-    for item in items:
-        if (marker := item.get_closest_marker("rotating")) and item.get_closest_marker("slow"):
-            per = marker.kwargs.get("per")
-            groups[_function_of(item), per and (per(**item.callspec.params),)].append(item)
-    for (function, value), cases in groups.items():
-        turns = min(ROTATIONS, len(cases)) if value else ROTATIONS
-        yield from (case for i, case in enumerate(cases, zlib.crc32(function.encode())) if (i - current) % turns)
+    return 2 + zlib.crc32(function_of(item).encode()) % (count - 1)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
@@ -126,6 +104,6 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         terminalreporter.line("This is the quick tier. CONTRIBUTING.md says how to run the other tests.")
     if (current := config.option.rotation) is not None:
         terminalreporter.line(
-            f"Random campaigns and long mutants are spread over {ROTATIONS} rotations, and only one has run. "
-            f"`pytest --tier long --rotation {current}` repeats it. Without `--rotation`, all of them run."
+            f"Many slow tests are spread over {ROTATIONS} rotations, and only one has run. "
+            f"`pytest --tier long --rotation {current:x}` repeats it. Without `--rotation`, all of them run."
         )

@@ -12,7 +12,8 @@ import pytest
 
 from tests.edits import replaced
 from tests.plugins.durations import FILE, HEAD, recorded
-from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, ROTATIONS, quick_modules
+from tests.plugins.rotations import ROTATIONS, SWEEPS, TOOLS, TURNS
+from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, quick_modules
 
 ROOT = Path(__file__).parents[2]
 
@@ -65,7 +66,7 @@ def test_each_test_is_in_the_quick_tier_or_in_one_shard(project: Path) -> None:
 
 @pytest.mark.slow
 def test_the_rotations_have_all_cases_and_each_has_every_group(project: Path) -> None:
-    runs = [set(passed(project, "tests", "-k", "new", f"--rotation={n}")) for n in range(ROTATIONS)]
+    runs = [set(passed(project, "tests", "-k", "new", f"--rotation={n:x}")) for n in range(ROTATIONS)]
     assert len(set.union(*runs)) == 11
     assert set.intersection(*runs) == {"tests/test_new.py::test_fast", "tests/test_new.py::test_long[9]"}
 
@@ -75,8 +76,33 @@ def test_a_single_case_is_in_one_rotation(project: Path) -> None:
     (project / "tests/test_new.py").write_text(
         MODULE + "@pytest.mark.slow\n@pytest.mark.rotating\ndef test_one(): pass\n"
     )
-    runs = [passed(project, "tests/test_new.py", f"--rotation={n}") for n in range(ROTATIONS)]
+    runs = [passed(project, "tests/test_new.py", f"--rotation={n:x}") for n in range(ROTATIONS)]
     assert sum("tests/test_new.py::test_one" in each for each in runs) == 1
+
+
+@pytest.mark.slow
+def test_listed_slow_tests_take_turns(project: Path) -> None:
+    slow = "@pytest.mark.slow\n@pytest.mark.parametrize('n', range(6))\ndef test_{}(n): pass\n"
+    text = "import pytest\ndef test_fast(): pass\n" + slow.format("long")
+    tool, sweep, other = "tests/lsp/test_a.py", "tests/history/test_brute_force.py", "tests/prove/test_b.py"
+    for name in (tool, sweep, other):
+        (project / name).parent.mkdir()
+        (project / name).write_text(text + slow.format("it_is_not_proved") * (name == tool))
+    runs = [passed(project, tool, sweep, other, f"--rotation={n:x}") for n in range(TURNS)]
+
+    def counts(start: str) -> list[int]:
+        return sorted(sum(name.startswith(start) for name in each) for each in runs)
+
+    assert len({name for each in runs for name in each}) == 27
+    assert counts(f"{tool}::test_long") == [0, 0, 0, 0, 0, 6] and counts(f"{sweep}::test_long") == [1] * 6
+    assert counts(f"{tool}::test_fast") == [1] * 6 and counts(f"{tool}::test_it") == [6] * 6
+    assert counts(other) == [7] * 6
+
+
+def test_the_lists_of_rotating_tests_name_only_tests_that_exist() -> None:
+    for entry in (*TOOLS, *SWEEPS):
+        path, _, function = entry.partition("::")
+        assert f"def {function}" in (ROOT / path).read_text("utf-8") if function else (ROOT / path).exists(), entry
 
 
 def test_the_quick_tier_collects_no_other_module(project: Path) -> None:

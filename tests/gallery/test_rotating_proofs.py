@@ -1,0 +1,31 @@
+"""Each commit checks all instances and the main proofs of the gallery, and each other proof is in some rotation."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from quorate.ci.plan import find_specs, plan
+from quorate.ci.settings import find_settings
+from quorate.report.formats.cache import VerdictCache
+
+from tests.catalogue import ROOT
+from tests.gallery.rotating_proofs import ALWAYS, postponed, proofs, settings
+from tests.plugins.rotations import TURNS
+
+
+@pytest.mark.slow
+def test_only_other_proofs_rotate_and_each_has_a_turn(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(ROOT)
+    project, jobs = find_settings(ROOT), proofs()
+    turns = [postponed(jobs, current) for current in range(TURNS)]
+    assert not set.intersection(*turns)
+    assert {job.file for job in jobs}.difference(*turns) >= ALWAYS
+
+    (tmp_path / "gallery.toml").write_text(settings(turns[0]), encoding="utf-8")
+    own = replace(find_settings(ROOT, tmp_path / "gallery.toml"), root=ROOT / "tests")
+    assert replace(own, root=project.root, file=project.file, paths=project.paths, skip=()) == project
+    assert find_specs(own, ()) == find_specs(project, ())
+    skipped = [job for job in plan(own, find_specs(own, ()), VerdictCache.default()).jobs if job.skipped]
+    assert {(job.file, job.kind) for job in skipped} == {(name, "proof") for name in turns[0]}
