@@ -37,6 +37,7 @@ TOOLS = (
     "tests/repository/test_github.py",
     "tests/repository/test_package.py",
     "tests/repository/test_repository.py",
+    "tests/repository/test_suite_plugins.py",
     "tests/repository/test_version.py",
     "tests/test_api.py",
     "tests/test_pytest_plugin.py::test_an_instance_is_explored_once_for_all_its_tests",
@@ -44,6 +45,8 @@ TOOLS = (
 """Tests of code that decides no verdict. Those of a module run together, because they share servers and browsers."""
 
 SWEEPS = (
+    "tests/agenda/test_open_entries.py::test_the_remedy_of_the_warning_works",
+    "tests/conform/test_long_traces.py::test_simulated_runs_conform_in_pieces",
     "tests/conform/test_walks.py",
     "tests/fuzz/test_assumed_specs.py::test_a_spec_is_proved_exactly_if_its_assumptions_can_be_true",
     "tests/fuzz/test_hinted_specs.py::test_hints_prove_nothing_false",
@@ -55,18 +58,31 @@ SWEEPS = (
     "tests/fuzz/test_viewed_specs.py::test_views_change_no_result",
     "tests/gallery/test_info_logs.py::test_a_situation_of_zookeeper_has_its_answer",
     "tests/history/test_brute_force.py",
+    "tests/history/test_objects.py::test_a_bank_without_a_start_value_may_have_any",
     "tests/interpret/test_evaluate.py",
+    "tests/language/test_passes.py::test_each_pass_leaves_a_well_formed_spec",
+    "tests/native/test_linear_code.py::test_ten_times_the_text_is_at_most_ten_times_the_code",
     "tests/native/test_native_faults.py::test_conditions_of_final_states",
     "tests/native/test_out_of_memory.py::test_each_allocation_can_fail",
     "tests/native/test_runtime.py::test_counts_of_the_whole_space_are_the_formulas",
+    "tests/native/test_runtime.py::test_symmetry_stores_one_state_of_each_multiset",
     "tests/prove/test_constraints.py::test_a_classic_is_safe_but_its_mutant_is_not_proved",
+    "tests/prove/test_counterexamples.py::test_shrinking_keeps_to_the_limit_of_the_solver",
+    "tests/prove/test_finite_modes.py::test_bounded_check_and_exploration_find_the_same_shortest_violation",
+    "tests/prove/test_liveness_validation.py::test_the_real_formulas_agree_with_the_interpreter",
+    "tests/prove/test_liveness_validation.py::test_wrong_and_random_rankings_raise_no_alarm",
+    "tests/prove/test_prove.py::test_suggested_lemma_is_true_and_completes_the_proof",
+    "tests/prove/test_simulation.py::test_gallery_and_each_kind_of_network_cause_no_alarm",
+    "tests/prove/test_validation.py::test_result_depends_only_on_the_seed",
+    "tests/prove/test_witnesses.py::test_a_deep_premise_has_a_witness_under_a_uniform_assumption",
     "tests/reduction/native/test_reduced_search.py::test_no_reduction_loses_or_invents_anything",
     "tests/reduction/test_dead_fields.py::test_random_",
     "tests/reduction/test_deadlock_freedom.py::test_random_",
     "tests/reduction/test_smaller_centre.py::test_random_",
     "tests/search/test_fair_loss_definition.py",
+    "tests/values/test_values_in_engines.py::test_native_code_agrees",
 )
-"""Shorter random campaigns and sweeps than those with the marker `rotating`. Their cases are spread.
+"""Shorter campaigns and sweeps than those marked `rotating`, and long tests for false alarms. Their cases are spread.
 
 A function that is named in full counts as slow.
 """
