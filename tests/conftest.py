@@ -51,10 +51,9 @@ def pytest_sessionfinish() -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    young, collections, _ = gc.get_count()
-    if young > 200_000 or collections:
-        gc.collect()
-        gc.freeze()  # what outlives a test is nearly always in a cache
+    young, since_middle, since_full = gc.get_count()
+    if young > 500_000 or since_middle > 8:
+        gc.collect(0 if since_middle <= 8 else 1 if since_full <= 20 else 2)
     if item.get_closest_marker("compiler") and build.find_compiler() is None:
         pytest.skip("no C compiler")
 
