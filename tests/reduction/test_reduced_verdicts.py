@@ -238,3 +238,32 @@ def test_the_headline_names_an_expectation_that_is_not_decided(tmp_path, capsys)
         ONCE + "    expect violated Deadlock\n", tmp_path, capsys, "check", "--engine", "reduced", "-q"
     )
     assert code == 4 and "except for deadlocks; expect violated Deadlock: not decided" in text
+
+
+VOTERS = """spec Voters
+order Node
+message Vote() from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable voted: Bool = false
+    durable got: Bool = false
+    action vote
+        require not voted
+        voted := true
+        send Vote() to self
+    on Vote(m)
+        got := true
+define waiting = size({{n in Node | n.voted and not n.got}})
+{kind} Known
+    waiting < 1 / (14 - waiting) + 2
+instance only
+    Node = 14
+    allow deadlock
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["invariant", "lemma", "step"])
+def test_a_violation_in_the_last_state_does_not_hide_that_its_property_is_undefined_elsewhere(kind):
+    verdict = quorate.loads(VOTERS.format(kind=kind)).check(engine="reduced", threads=1)
+    assert any(p.is_error for p in verdict.properties) and verdict.error_free is None

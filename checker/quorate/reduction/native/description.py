@@ -149,7 +149,8 @@ class Description:
         goal = self.problem.goals[subject] if subject >= 0 else None
         with_run, at_once = goal is None or goal.kind != "probe", goal is None or goal.is_violation
         flags = FindingFlags(FindingFlags.WITH_RUN * with_run | FindingFlags.AT_ONCE * at_once)
-        goes_on = goal is not None and subject not in self.problem.stop_on and goal.is_partial(Analysis(self.spec))
+        # Also if the goal ends the search: the state that shows it may be the last, and then the search is complete.
+        goes_on = goal is not None and goal.is_partial(Analysis(self.spec))
         return flags | FindingFlags.PARTIAL if goes_on else flags
 
 
