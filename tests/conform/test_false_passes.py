@@ -35,6 +35,8 @@ role Node
     durable c: 0..9 = 0
     durable holds: Bool = self == first
     volatile v: Bool = false
+    on B
+        skip
     action inc
         c := c + 1
     action take
@@ -255,3 +257,48 @@ role Node
 def test_a_node_that_has_stopped_cannot_restart(tmp_path, fault, answer, values):
     events = [{"node": "a", "action": fault}, {"node": "a", "action": "restart", "set": values}]
     assert verdict(tmp_path, INSTALL, [HEAD, *events]) == answer
+
+
+PARTS = """spec Parts
+sort Node
+message Part(n: 1..3) from Node to Node
+network fifo
+role Node
+    durable n: 0..9 = 0
+    action stream(peer in Node)
+        forall i in 1..3: send Part(i) to peer
+    action count(batch in Seq[0..2, Bool])
+        n := length(batch)
+"""
+
+
+@pytest.mark.parametrize("order", [(1, 2, 3), (1, 3, 2)])
+def test_the_verdict_names_the_order_of_messages_that_are_in_no_queue(tmp_path, order):
+    sent = [{"type": "Part", "to": "b", "fields": {"n": n}} for n in order]
+    assert verdict(tmp_path, PARTS, [HEAD, {"node": "a", "action": "stream", "sent": sent}]) == "in part"
+
+
+def test_a_sequence_cannot_be_longer_than_its_type(tmp_path):
+    def counted(length):
+        return verdict(tmp_path, PARTS, [HEAD, {"node": "a", "action": "count", "args": {"batch": [True] * length}}])
+
+    assert counted(2) == "yes"
+    with pytest.raises(SpecError, match="allows at most 2"):
+        counted(3)
+
+
+CLOCK = """spec Clock
+type Nanos = 0..9 * 1000000000 * 1000000000
+state last: Nanos = 0
+action boot(now in Nanos)
+    last := now
+action tick(now in Nanos)
+    require not exists t in Nanos: last < t and t < now
+    last := now
+"""
+
+
+@pytest.mark.parametrize(("later", "answer"), [(1, "yes"), (5, "no")])
+def test_a_quantifier_sees_very_large_numbers(tmp_path, later, answer):
+    events = [{"action": name, "args": {"now": 17 * 10**17 + n}} for name, n in (("boot", 0), ("tick", later))]
+    assert verdict(tmp_path, CLOCK, [{"trace": 1}, *events]) == answer

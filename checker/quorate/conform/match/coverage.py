@@ -180,6 +180,10 @@ class Coverage:
                 copies = (each for each in sent if each[0] == pattern.kind and pattern.fits(each[1]))
                 if not all(matcher.reaches_all(sent, each) for each in copies):
                     yield f"that `{pattern.kind}` without `to` went to all nodes (the spec sends it only to some)"
+        in_order = {each for each in sent if self._spec.network_of(each[0]).kind == "fifo"} if resolved.sent else set()
+        for kind, message in (each for each in in_order if each[0] not in matcher.handled):
+            if sum(other[-1:] == message[-1:] for _, other in in_order) > 1:
+                yield f"the place of `{kind}` in `sent` (it has no handler, so it is in no queue)"
         for i in resolved.complete if resolved.node is not None and not resolved.restored else ():
             if after[i] is not before[i] and (nodes := matcher.compared_nodes(resolved, i)) is not None:
                 pairs = enumerate(zip(before[i], after[i], strict=True))

@@ -78,41 +78,24 @@ class EventMatcher:
         recorded = tuple((self.kind(i), message) for i, message in done.sent)
         if not (carried := self.carried):
             return recorded
-        found = [each for each in self._writer.sent_by(before, done.taken) if each[0] in carried]
-        for each, at in zip(recorded, done.sent_at, strict=True):
-            if each[0] not in carried:
-                found.insert(self._position(found, each, done.transit_changes[at:]), each)
-        return tuple(found)
-
-    def _position(
-        self, sent: Sequence[tuple[str, Value]], new: tuple[str, Value], later: Sequence[tuple[int, Value, Value]]
-    ) -> int:
-        """The place of a message without a handler: before those that the `later` changes add to its queue."""
-        queued = [i for i, each in enumerate(sent) if each[0] in self.carried and self._same_link(each, new)]
-        count = 0
-        for variable, old, now in later if queued else ():
-            match self.driver.spec.variables[variable].type:
-                case ty.Map(_, ty.Map(_, ty.Queue(kinds))) if sent[queued[0]][0] in kinds:
-                    sender, receiver = new[1][-2:]
-                    count += max(0, len(now[sender][receiver]) - len(old[sender][receiver]))
-        return queued[-count:][0] if count else len(sent)
-
-    def _same_link(self, one: tuple[str, Value], other: tuple[str, Value]) -> bool:
-        return self._routes[one[0]] == self._routes[other[0]] and one[1][-2:] == other[1][-2:]
+        return (
+            *(each for each in self._writer.sent_by(before, done.taken) if each[0] in carried),
+            *(each for each in recorded if each[0] not in carried),
+        )
 
     @cached_property
     def carried(self) -> frozenset[str]:
         """The kinds of messages that can be in transit. The others are only in the record of sent messages."""
         return frozenset(kind for kind in self.handled if self.driver.spec.network_of(kind).kind != "set")
 
-    def route(self, kind: str, message: Value) -> tuple[int, bool, Value]:
+    def route(self, kind: str, message: Value) -> tuple[int, Value]:
         """A value that is equal for the messages of one queue."""
-        return self._routes[kind], kind in self.handled, message[-2:]
+        return self._routes[kind], message[-2:]
 
     @cached_property
     def _routes(self) -> dict[str, int]:
         spec = self.driver.spec
-        routes = [(m.sender, m.receiver, spec.network_of(m.name)) for m in spec.messages]
+        routes = [(m.sender, m.receiver, spec.network_of(m.name), m.name in self.handled) for m in spec.messages]
         return {m.name: routes.index(route) for m, route in zip(spec.messages, routes, strict=True)}
 
     @cached_property
@@ -142,15 +125,15 @@ class EventMatcher:
                 yield ()
             return
         pattern, rest = patterns[0], patterns[1:]
-        in_order = self.driver.spec.network_of(pattern.kind).kind == "fifo"
+        in_order = pattern.kind in self.handled and self.driver.spec.network_of(pattern.kind).kind == "fifo"
         tried: set[tuple[str, Value]] = set()
         for i, (kind, message) in enumerate(left):
             if kind != pattern.kind or (kind, message) in tried or not pattern.fits(message):
                 continue
             tried.add((kind, message))
             copies = self._to_all(left, left[i]) if pattern.to_all else (left[i],)
-            if in_order and any(self._same_link(each, copy) for copy in copies for each in left[: left.index(copy)]):
-                continue  # an earlier message to the same receiver is not assigned yet
+            if in_order and any(self.route(*m) == self.route(*c) for c in copies for m in left[: left.index(c)]):
+                continue  # an earlier message in the same queue is not assigned yet
             if copies:
                 others = list(left)
                 for copy in copies:

@@ -7,9 +7,10 @@ value, only the values in existing messages are tried. A map that consists of sl
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, partial
-from typing import TypeAlias
+from typing import TypeAlias, cast
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
@@ -241,7 +242,7 @@ class NarrowEvaluator(Evaluator):
         return _both(bounds) if len(bounds) == len(parts) else None
 
 
-_FAR = 1 << 60
+_FAR = cast(int, math.inf)  # each use limits it to the ends of a type
 _MIRRORED = {"<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 

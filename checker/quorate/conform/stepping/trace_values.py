@@ -308,6 +308,8 @@ class ValueReader:
     def _sequence(self, type_: ty.Seq, items: list[Value]) -> Value:
         if isinstance(type_.index, ty.Order):
             self.names.see(type_.index.name, len(items))
+        elif self.domains is not None and len(items) > (longest := self.domains.longest(type_)):
+            raise InvalidValue(f"the sequence has {len(items)} items, but its type allows at most {longest}")
         return tuple(items)
 
     def _map(self, key: ty.Type, item: ty.Type, raw: Mapping[str, Json]) -> Value:
