@@ -302,3 +302,37 @@ action tick(now in Nanos)
 def test_a_quantifier_sees_very_large_numbers(tmp_path, later, answer):
     events = [{"action": name, "args": {"now": 17 * 10**17 + n}} for name, n in (("boot", 0), ("tick", later))]
     assert verdict(tmp_path, CLOCK, [{"trace": 1}, *events]) == answer
+
+
+REPLIES = """spec Replies
+order Node
+message Ack from Node to Node
+message Out(n: 1..2)
+network fifo
+role Node
+    durable waiting: Seq[0..3, Node] = []
+    action take(c in Node)
+        waiting := append(waiting, c)
+    action flush
+        forall c in waiting: send Ack to c
+    action show
+        send Out(1)
+        send Out(2)
+"""
+
+
+@pytest.mark.parametrize(("receivers", "answer"), [([1], "in part"), ([1, 1], "in part"), ([1, 0], "no"), ([], "no")])
+def test_the_verdict_names_repetitions_that_the_spec_does_not_count(tmp_path, receivers, answer):
+    take = {"node": 0, "action": "take", "args": {"c": 1}}
+    flush = {"node": 0, "action": "flush", "sent": [{"type": "Ack", "to": each} for each in receivers]}
+    assert verdict(tmp_path, REPLIES, [{"trace": 1}, take, take, flush]) == answer
+
+
+def test_the_verdict_names_the_order_of_messages_without_a_receiver(tmp_path):
+    show = {"node": 0, "action": "show", "sent": [{"type": "Out", "fields": {"n": n}} for n in (2, 1)]}
+    assert verdict(tmp_path, REPLIES, [{"trace": 1}, show]) == "in part"
+
+
+def test_no_node_has_a_negative_number(tmp_path):
+    with pytest.raises(SpecError, match="no field `-1`"):
+        verdict(tmp_path, REPLIES, [{"trace": 1}, {"node": 0, "action": "show", "set": {"-1.waiting": []}}])

@@ -16,6 +16,7 @@ from quorate.conform.resolve.places import END, get
 from quorate.conform.stepping.action_bodies import picks
 from quorate.conform.stepping.folding import Undecided, same
 from quorate.conform.stepping.single_step import Done
+from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
@@ -180,10 +181,8 @@ class Coverage:
                 copies = (each for each in sent if each[0] == pattern.kind and pattern.fits(each[1]))
                 if not all(matcher.reaches_all(sent, each) for each in copies):
                     yield f"that `{pattern.kind}` without `to` went to all nodes (the spec sends it only to some)"
-        in_order = {each for each in sent if self._spec.network_of(each[0]).kind == "fifo"} if resolved.sent else set()
-        for kind, message in (each for each in in_order if each[0] not in matcher.handled):
-            if sum(other[-1:] == message[-1:] for _, other in in_order) > 1:
-                yield f"the place of `{kind}` in `sent` (it has no handler, so it is in no queue)"
+        if resolved.sent:
+            yield from self._of_unhandled(set(sent))
         for i in resolved.complete if resolved.node is not None and not resolved.restored else ():
             if after[i] is not before[i] and (nodes := matcher.compared_nodes(resolved, i)) is not None:
                 pairs = enumerate(zip(before[i], after[i], strict=True))
@@ -194,3 +193,15 @@ class Coverage:
                 whole = get(after[change.variable], change.path[:-1])
                 if whole is None or whole is END:
                     yield "a `null` for a part of a value that does not exist"
+
+    def _of_unhandled(self, sent: Collection[tuple[str, Value]]) -> Iterator[str]:
+        """A message without a handler is in no bag or queue, which would keep its repetitions and its place."""
+        spec, matcher = self._spec, self._matcher
+        for kind, message in (each for each in sent if each[0] not in matcher.handled):
+            if kind in matcher.uncounted:
+                yield f"how often a step sends the same `{kind}` (it has no handler)"
+            if spec.network_of(kind).kind == "fifo":
+                addressed = {m.name for m in spec.messages if m.receiver is not None}
+                others = (each for each in sent if each != (kind, message) and spec.network_of(each[0]).kind == "fifo")
+                if any(not {kind, other} <= addressed or value[-1] == message[-1] for other, value in others):
+                    yield f"the place of `{kind}` in `sent` (it has no handler)"

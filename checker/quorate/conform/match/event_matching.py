@@ -9,7 +9,7 @@ from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.resolve.places import END, KnownValue, get, put
-from quorate.conform.stepping.action_bodies import sends, writes
+from quorate.conform.stepping.action_bodies import merged_sends, sends, writes
 from quorate.conform.stepping.folding import Undecided, same
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.display import to_value
@@ -117,9 +117,18 @@ class EventMatcher:
             if patterns[0].kind == sent[0][0] and patterns[0].fits(sent[0][1]):
                 yield (sent,)
             return
-        yield from self._assignments(patterns, sent)
+        yield from self._assignments(patterns, sent, ())
 
-    def _assignments(self, patterns: Sequence[Pattern], left: SentMessages) -> Iterator[tuple[SentMessages, ...]]:
+    @cached_property
+    def uncounted(self) -> frozenset[str]:
+        """The kinds whose repetitions matter on their network, but can be lost because they are only in a set."""
+        spec = self.driver.spec
+        merged = {kind for action in spec.actions for kind in merged_sends(spec, action)}
+        return frozenset(kind for kind in merged - self.carried if spec.network_of(kind).kind != "set")
+
+    def _assignments(
+        self, patterns: Sequence[Pattern], left: SentMessages, repeatable: SentMessages
+    ) -> Iterator[tuple[SentMessages, ...]]:
         if not patterns:
             if not left:
                 yield ()
@@ -138,7 +147,12 @@ class EventMatcher:
                 others = list(left)
                 for copy in copies:
                     others.remove(copy)
-                yield from ((copies, *following) for following in self._assignments(rest, tuple(others)))
+                again = (*repeatable, *copies) if kind in self.uncounted else repeatable
+                yield from ((copies, *following) for following in self._assignments(rest, tuple(others), again))
+        for each in repeatable:
+            if each[0] == pattern.kind and pattern.fits(each[1]):
+                yield from (((each,), *following) for following in self._assignments(rest, left, repeatable))
+                return
 
     def _to_all(self, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
         """The copies of a message to all nodes; none if a node of a role has no copy."""

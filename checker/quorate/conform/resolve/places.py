@@ -148,7 +148,7 @@ class PlaceResolver:
             for role, type_ in self.roles.items():
                 known, key = self.reader.names.elements.get(role, {}), self.reader.names.key(role, name)
                 number = as_integer(name) if isinstance(type_, ty.Order) else known.get(key)
-                if number is not None:
+                if number is not None and number >= 0:
                     yield (role, number), field_
 
     def _field(self, node: tuple[str, int], name: str) -> _Place | None:

@@ -42,6 +42,16 @@ def sends(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
     return {e.type.name for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message)}
 
 
+def merged_sends(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[str]:
+    """The kinds of messages that a `forall` adds to a set, if several of its choices can give the same message."""
+    for statement in statements(spec, action.body):
+        if isinstance(statement, ir.Send) and isinstance(new := statement.messages, ir.SetOf):
+            fields = new.item.fields if isinstance(new.item, ir.Construct) else (new.item,)
+            named = {each.uid for each in fields if isinstance(each, ir.Local)}
+            if isinstance(new.item.type, ty.Message) and not named >= {binder.uid for binder in new.binders}:
+                yield new.item.type.name
+
+
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[int]:
     """The positions of the variables that an action may change."""
     names = {s.variable for s in statements(spec, (*action.body, *action.ghost_updates)) if isinstance(s, ir.Assign)}
