@@ -242,7 +242,8 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
 
 # --- warnings about a spec as a whole ---------------------------------------------------------------
 
-_FEW_STATES = 100_000  # a plain search ends before another engine has compiled its code
+FEW_STATES = 100_000
+"""In `ci`, the plain search gets this far before another engine begins."""
 
 
 def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
@@ -309,7 +310,7 @@ def _has_fixed_engine(verdict: Verdict) -> bool:
     """Whether the clock has not chosen the engine. A reduced search allows more runs, so it may take more actions."""
     if verdict.census.reduced:
         return not verdict.contributions
-    return verdict.census.states <= _FEW_STATES or any(each.about is None for each in verdict.expectations)
+    return verdict.census.states <= FEW_STATES or any(each.about is None for each in verdict.expectations)
 
 
 def _in_all(sets: list[set[_T]]) -> set[_T]:

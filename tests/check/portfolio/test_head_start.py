@@ -59,13 +59,13 @@ def checked(monkeypatch):
         ran.append("plain")
         return INTERPRETER.answer(problem, options, progress)
 
-    def check(claim, nodes, attempt=AtOnce, **policy):
+    def check(claim, nodes, attempt=AtOnce, text=VOTES, **policy):
         def begin(question):
             ran.append(question.member.name)
             return attempt(question)
 
         monkeypatch.setattr("quorate.check.portfolio.team.Attempt", begin)
-        spec = quorate.loads("spec Votes" + VOTES.format(claim=claim, nodes=nodes)).typed
+        spec = quorate.loads("spec Votes" + text.format(claim=claim, nodes=nodes)).typed
         policy = Policy(moment=1e9, fraction=0, **policy)
         return take_turns(spec, spec.instances[0], Options(), None, plain_engine(), policy), ran
 
@@ -117,3 +117,17 @@ def test_an_interrupt_ends_the_head_start(checked):
 def test_only_a_hunt_can_spare_the_check_of_liveness():
     assert Policy().for_liveness().members == (HUNT, REDUCED)
     assert Policy(members=(REDUCED,)).for_liveness().trial == 0
+
+
+def test_no_head_start_comes_before_the_states_that_are_due_to_the_plain_search(checked):
+    verdict, ran = checked(FALSE, 13, least_states=1)
+    assert (verdict.outcome, ran) == (Outcome.VIOLATED, ["plain"])
+
+
+@pytest.mark.parametrize(("most", "errors"), [(1, ["range"]), (13, [])])
+def test_a_member_meets_the_early_errors_of_unread_ghosts(checked, monkeypatch, most, errors):
+    monkeypatch.setattr("quorate.check.portfolio.head_start.has_many_messages", lambda _: True)
+    ghost = f"ghost count: 0..{most} = 0\nafter Node.vote(n)\n    count := count + 1\ninvariant Claim"
+    text = VOTES.replace("invariant Claim", ghost) + "    allow unchecked errors\n"
+    verdict, ran = checked(TRUE, 13, text=text)
+    assert ([p.kind for p in verdict.failures], ran) == (errors, ["reduced"])

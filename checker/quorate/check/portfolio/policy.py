@@ -33,6 +33,9 @@ class Policy:
     members: tuple[Member, ...] = (REDUCED, HUNT)
     moment: float = 1.0
     """About the seconds that a member needs to begin. The plain search counts only its time on a processor."""
+    least_states: int = 0
+    """The states that the plain search gets first, if it takes less than `longest_wait` and half of a time limit."""
+    longest_wait: float = 10.0
     fraction: float = 0.2
     most: float = 9.0
     """The members together never get more than this multiple of the time of the plain search."""
@@ -63,7 +66,7 @@ class Policy:
         """The policy if liveness is checked. Only a violation can then spare the plain search, so a hunt is first."""
         members = tuple(sorted(self.members, key=lambda each: each.is_exhaustive))
         has_hunt = not all(each.is_exhaustive for each in members)
-        return replace(self, members=members, trial=self.trial if has_hunt else 0, small_frontier=0)
+        return replace(self, members=members, trial=self.trial if has_hunt else 0, small_frontier=0, least_states=0)
 
     def share(self, now: Progress) -> float:
         """The seconds that the members may have for each second of a plain search that has come this far.

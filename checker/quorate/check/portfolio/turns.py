@@ -77,12 +77,18 @@ class _Scheduler:
         if plain.verdict is not None:
             is_long = plain.verdict.cut == "memory"
             self.team.memory_is_free()
+        elif now is not None and now.states < self.policy.least_states and self._may_wait():
+            is_long = False
         elif now is not None and plain.is_timed:
             seconds = min(plain.seconds, plain.processor_seconds)
             is_long = min(seconds, seconds * self.policy.share(now)) >= self.policy.moment
         else:
             is_long = isinstance(now, HeadStart)
         self.has_members = self.has_members or (is_long and has_compiler())
+
+    def _may_wait(self) -> bool:
+        left = self.results.options.budget.seconds_left
+        return self.plain.seconds < min(self.policy.longest_wait, inf if left is None else left)
 
     def due_to_members(self) -> float:
         """The seconds that the members may still have before the plain search goes on."""

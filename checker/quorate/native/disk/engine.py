@@ -20,7 +20,7 @@ from quorate.native.disk.session import DiskSession
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
-from quorate.search.engine import GOALS, Unavailable, require
+from quorate.search.engine import GOALS, Unavailable, nothing, require
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError
@@ -57,7 +57,7 @@ def explore(
         with nullcontext() if storage.cluster is None else cluster.connected(storage.cluster):
             return _Attempts(problem, options, progress, storage, shortcut).answer()
     except Suspended as reason:
-        return native.nothing(problem, reason.end)
+        return nothing(problem, reason.end)
     except DiskError as error:
         code, message, hint = error.args
     except (Unavailable, BuildError) as reason:

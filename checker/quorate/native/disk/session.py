@@ -22,6 +22,7 @@ from quorate.native.disk.storage import Storage
 from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, in_thread
 from quorate.native.models import GeneratedModel
 from quorate.search.answer import Answer, End
+from quorate.search.engine import nothing
 from quorate.search.problem import Options, Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
@@ -91,7 +92,7 @@ class DiskSession:
             self._resumed = None
             return None
         except Suspended as reason:
-            return native.nothing(problem, self._shards.stopped or reason.end)
+            return nothing(problem, self._shards.stopped or reason.end)
 
     def _begin(self, task: _Task, empty: Manifest) -> Answer:
         self._shards.load(task.program.text, empty.parts)

@@ -46,6 +46,11 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
     return usual, (_note(others, "were looked for only in the first states"),)
 
 
+def has_early_error(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> bool:
+    """Whether `interpreter_of` meets an error, and so keeps the history variables."""
+    return bool(_missing(for_instance(spec, decl), interpreter_of(spec, decl, options)[0].spec))
+
+
 def unchecked_history(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -> tuple[str, ...]:
     """The notes for a search that has only the variables of `searched`, and does not look for the other errors."""
     others = _missing(searched, for_safety(spec, decl, HistoryErrors.ALL))
