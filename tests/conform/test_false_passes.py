@@ -336,3 +336,19 @@ def test_the_verdict_names_the_order_of_messages_without_a_receiver(tmp_path):
 def test_no_node_has_a_negative_number(tmp_path):
     with pytest.raises(SpecError, match="no field `-1`"):
         verdict(tmp_path, REPLIES, [{"trace": 1}, {"node": 0, "action": "show", "set": {"-1.waiting": []}}])
+
+
+@pytest.mark.parametrize("network", ["reordering", "fifo"])
+@pytest.mark.parametrize(("order", "answer"), [("ssrr", "yes"), ("srsr", "yes"), ("ssr", "yes"), ("ssrrr", "no")])
+@pytest.mark.parametrize("window", [2, 100])
+def test_an_id_can_be_received_as_often_as_it_was_sent(tmp_path, network, order, answer, window):
+    text = replaced(
+        JOBS, ("reordering", network), ("message Job to", "message Job from Node to"), ("if n < 2", "if false")
+    )
+    events = {
+        "s": {"node": "a", "action": "start", "sent": [{"id": "m", "type": "Job", "from": "a", "to": "b"}]},
+        "r": {"node": "b", "action": "on Job", "received": "m"},
+    }
+    header = {**HEAD, "messages": True, "ordered": True}
+    found = check(tmp_path, spec_of(text), [header, *map(events.get, order)], window=window)
+    assert (found.answer is Conforms.YES) == (answer == "yes")

@@ -198,7 +198,7 @@ class Coverage:
         """A message without a handler is in no bag or queue, which would keep its repetitions and its place."""
         spec, matcher = self._spec, self._matcher
         for kind, message in (each for each in sent if each[0] not in matcher.handled):
-            if kind in matcher.uncounted:
+            if kind in matcher.uncounted and spec.network_of(kind).kind != "set":
                 yield f"how often a step sends the same `{kind}` (it has no handler)"
             if spec.network_of(kind).kind == "fifo":
                 addressed = {m.name for m in spec.messages if m.receiver is not None}

@@ -121,10 +121,9 @@ class EventMatcher:
 
     @cached_property
     def uncounted(self) -> frozenset[str]:
-        """The kinds whose repetitions matter on their network, but can be lost because they are only in a set."""
+        """The kinds whose repetitions in one step can be lost, because they are only in a set."""
         spec = self.driver.spec
-        merged = {kind for action in spec.actions for kind in merged_sends(spec, action)}
-        return frozenset(kind for kind in merged - self.carried if spec.network_of(kind).kind != "set")
+        return frozenset(kind for action in spec.actions for kind in merged_sends(spec, action)) - self.carried
 
     def _assignments(
         self, patterns: Sequence[Pattern], left: SentMessages, repeatable: SentMessages

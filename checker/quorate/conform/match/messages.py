@@ -241,7 +241,7 @@ class MessageMatcher:
         past = () if name is None else hypothesis.copies(name) or ()
         for left in self.transit.left(known, hypothesis.state, done, sent):
             for new in named:
-                awaiting = _with_awaited(left, new)
+                awaiting = _with_awaited(left, new, self.matcher.carried)
                 state = self._forgotten(done.taken.state, awaiting, past, sent)
                 yield hypothesis.after(done, state, awaiting, self._post(hypothesis, new, sent))
 
@@ -298,7 +298,7 @@ class MessageMatcher:
             name = (resolved.sent or ())[i][0]
             assert name is not None
             copies = tuple((kind, message, places.get((i, j), 0)) for j, (kind, message) in enumerate(assigned[i]))
-            found[name] = (self.receipts(name), copies)
+            found[name] = (self.receipts(name), (*found.get(name, (0, ()))[1], *copies))
         return found
 
     # --- changes without a step ---------------------------------------------------------------------
@@ -311,7 +311,7 @@ class MessageMatcher:
             copies.append((kind, message, len(self.transit.queue(state, kind, message)) if queued else 0))
             state = self.transit.with_message(state, kind, message)
         named = AwaitedMessages({} if name is None else {name: (self.receipts(name), tuple(copies) or UNKNOWN_CONTENT)})
-        known = _with_awaited(run.known, named)
+        known = _with_awaited(run.known, named, self.matcher.carried)
         state = self._forgotten(state, known, (), sent)
         return replace(run, state=state, known=known, posted=self._post(run, named, sent))
 
@@ -380,8 +380,12 @@ def distinct(items: Iterable[T]) -> list[T]:
     return found if len(found) < 2 else list(dict.fromkeys(found))
 
 
-def _with_awaited(known: AwaitedMessages, new: AwaitedMessages) -> AwaitedMessages:
+def _with_awaited(known: AwaitedMessages, new: AwaitedMessages, carried: Collection[str]) -> AwaitedMessages:
+    """If an id is sent again, its earlier copies stay in their bags and queues."""
     awaited = {name: each for name, each in new.items() if each[0]}
+    for name in awaited.keys() & known.keys():
+        earlier = (copy for copy in known[name][1] if copy[0] in carried and copy[2] != GONE)
+        awaited[name] = awaited[name][0], (*earlier, *awaited[name][1])
     return AwaitedMessages(known | awaited) if awaited else known
 
 
