@@ -352,3 +352,31 @@ def test_an_id_can_be_received_as_often_as_it_was_sent(tmp_path, network, order,
     header = {**HEAD, "messages": True, "ordered": True}
     found = check(tmp_path, spec_of(text), [header, *map(events.get, order)], window=window)
     assert (found.answer is Conforms.YES) == (answer == "yes")
+
+
+PINGS = """spec Pings
+sort Node
+message Ping from Node to Node
+network lossy, duplicating, reordering
+role Node
+    action once(n in Node)
+        send Ping to n
+    action twice(n in Node)
+        forall i in 1..2: send Ping to n
+    on Ping
+        skip
+"""
+
+
+@pytest.mark.parametrize(
+    ("action", "receivers", "answer"),
+    [
+        ("twice", ["b"], "yes"),
+        ("twice", ["b", "b"], "in part"),
+        ("twice", ["b", None], "no"),
+        ("once", ["b", "b"], "no"),
+    ],
+)
+def test_only_a_forall_can_repeat_a_message_that_a_set_has_once(tmp_path, action, receivers, answer):
+    event = {"node": "a", "action": action, "sent": [{"type": "Ping", "to": each} for each in receivers]}
+    assert verdict(tmp_path, PINGS, [{"trace": 1, "nodes": {"Node": ["a", "b", "c"]}}, event]) == answer

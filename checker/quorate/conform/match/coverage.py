@@ -183,6 +183,10 @@ class Coverage:
                     yield f"that `{pattern.kind}` without `to` went to all nodes (the spec sends it only to some)"
         if resolved.sent:
             yield from self._of_unhandled(set(sent))
+            kinds = matcher.uncounted(resolved).intersection(kind for kind, _ in sent)
+            if kinds and next(matcher.assignments(resolved, sent, exact=True), None) is not None:
+                kinds = frozenset(kind for kind in kinds if self._spec.network_of(kind).kind != "set")
+            yield from (f"how often a `forall` sends the same `{kind}`" for kind in kinds)
         for i in resolved.complete if resolved.node is not None and not resolved.restored else ():
             if after[i] is not before[i] and (nodes := matcher.compared_nodes(resolved, i)) is not None:
                 pairs = enumerate(zip(before[i], after[i], strict=True))
@@ -195,11 +199,9 @@ class Coverage:
                     yield "a `null` for a part of a value that does not exist"
 
     def _of_unhandled(self, sent: Collection[tuple[str, Value]]) -> Iterator[str]:
-        """A message without a handler is in no bag or queue, which would keep its repetitions and its place."""
+        """A message without a handler is in no queue, which would keep its place."""
         spec, matcher = self._spec, self._matcher
         for kind, message in (each for each in sent if each[0] not in matcher.handled):
-            if kind in matcher.uncounted and spec.network_of(kind).kind != "set":
-                yield f"how often a step sends the same `{kind}` (it has no handler)"
             if spec.network_of(kind).kind == "fifo":
                 addressed = {m.name for m in spec.messages if m.receiver is not None}
                 others = (each for each in sent if each != (kind, message) and spec.network_of(each[0]).kind == "fifo")

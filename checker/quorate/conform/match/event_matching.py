@@ -107,23 +107,29 @@ class EventMatcher:
         """The kinds of messages that have a handler."""
         return frozenset(a.message for a in self.driver.spec.actions if a.kind == "on" and a.message is not None)
 
-    def assignments(self, resolved: ResolvedEvent, sent: SentMessages) -> Iterator[tuple[SentMessages, ...]]:
+    def assignments(
+        self, resolved: ResolvedEvent, sent: SentMessages, *, exact: bool = False
+    ) -> Iterator[tuple[SentMessages, ...]]:
         """All ways to assign the messages that a step sent to those of the event, with none left over.
 
         Each result has, for each message of the event, the message of the step, or all copies if it went to all nodes.
+        Unless it must be `exact`, the event can repeat a message of an `uncounted` kind.
         """
         patterns = [pattern for _, pattern in resolved.sent or ()]
         if len(patterns) == len(sent) == 1 and not patterns[0].to_all:
             if patterns[0].kind == sent[0][0] and patterns[0].fits(sent[0][1]):
                 yield (sent,)
             return
-        yield from self._assignments(patterns, sent, ())
+        kinds = frozenset() if exact else self.uncounted(resolved)
+        yield from self._assignments(patterns, sent, tuple(each for each in sent if each[0] in kinds))
+
+    def uncounted(self, resolved: ResolvedEvent) -> frozenset[str]:
+        """The kinds whose repetitions the step of an event can lose, because they are only in a set."""
+        return frozenset[str]().union(*(self._merged[each.action] for each in resolved.candidates)) - self.carried
 
     @cached_property
-    def uncounted(self) -> frozenset[str]:
-        """The kinds whose repetitions in one step can be lost, because they are only in a set."""
-        spec = self.driver.spec
-        return frozenset(kind for action in spec.actions for kind in merged_sends(spec, action)) - self.carried
+    def _merged(self) -> list[frozenset[str]]:
+        return [frozenset(merged_sends(self.driver.spec, action)) for action in self.driver.spec.actions]
 
     def _assignments(
         self, patterns: Sequence[Pattern], left: SentMessages, repeatable: SentMessages
@@ -134,23 +140,18 @@ class EventMatcher:
             return
         pattern, rest = patterns[0], patterns[1:]
         in_order = pattern.kind in self.handled and self.driver.spec.network_of(pattern.kind).kind == "fifo"
-        tried: set[tuple[str, Value]] = set()
-        for i, (kind, message) in enumerate(left):
-            if kind != pattern.kind or (kind, message) in tried or not pattern.fits(message):
-                continue
-            tried.add((kind, message))
-            copies = self._to_all(left, left[i]) if pattern.to_all else (left[i],)
+        for one in dict.fromkeys(each for each in left if each[0] == pattern.kind and pattern.fits(each[1])):
+            copies = self._to_all(left, one) if pattern.to_all else (one,)
             if in_order and any(self.route(*m) == self.route(*c) for c in copies for m in left[: left.index(c)]):
                 continue  # an earlier message in the same queue is not assigned yet
             if copies:
                 others = list(left)
                 for copy in copies:
                     others.remove(copy)
-                again = (*repeatable, *copies) if kind in self.uncounted else repeatable
-                yield from ((copies, *following) for following in self._assignments(rest, tuple(others), again))
-        for each in repeatable:
-            if each[0] == pattern.kind and pattern.fits(each[1]):
-                yield from (((each,), *following) for following in self._assignments(rest, left, repeatable))
+                yield from ((copies, *following) for following in self._assignments(rest, tuple(others), repeatable))
+        for one in (each for each in repeatable if each not in left and each[0] == pattern.kind):
+            if pattern.fits(one[1]) and (copies := self._to_all(repeatable, one) if pattern.to_all else (one,)):
+                yield from ((copies, *following) for following in self._assignments(rest, left, repeatable))
                 return
 
     def _to_all(self, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
