@@ -381,3 +381,11 @@ def test_an_expected_run_does_not_pass_if_the_plain_search_is_cut_short():
 def test_a_known_run_leaves_the_verdict_open_if_the_plain_search_is_cut_short():
     found = verdict(LOW, "allow deadlock\n    check Low", options=Options(known=frozenset({"Low"})))
     assert (found.assurance, [p.name for p in found.failures]) == (Assurance.INCONCLUSIVE, ["Low"]) and found.cut
+
+
+def test_a_member_does_not_hide_an_error_that_the_check_of_liveness_raises():
+    more = "type Count = 0..\nghost g: Count = any\ninitially g == 0\nafter up\n    g := g + 1\n"
+    more += "reachable Never\n    x > 20\nliveness Ends\n    eventually x >= 0"
+    with pytest.raises(quorate.SpecError) as raised:
+        verdict(more, "allow deadlock\n    Count <= 2")
+    assert raised.value.diagnostics[0].code == "Q0323"
