@@ -380,3 +380,11 @@ role Node
 def test_only_a_forall_can_repeat_a_message_that_a_set_has_once(tmp_path, action, receivers, answer):
     event = {"node": "a", "action": action, "sent": [{"type": "Ping", "to": each} for each in receivers]}
     assert verdict(tmp_path, PINGS, [{"trace": 1, "nodes": {"Node": ["a", "b", "c"]}}, event]) == answer
+
+
+def test_a_rejection_is_inconclusive_if_a_receipt_may_belong_to_a_later_sending(tmp_path):
+    sent = {"node": "a", "action": "start", "sent": [{"id": "m", "type": "Job", "to": "b"}]}
+    received = {"node": "b", "action": "on Job", "received": "m"}
+    spec = spec_of(replaced(JOBS, ("if n < 2", "if false")))
+    found = check(tmp_path, spec, [HEAD, sent, {"node": "a", "action": "start"}, sent], [HEAD, received, received])
+    assert found.answer is not Conforms.NO
