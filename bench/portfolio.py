@@ -19,6 +19,7 @@ from pathlib import Path
 from statistics import geometric_mean
 
 import click
+import quorate
 
 from bench.measure import Failed, Finished, python, run, time_limit
 from bench.reach import KINDS, ROOT, WARM_UP
@@ -32,7 +33,9 @@ with open(REPORTS / "bugs.tsv", encoding="utf-8", newline="") as table:
 def answered(start: list[str], name: str, engine: str, threads: int | None, limit: float) -> Finished | None:
     """One run of a case, or None if it has no answer."""
     if name in INSTANCES:
-        program = f"from bench.reach import decide; decide({name!r}, {engine!r}, {limit}, {KINDS}, {threads})"
+        claims = (p.name for p in quorate.load(ROOT / "specs" / f"{name}.spec").typed.properties if p.kind in KINDS)
+        line = "" if engine == "auto" else f"check {', '.join(claims)}"  # one engine reports only at its end
+        program = f"from bench.reach import decide; decide{(name, engine, limit, KINDS, threads, line)!r}"
         done = run([*start, "-c", program], ROOT)
         return done if all(json.loads(done.output.splitlines()[-1])) else None
     command = ["hunt"] if engine == "hunt" else ["check", f"--engine={engine}"]

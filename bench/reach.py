@@ -38,14 +38,19 @@ spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="n
 
 
 def decide(
-    name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...] = KINDS, threads: int | None = 1
+    name: str,
+    engine: EngineName,
+    seconds: float,
+    kinds: tuple[str, ...] = KINDS,
+    threads: int | None = 1,
+    line: str = "",
 ) -> None:
     """Check an instance until its claims are decided. Prints the engine for each, which is null if there is none."""
     import quorate
     from quorate.support.budget import Stopped
 
     text = (ROOT / "specs" / f"{name}.spec").read_text(encoding="utf-8")
-    lines = "\n    ".join([f"{text}\ninstance measured", *INSTANCES[name].split("; ")])
+    lines = "\n    ".join([f"{text}\ninstance measured", *INSTANCES[name].split("; "), line])
     spec = quorate.loads(lines + "\n", str(ROOT / "specs" / f"{name}.spec"))
     claims = {p.name for p in spec.typed.properties if p.kind in kinds}
     claims |= {"Deadlock"} if "deadlock" in kinds else set()
