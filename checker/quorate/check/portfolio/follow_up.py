@@ -113,7 +113,7 @@ def _open(verdict: Verdict, known: Collection[str]) -> list[Entry]:
 
 
 def _may_help(verdict: Verdict, known: Collection[str], engine: ir.EngineChoice) -> bool:
-    """An inconclusive verdict stands if the user has chosen its engine, or if it is that of a plain search."""
+    """An inconclusive verdict is final if the user has chosen its engine, or if it is that of a plain search."""
     if outcome(verdict, known) is not Outcome.UNKNOWN or verdict.assumes_view:
         return True
     return engine == "auto" and verdict.engine not in _PLAIN
@@ -216,7 +216,7 @@ def _contribution(verdict: Verdict, decided: Collection[PropertyResult]) -> Cont
 
 
 def _notes(further: Verdict, taken: Collection[PropertyResult]) -> tuple[str, ...]:
-    """What a search has covered, unless the report lists it with its results."""
+    """The extent of a search, unless the report lists it with its results."""
     if taken:
         return ()
     if further.seed is not None:
