@@ -11,11 +11,11 @@ from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 from quorate.language.analyses.expressions import conjuncts
-from quorate.native import kernels
+from quorate.native import runtimes
 from quorate.native.build import Work
 from quorate.native.kernels import runtime
 from quorate.reduction import lifetimes, polarity, split
-from quorate.reduction.native import library
+from quorate.reduction.native import engine, library
 
 
 @dataclass(frozen=True)
@@ -86,5 +86,10 @@ def planted_reduction(name: str) -> Iterator[None]:
                 raise ValueError(f"`{right}` must occur once in {fault.file}")
             text = text.replace(right, wrong)
         (copy / fault.file).write_text(text, encoding="utf-8")
-        with patch.object(library, "SOURCES", copy), patch.object(kernels, "runtime", _unoptimised):
+        with (
+            patch.object(library, "SOURCES", copy),
+            patch.object(engine, "SEARCH", copy / library.SEARCH.name),
+            patch.object(runtimes, "runtime", _unoptimised),
+            patch.object(runtimes, "QUICK", "-O0"),
+        ):
             yield

@@ -311,7 +311,7 @@ class MessageMatcher:
             copies.append((kind, message, len(self.transit.queue(state, kind, message)) if queued else 0))
             state = self.transit.with_message(state, kind, message)
         named = AwaitedMessages({} if name is None else {name: (self.receipts(name), tuple(copies) or UNKNOWN_CONTENT)})
-        known = _with_awaited(run.known, named, self.matcher.carried)
+        known = _with_awaited(run.known, named, ())  # several headers can list one message
         state = self._forgotten(state, known, (), sent)
         return replace(run, state=state, known=known, posted=self._post(run, named, sent))
 

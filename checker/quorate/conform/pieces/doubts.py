@@ -50,7 +50,9 @@ class Doubts:
         unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needs)
         if survey.is_piece and any(unknown):
             return "the event needs a message that was not sent within the `--window`"
-        if not survey.ordered and driver.spec.has_transit and not survey.repeated.isdisjoint(survey.receipts):
+        is_misplaced = rejection.ordered.order_error or (survey.after and not isinstance(resolved.received, str))
+        awaited = survey.receipts if is_misplaced else resolved.event.needs
+        if not survey.ordered and driver.spec.has_transit and not survey.repeated.isdisjoint(awaited):
             return "a receipt may belong to any sending of its id; give each sending its own id"
         if self.steps.undecided:
             return next(iter(self.steps.undecided.values()))
