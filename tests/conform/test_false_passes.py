@@ -388,3 +388,10 @@ def test_a_rejection_is_inconclusive_if_a_receipt_may_belong_to_a_later_sending(
     spec = spec_of(replaced(JOBS, ("if n < 2", "if false")))
     found = check(tmp_path, spec, [HEAD, sent, {"node": "a", "action": "start"}, sent], [HEAD, received, received])
     assert found.answer is not Conforms.NO
+
+
+@pytest.mark.parametrize(("receivers", "answer"), [("p != self", "yes"), ("p != k", "no")])
+def test_a_broadcast_without_a_sender_can_skip_only_its_own_node(tmp_path, receivers, answer):
+    text = replaced(JOBS, ("send Job to k", f"send Job to each p in Node where {receivers}"))
+    event = {"node": "a", "action": "start", "args": {"k": "b"}, "sent": [{"type": "Job"}]}
+    assert verdict(tmp_path, text, [HEAD, event]) == answer

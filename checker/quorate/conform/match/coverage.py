@@ -179,7 +179,7 @@ class Coverage:
         for _, pattern in resolved.sent or ():
             if pattern.to_all and matcher.is_to_strangers(pattern.kind):
                 copies = (each for each in sent if each[0] == pattern.kind and pattern.fits(each[1]))
-                if not all(matcher.reaches_all(sent, each) for each in copies):
+                if not all(matcher.reaches_all(resolved, sent, each) for each in copies):
                     yield f"that `{pattern.kind}` without `to` went to all nodes (the spec sends it only to some)"
         if resolved.sent:
             yield from self._of_unhandled(set(sent))

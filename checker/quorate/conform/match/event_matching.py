@@ -121,7 +121,7 @@ class EventMatcher:
                 yield (sent,)
             return
         kinds = frozenset() if exact else self.uncounted(resolved)
-        yield from self._assignments(patterns, sent, tuple(each for each in sent if each[0] in kinds))
+        yield from self._assignments(resolved, patterns, sent, tuple(each for each in sent if each[0] in kinds))
 
     def uncounted(self, resolved: ResolvedEvent) -> frozenset[str]:
         """The kinds whose repetitions the step of an event can lose, because they are only in a set."""
@@ -132,7 +132,7 @@ class EventMatcher:
         return [frozenset(merged_sends(self.driver.spec, action)) for action in self.driver.spec.actions]
 
     def _assignments(
-        self, patterns: Sequence[Pattern], left: SentMessages, repeatable: SentMessages
+        self, resolved: ResolvedEvent, patterns: Sequence[Pattern], left: SentMessages, repeatable: SentMessages
     ) -> Iterator[tuple[SentMessages, ...]]:
         if not patterns:
             if not left:
@@ -141,22 +141,23 @@ class EventMatcher:
         pattern, rest = patterns[0], patterns[1:]
         in_order = pattern.kind in self.handled and self.driver.spec.network_of(pattern.kind).kind == "fifo"
         for one in dict.fromkeys(each for each in left if each[0] == pattern.kind and pattern.fits(each[1])):
-            copies = self._to_all(left, one) if pattern.to_all else (one,)
+            copies = self._to_all(resolved, left, one) if pattern.to_all else (one,)
             if in_order and any(self.route(*m) == self.route(*c) for c in copies for m in left[: left.index(c)]):
                 continue  # an earlier message in the same queue is not assigned yet
             if copies:
                 others = list(left)
                 for copy in copies:
                     others.remove(copy)
-                yield from ((copies, *following) for following in self._assignments(rest, tuple(others), repeatable))
+                yield from ((copies, *more) for more in self._assignments(resolved, rest, tuple(others), repeatable))
         for one in (each for each in repeatable if each not in left and each[0] == pattern.kind):
-            if pattern.fits(one[1]) and (copies := self._to_all(repeatable, one) if pattern.to_all else (one,)):
-                yield from ((copies, *following) for following in self._assignments(rest, left, repeatable))
+            copies = self._to_all(resolved, repeatable, one) if pattern.to_all else (one,)
+            if copies and pattern.fits(one[1]):
+                yield from ((copies, *more) for more in self._assignments(resolved, rest, left, repeatable))
                 return
 
-    def _to_all(self, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
+    def _to_all(self, resolved: ResolvedEvent, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
         """The copies of a message to all nodes; none if a node of a role has no copy."""
-        if not self.is_to_strangers(one[0]) and not self.reaches_all(sent, one):
+        if not self.is_to_strangers(one[0]) and not self.reaches_all(resolved, sent, one):
             return ()
         return tuple(dict.fromkeys(each for each in sent if are_copies(each, one)))
 
@@ -164,10 +165,11 @@ class EventMatcher:
         """Whether the receivers have no role, so that they may not be the nodes of the trace."""
         return self.resolver.reader.fields(ty.Message(kind))[-1][1] not in self.resolver.roles.values()
 
-    def reaches_all(self, sent: SentMessages, one: tuple[str, Value]) -> bool:
+    def reaches_all(self, resolved: ResolvedEvent, sent: SentMessages, one: tuple[str, Value]) -> bool:
         """Whether each possible receiver other than the sender gets a copy of a message."""
         (*_, (_, receiver)) = layout = self.resolver.reader.fields(ty.Message(one[0]))
-        sender = one[1][-2] if len(layout) > 1 and layout[-2] == ("from", receiver) else None
+        own = resolved.node[1] if resolved.node and self.resolver.roles[resolved.node[0]] == receiver else None
+        sender = one[1][-2] if len(layout) > 1 and layout[-2] == ("from", receiver) else own
         return {*range(self.domains.size(receiver))} <= {sender, *(m[1][-1] for m in sent if are_copies(m, one))}
 
     def kind(self, variable: int) -> str:
