@@ -13,6 +13,7 @@ from pathlib import Path
 
 from quorate.native.build import Work, build
 from quorate.native.compiler.interchangeable_sorts import Permuted
+from quorate.native.engine import QUICK
 from quorate.native.evaluator.code import Op
 from quorate.native.kernels import including
 from quorate.native.library import Library, Search
@@ -21,8 +22,8 @@ from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 
 SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
-LEVEL, BRIEF_LEVEL = "-O2", "-Og"
-"""A brief search gains too little from optimisation: a tenth of its time, for three times that of the compiler."""
+LEVEL = "-O2"
+"""A brief search uses `QUICK` instead. It is a tenth slower, and compiles in a third of the time."""
 BUNDLES = 6  # as in program.h
 
 
@@ -87,7 +88,7 @@ def opened(kernel: str, defines: Sequence[str], budget: Budget, *, brief: bool) 
 
     A library has static variables, so problems that are open at the same time get copies of their own.
     """
-    level = BRIEF_LEVEL if brief else LEVEL
+    level = QUICK if brief else LEVEL
     copies = (Work(including(SOURCE), (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
     work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
     try:
