@@ -428,3 +428,11 @@ def test_an_example_is_copied_with_its_map_file(tmp_path: Path) -> None:
         "etcd_info.toml",
         "raft_elections.spec",
     }
+
+
+def test_a_timestamp_after_a_lost_line_break_is_not_part_of_a_number(tmp_path: Path) -> None:
+    logs = list(five_logs(tmp_path, "zookeeper", terms=3))
+    whole = check("zookeeper", logs)
+    logs[0].write_text(logs[0].read_text().replace("\n", "2026-01-02 03:04:05,678 "))
+    joined = check("zookeeper", logs)
+    assert (joined.answer, joined.events) == (Conforms.YES, whole.events)

@@ -19,7 +19,8 @@ from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.verdict import CheckNotDone, TextLogCounts, UnreadLines
 
-_BREAK = re.compile(r"[\r\x00\ufeff]+")  # also the hole after a crash, and the start of a joined file
+_BREAK = re.compile(r"[\r\x00\ufeff]+|(?<=[0-9a-f])(?=\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d)")
+"""Also the hole after a crash, the start of a joined file, and a timestamp whose year would extend a number."""
 _BROKEN = "\ufffd"
 
 _LONGEST = 1 << 20
