@@ -130,3 +130,25 @@ def test_each_format_shows_the_scope() -> None:
     for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
         assert said in text
     assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes
+
+
+@pytest.mark.parametrize("initial", ["start", "first", "start + 0"])
+def test_a_bound_that_excludes_values_of_an_open_constant_is_named(initial):
+    verdict = verdict_of(f"""
+type Count = 0..
+constant start: 0..3
+define first = start
+state left: Count = {initial}
+action work
+    fair
+    require left > 0 and left != 3
+    left := left - 1
+liveness L
+    eventually left == 0
+instance small
+    Count <= 2
+    allow deadlock
+""")
+    shown = " ".join(report(verdict, PLAIN).split())
+    assert "only within the bounds of Count" in shown
+    assert "only within the limit Count <= 2" in shown

@@ -8,16 +8,17 @@ the instance has each run that violates it.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
-from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
+from quorate.language.analyses.unbounded import bounds_in, unbounded_in, unbounded_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes.lies import has_bound
+from quorate.language.traverse import reached
 from quorate.search.liveness.questions import FairRuns
 
 ALLOWED = Allowlist(
@@ -44,7 +45,17 @@ def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl) -> set[str]:
     """The orders and unbounded types whose bounds matter even if they stop no step. An order of nodes is finite."""
     whole = whole_types(spec, (in_use(spec), decl.constants, decl.quorums))
     parts = {part for type_ in whole for part in ty.types_in(type_, spec)} - node_types(spec)
-    return {name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_in(part))}
+    names = {name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_in(part))}
+    return names.union(_limiting_constants(spec, decl))
+
+
+def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
+    """The unbounded types whose bounds may exclude values of open constants, for which an initial value is too large."""
+    constants = {c.name for c in spec.constants if c.origin is not ir.Origin.BOUND}
+    if constants.difference(dict(decl.constants)):
+        for clause in (c for p in spec.properties if p.origin is ir.Origin.BOUND for c in p.clauses):
+            if any(isinstance(x, ir.Read) and x.name in constants for x in reached(spec, clause)):
+                yield from bounds_in(clause)
 
 
 def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
