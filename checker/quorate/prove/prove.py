@@ -231,9 +231,9 @@ def planned(
             found = with_counting(without_ends(found, {order.name for order in spec.orders if endless}))
             break
         except UntranslatablePart as error:
-            if any(error.refusal.form == each.form for each in refusals):
+            if any(new.form == each.form for new in error.refusals for each in refusals):
                 raise
-            refusals.append(error.refusal)
+            refusals += error.refusals
     if refusals and all(p.name in found.refused for p in spec.provable):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     found = numbered(replace(found, constraints=constraints))

@@ -150,7 +150,7 @@ class _Outcomes:
 
         def all_ways() -> Term:
             found = []
-            for variables, member, inner in self.e.choices(binder, env):
+            for variables, member, inner in self.e.shapes(binder, env):
                 self.chosen |= {v.name for v in variables}
                 body = self.under(member, one(inner))
                 found.append(t.forall(variables, body) if self.every else t.exists(variables, body))

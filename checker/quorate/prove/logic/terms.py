@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import Literal, TypeAlias
 
 from quorate.language import types as ty
-from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, LogicVariable, Membership, PlainSymbol, Sort
+from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, Element, LogicVariable, Membership, PlainSymbol, Sort
 from quorate.support.frozen import frozen
 
 Op = Literal[
@@ -215,7 +215,7 @@ def eq(a: Term, b: Term) -> Term:
         return iff(a, b)
     if a == b:
         return TRUE
-    if a.op == "int" and b.op == "int":
+    if a.op == b.op == "int" or (isinstance(a.name, Element) and isinstance(b.name, Element)):
         return FALSE
     return _make("eq", BOOL, args=(a, b))
 

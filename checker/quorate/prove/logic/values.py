@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
-from functools import partial, reduce
+from functools import cache, partial, reduce
 from typing import TypeAlias, assert_never
 
 from quorate.language import types as ty
@@ -52,10 +52,14 @@ class OptionV:
 
 @frozen_by_identity
 class SetV:
-    """A set or quorum, by its membership predicate. `object`: the element that represents the set, if there is one."""
+    """A set or quorum, by its membership predicate. `object`: the element that represents the set, if there is one.
+
+    `members`: patterns with new variables for all its members, if it is a comprehension. They may overlap.
+    """
 
     contains: Callable[[SymbolicValue], Term]
     object: Term | None = None
+    members: Callable[[], Iterator[ValuePattern]] | None = None
 
 
 @frozen_by_identity
@@ -106,7 +110,10 @@ class Signature:
     """
 
     most_shapes: float = 8
-    """A type with more combinations of Booleans and absent options is *wide*: they get variables, and not copies."""
+    """A type with more combinations of Booleans and absent options is *wide*: they get variables, and not copies.
+
+    So is one that has over four times as many for all cases of its enums together.
+    """
 
     def __init__(self, spec: Spec, bound: Callable[[Expr], Term]) -> None:
         self.spec, self.bound = spec, bound
@@ -114,6 +121,7 @@ class Signature:
         self.messages = {m.name: m.layout for m in spec.messages}
         self.counter: Iterator[int] = itertools.count()
         self.reified: list[Objects] = []
+        self._counts = cache(lambda type_: (self._combinations(type_, max), self._combinations(type_, sum)))
 
     def fresh(self, sort: Sort) -> Term:
         return t.var(LogicVariable("v", next(self.counter)), sort)
@@ -152,15 +160,16 @@ class Signature:
         return self.records[type_.name] if isinstance(type_, ty.Record) else self.messages[type_.name]
 
     def is_wide(self, type_: ty.Type) -> bool:
-        return self._combinations(type_) > self.most_shapes
+        most, total = self._counts(type_)
+        return most > self.most_shapes or total > 4 * self.most_shapes
 
-    def _combinations(self, type_: ty.Type) -> int:
+    def _combinations(self, type_: ty.Type, of_cases: Callable[[Iterable[int]], int]) -> int:
         match type_:
             case ty.Option(item):
-                return 1 + self._combinations(item)
+                return 1 + self._combinations(item, of_cases)
             case ty.Record() | ty.Message():
                 cases = union.cases if (union := ty.union(self.spec, type_)) else [self.fields(type_)]
-                return max(math.prod(self._combinations(field) for _, field in case) for case in cases)
+                return of_cases(math.prod(self._combinations(field, of_cases) for _, field in case) for case in cases)
             case ty.Bool():
                 return 2
             case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
@@ -237,6 +246,13 @@ class Signature:
         Sets, maps and sequences in it are represented by elements.
         """
         match type_, value:
+            case ty.Record(), RecordV(fields) if (union := ty.union(self.spec, type_)) and not _is_known(fields[ty.CASE]):
+                tags = (_case(union, position) for position in range(len(union.cases)))
+                return [
+                    (t.and_(t.eq(as_term(fields[ty.CASE]), tag), condition), options, args)
+                    for tag in tags
+                    for condition, options, args in self.split(type_, valid_case(union, {**fields, ty.CASE: tag}))
+                ]
             case ((ty.Record() | ty.Message()), RecordV(fields)):
                 cases: list[_Case] = [(t.TRUE, (), ())]
                 for name, field_type in self.fields(type_):
@@ -472,7 +488,7 @@ def over_all_shapes(totals: list[Term]) -> Term:
     """The size or sum that has one of these parts for each shape of the elements."""
     if any(isinstance(v.sort, Objects) for total in totals for v in total.bound):
         raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
-    return reduce(partial(t.arithmetic, "add"), totals)
+    return reduce(partial(t.arithmetic, "add"), totals or [t.integer(0)])
 
 
 def has_range(type_: ty.Type, signature: Signature) -> bool:
@@ -483,6 +499,10 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
 
 def _blank(sort: Sort) -> Term:
     return t.FALSE if sort == t.BOOL else t.integer(0) if sort == t.INT else t.built_in("blank", sort)
+
+
+def _is_known(tag: SymbolicValue) -> bool:
+    return isinstance(as_term(tag).name, Element)
 
 
 def _flags(record: RecordV) -> list[Term]:

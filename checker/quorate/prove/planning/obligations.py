@@ -33,7 +33,7 @@ from quorate.prove.planning.guidance import ClauseGoal, Guide
 from quorate.prove.planning.known_start import is_step_known
 from quorate.prove.planning.network import laws_of_queues, were_sent
 from quorate.prove.planning.quorums import compared_quorums, extensionality, intersections
-from quorate.prove.planning.refusals import Part, Refusal, explained, translating, unprovable
+from quorate.prove.planning.refusals import Part, Refusal, explained, translated, translating, unprovable
 from quorate.prove.planning.transitions import (
     DEFINEDNESS,
     DEFINEDNESS_IN_VERDICTS,
@@ -212,7 +212,7 @@ class _Planner:
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.clauses())
         self.offered = self.offering(self.invariants) if self.explicit else self.invariants
-        steps = [self.step(path) for action in self.spec.actions for path in paths(self.spec, action)]
+        steps = translated((path for action in self.spec.actions for path in paths(self.spec, action)), self.step)
         self.set_initial_state()
         self.find_partial_clauses()
         self.add_initial_obligations()

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TypeAlias, assert_never
+from typing import TypeAlias, TypeVar, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -18,6 +18,9 @@ from quorate.support.frozen import frozen
 
 Part: TypeAlias = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
 """A part that a proof can leave out: a property, a path, an initial value, or a formula of `initially`."""
+
+P = TypeVar("P")
+T = TypeVar("T")
 
 
 @frozen
@@ -34,11 +37,24 @@ class Refusal:
 
 
 class UntranslatablePart(Untranslatable):
-    """An unsupported construct in a part that a proof can leave out."""
+    """Unsupported constructs in parts that a proof can leave out."""
 
-    def __init__(self, refusal: Refusal) -> None:
-        super().__init__([refusal.why])
-        self.refusal = refusal
+    def __init__(self, *refusals: Refusal) -> None:
+        super().__init__(dict.fromkeys(refusal.why for refusal in refusals))
+        self.refusals = refusals
+
+
+def translated(parts: Iterable[P], translate: Callable[[P], T]) -> list[T]:
+    """The translation of each part. The error has the refusals of all of them, so that one more plan is enough."""
+    found, refusals = list[T](), list[Refusal]()
+    for part in parts:
+        try:
+            found.append(translate(part))
+        except UntranslatablePart as error:
+            refusals += error.refusals
+    if refusals:
+        raise UntranslatablePart(*refusals)
+    return found
 
 
 @contextmanager
