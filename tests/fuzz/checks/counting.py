@@ -73,7 +73,7 @@ def sizes_are_removed_exactly(case: Case) -> Finding | None:
     parts = (x for fact in (*planned.axioms, *planned.invariants) for x in t.subterms(fact.formula))
     for comparison in (x for x in parts if x.op in ("le", "eq") and has_count(x)):
         for formula in (comparison, t.not_(comparison)):
-            sizes = SizeRemover(planned.vocabulary, generous=True)
+            sizes = SizeRemover(planned.vocabulary)
             translated = sizes.without_sizes(formula)
             for nodes in (1, 2, 2, 3, 3, 4):
                 structure, env = _RandomSets(nodes, sizes, random), dict.fromkeys(formula.free, 0)

@@ -14,7 +14,7 @@ from quorate.prove.solver.queries import ObligationWork, QuerySession, QueryWrit
 
 from tests.fuzz.case import Case, Finding
 
-QUERIES = [Query(encoding, "all", 0.02) for encoding in ("marks", "marks, integers", "plain")]
+QUERIES = [Query(encoding, "all", 0.02) for encoding in ("marks", "more triggers", "plain")]
 
 
 def hints_prove_nothing_false(case: Case) -> Finding | None:

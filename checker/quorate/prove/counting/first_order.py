@@ -28,14 +28,14 @@ _NOT_FINITE = (
 )
 
 
-def first_order(formula: Term, vocabulary: Vocabulary, generous: bool = False) -> Term:
-    """The formula without counts. For `generous`, see `SizeRemover`."""
-    return SizeRemover(vocabulary, generous).without_sizes(formula) if has_count(formula) else formula
+def first_order(formula: Term, vocabulary: Vocabulary) -> Term:
+    """The formula without counts."""
+    return SizeRemover(vocabulary).without_sizes(formula) if has_count(formula) else formula
 
 
 def unknown_totals(formula: Term, vocabulary: Vocabulary) -> list[Term]:
     """The sums and sizes of which `first_order` keeps nothing but an unknown integer."""
-    sizes = SizeRemover(vocabulary, generous=False)
+    sizes = SizeRemover(vocabulary)
     sizes.without_sizes(with_axioms(formula))
     return sizes.unknowns
 
@@ -77,13 +77,13 @@ class _Place:
 class SizeRemover:
     """Translates formulas, and collects their thresholds.
 
-    A denied comparison also says that the complements contain a quorum of the opposite threshold. Below a universal
-    quantifier this creates many quorums, so it is stated there only if `generous` is set. A sum, or a size that
-    cannot be translated, becomes an unknown integer, and `obstacle` says why if no encoding supports it.
+    A denied comparison also says that the complements contain a quorum of the opposite threshold. This is not stated
+    below a universal quantifier, where it would create many quorums. A sum, or a size that cannot be translated,
+    becomes an unknown integer, and `obstacle` says why if no encoding supports it.
     """
 
-    def __init__(self, vocabulary: Vocabulary, generous: bool) -> None:
-        self.vocabulary, self.generous = vocabulary, generous
+    def __init__(self, vocabulary: Vocabulary) -> None:
+        self.vocabulary = vocabulary
         self.thresholds: dict[Threshold, None] = {}
         self.constant_sets: dict[Term, None] = {}
         self.sorts: dict[Sort, None] = {}
@@ -223,7 +223,7 @@ class SizeRemover:
     def enough(self, claim: Levels, opposite: Levels, element: Term, place: _Place) -> Term:
         """The formula for a claim that sets are large. Its quorums are the same whether a spec asserts or denies it."""
         found = self.with_quorum(claim, element)
-        if place.sign < 0 and (self.generous or all(s.free.isdisjoint(place.open) for s in claim.sets)):
+        if place.sign < 0 and all(s.free.isdisjoint(place.open) for s in claim.sets):
             return place.either(found, t.not_(self.with_quorum(opposite, element)))
         return found
 

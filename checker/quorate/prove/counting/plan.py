@@ -92,7 +92,7 @@ def _first_size(within: object) -> Span | None:
 
 def _survey(plan: ProofPlan) -> SizeRemover:
     """The thresholds and constant sets of all formulas of the plan."""
-    sizes, seen = SizeRemover(plan.vocabulary, generous=True), set[Term]()
+    sizes, seen = SizeRemover(plan.vocabulary), set[Term]()
     for part, formula in _formulas(plan):
         if formula not in seen and has_count(whole := with_axioms(formula)):
             sizes.obstacle = ""

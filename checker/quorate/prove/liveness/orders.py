@@ -67,7 +67,7 @@ def unknown_counts(plan: ProofPlan, endless: AbstractSet[str]) -> Iterator[str]:
         whole = with_axioms(fact.formula)
         sorts = {v.sort for x in t.subterms(whole) if x.op in t.TOTALS for v in x.bound}
         if orders := [name for name in endless if ty.Order(name) in sorts]:
-            sizes = SizeRemover(without_ends(plan, endless).vocabulary, generous=False)
+            sizes = SizeRemover(without_ends(plan, endless).vocabulary)
             sizes.without_sizes(whole)
             if sizes.obstacle:
                 yield f"a `size` or `sum` in `{fact.name}` may give {min(orders)} an end; proofs {sizes.obstacle}"

@@ -202,7 +202,6 @@ class Fact(NamedTuple):
 
     name: str
     occurrence: int = 1
-    is_guard: bool = False
 
 
 @frozen

@@ -246,7 +246,9 @@ class Signature:
         Sets, maps and sequences in it are represented by elements.
         """
         match type_, value:
-            case ty.Record(), RecordV(fields) if (union := ty.union(self.spec, type_)) and not _is_known(fields[ty.CASE]):
+            case ty.Record(), RecordV(fields) if (union := ty.union(self.spec, type_)) and not _is_known(
+                fields[ty.CASE]
+            ):
                 tags = (_case(union, position) for position in range(len(union.cases)))
                 return [
                     (t.and_(t.eq(as_term(fields[ty.CASE]), tag), condition), options, args)

@@ -96,7 +96,7 @@ class Formulas:
         has_choices = any(isinstance(x.name, Choice) for x in parts)
         axioms = [a.formula for a in choices.axioms(formula) if _is_of_extreme(a)] if has_choices else []
         self.meter.spent_already(3 * _LOWERING * sum(1 for axiom in axioms for _ in t.subterms(axiom)))
-        sizes = _RecordedSizes(self.plan.vocabulary, generous=True)
+        sizes = _RecordedSizes(self.plan.vocabulary)
         sizes.evaluator = self.evaluator
         lowered = []
         for each in (formula, *axioms):

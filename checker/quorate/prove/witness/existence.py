@@ -32,7 +32,7 @@ from quorate.prove.planning.transitions import DEFINEDNESS
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.solver.strategies import QueryEncoding
 
 _SECONDS = 2.0
 _OPERATIONS = ("var", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "forall", "exists")
@@ -53,7 +53,7 @@ def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int
     writer = Writer(replace(plan.vocabulary, endless=frozenset()), Style("int", marks=False, witnesses=False))
     script, limit = writer.script((*facts, Assumption("sizes", t.and_(*large))), t.FALSE), steps(_SECONDS)
     with closing(SolverProcess()) as child:
-        request = ENCODINGS["default solver"].request(script, limit, fresh=True)
+        request = QueryEncoding(writer.style, mbqi=True, simple=False).request(script, limit, fresh=True)
         return child.ask(request, patience(limit))["answer"] == "sat"
 
 
