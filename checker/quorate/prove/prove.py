@@ -17,6 +17,7 @@ from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.senders import delivery_notes
 from quorate.language.load import as_written, reloaded
 from quorate.language.private_proofs import check_private_proofs
+from quorate.prove.counting.finite_sets import with_finite_sets
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.failures.from_lists import reconsidered
 from quorate.prove.inherited import Inherited, inherited
@@ -228,7 +229,8 @@ def planned(
     while True:
         try:
             found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only)))
-            found = with_counting(without_ends(found, {order.name for order in spec.orders if endless}))
+            found = without_ends(found, {order.name for order in spec.orders}) if endless else with_finite_sets(found)
+            found = with_counting(found)
             break
         except UntranslatablePart as error:
             if any(new.form == each.form for new in error.refusals for each in refusals):

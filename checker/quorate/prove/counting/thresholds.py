@@ -9,7 +9,7 @@ was written, and it stays true when a level grows.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, lru_cache
 from itertools import pairwise, product
 from math import gcd
 
@@ -134,6 +134,7 @@ class Threshold:
         return t.and_(t.le(as_term(self.bound), total), *(t.eq(count, t.integer(0)) for count in strays))
 
 
+@lru_cache(maxsize=4096)
 def unknown_size(count: Term) -> Term:
     """An unknown integer in place of a count, as a function of its free variables."""
     free = parameters(count)

@@ -246,9 +246,7 @@ class Signature:
         Sets, maps and sequences in it are represented by elements.
         """
         match type_, value:
-            case ty.Record(), RecordV(fields) if (union := ty.union(self.spec, type_)) and not _is_known(
-                fields[ty.CASE]
-            ):
+            case ty.Record(), RecordV(fields) if (union := ty.union(self.spec, type_)) and _has_open_case(fields):
                 tags = (_case(union, position) for position in range(len(union.cases)))
                 return [
                     (t.and_(t.eq(as_term(fields[ty.CASE]), tag), condition), options, args)
@@ -503,8 +501,8 @@ def _blank(sort: Sort) -> Term:
     return t.FALSE if sort == t.BOOL else t.integer(0) if sort == t.INT else t.built_in("blank", sort)
 
 
-def _is_known(tag: SymbolicValue) -> bool:
-    return isinstance(as_term(tag).name, Element)
+def _has_open_case(fields: Mapping[str, SymbolicValue]) -> bool:
+    return not isinstance(as_term(fields[ty.CASE]).name, Element)
 
 
 def _flags(record: RecordV) -> list[Term]:

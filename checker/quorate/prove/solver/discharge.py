@@ -14,6 +14,9 @@ from pathlib import Path
 from queue import LifoQueue
 from typing import assert_never
 
+from quorate.language import ir
+from quorate.language.traverse import everything
+from quorate.prove.counting.cells import counts_control_states
 from quorate.prove.counting.sums import totals
 from quorate.prove.failures.recall import EarlierFailures, FailureStore
 from quorate.prove.failures.refutation import Refuter
@@ -88,6 +91,7 @@ class Discharger:
         )
         self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
         self.checks = self.refuter.checks
+        self.counts = any(isinstance(part, ir.Size) for part in everything(plan.spec))
         self.children = [SolverProcess(options.profile) for _ in range(options.jobs)]
         self.cut: Cut = ""
         self.stopped = False
@@ -186,8 +190,10 @@ class Discharger:
     def applies(self, query: Query, work: ObligationWork) -> bool:
         if query.only == "universal":
             return self.is_small and all(f.name in self.writer.relevance.universal for f in self.plan.invariants)
-        if query.only == "sums":
+        if query.only in ("sums", "states"):
             formulas = (work.obligation.goal, *(f.formula for f in self.writer.premises(work, query.premises)))
+            if query.only == "states":
+                return self.counts and counts_control_states(formulas, self.plan.vocabulary)
             return any(x.op == "sum" for x in totals(formulas))
         return query.only in (None, "named" if work.obligation.named else "unnamed")
 

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cache
 
-from quorate.prove.counting import sums
+from quorate.prove.counting import cells, sums
 from quorate.prove.counting.differences import counted, laws
 from quorate.prove.counting.first_order import SizeRemover, has_count
 from quorate.prove.counting.thresholds import Threshold, parameters, unknown_size
@@ -68,7 +68,9 @@ class Formulas:
         """The laws about the sizes and sums in the formulas. Their unknown integers get their real values."""
         formulas, vocabulary = [goal, *facts], self.plan.vocabulary
         self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas)}
-        return [*laws(counted(formulas), vocabulary), *sums.laws(goal, facts, vocabulary, sums.Reach.PAIRS)]
+        of_sums = sums.laws(goal, facts, vocabulary, sums.Reach.PAIRS)
+        of_cells = cells.laws(formulas, vocabulary, cells.Detail.ELEMENTS)
+        return [*laws(counted(formulas), vocabulary), *of_sums, *of_cells]
 
     def _is_confirmed(self, formula: Term) -> bool:
         """Whether the solver confirms that a formula is false. It is asked about each formula once or twice."""

@@ -1,0 +1,160 @@
+"""Sizes as sums of one integer for each control state, such as the number of processes at each label.
+
+The values of some enums and tests split a sort into *cells*. If a set has all elements of a cell or none, except for a
+few *points* such as the process that takes a step, its size is linear in the sizes of the cells.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from enum import Enum, auto
+from functools import cache, lru_cache, partial
+from itertools import product, starmap
+from math import prod
+
+from quorate.language import types as ty
+from quorate.prove.counting.linear import ONE, added
+from quorate.prove.counting.regions import finite_sort, size_of
+from quorate.prove.counting.sums import totals
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Element, LogicVariable, Sort, Vocabulary
+from quorate.prove.logic.terms import Term
+from quorate.prove.solver.smtlib_names import identity
+from quorate.support.frozen import frozen, frozen_by_identity
+
+_MOST_CELLS = 64  # of one sort in one query
+_ZERO = t.integer(0)
+
+
+class Detail(Enum):
+    """What a query knows about the elements of cells: only where its points are, which is linear, or more."""
+
+    POINTS = auto()
+    ELEMENTS = auto()
+
+
+def counts_control_states(formulas: Iterable[Term], vocabulary: Vocabulary) -> bool:
+    """Whether the formulas have the size of a set whose elements are selected by an enum."""
+    counts = _counts(formulas, vocabulary)
+    return any(f.sort != t.BOOL for x in counts for f in _features(x.args[0], x.bound[0]))
+
+
+def laws(formulas: Iterable[Term], vocabulary: Vocabulary, detail: Detail) -> Iterator[Term]:
+    """Closed formulas about the sizes in these formulas, which are true in each finite structure."""
+    counts = _counts(formulas, vocabulary)
+    for sort in dict.fromkeys(x.bound[0].sort for x in counts):
+        features, sets = dict[Term, int](), list[_Set]()
+        for each in (_opened(x) for x in counts if x.bound[0].sort == sort):
+            more = features | {f: vocabulary.enums.get(f.sort, 2) for f in _features(each.usual, _element(sort))}
+            if prod(more.values()) <= _MOST_CELLS:
+                features, sets = more, [*sets, each]
+        cells = _cells(sort, frozenset(features.items()))
+        yield t.eq(added([cell.size for cell in cells]), size_of(sort, vocabulary))
+        yield from (_as_sum(each, cells) for each in sets)
+        yield _with_points(cells, tuple(dict.fromkeys(point for each in sets for point in each.points)))
+        if detail is Detail.ELEMENTS:
+            yield from map(_with_elements, cells)
+
+
+def _counts(formulas: Iterable[Term], vocabulary: Vocabulary) -> list[Term]:
+    return [x for x in totals(formulas) if x.op == "count" and not x.free and finite_sort(x.bound, vocabulary)]
+
+
+def _element(sort: Sort, number: int = 0) -> Term:
+    return t.var(LogicVariable("v", number), sort)
+
+
+def _at(formula: Term, value: Term) -> Term:
+    return t.substitute(formula, {_element(value.sort).name: value})
+
+
+@frozen
+class _Set:
+    """A counted set. It has the `_element` if `member` is true. Except at the `points`, `usual` says the same."""
+
+    size: Term
+    member: Term
+    usual: Term
+    points: tuple[Term, ...]
+
+
+@lru_cache(maxsize=1024)
+def _opened(count: Term) -> _Set:
+    x = _element(count.bound[0].sort)
+    member = t.renamed(count.args[0], free={count.bound[0].name: x})
+    sides = ((test, *pair) for test in t.subterms(member) if test.op == "eq" for pair in (test.args, test.args[::-1]))
+    tests = {test: point for test, v, point in sides if v == x and not point.free and not point.quantified}
+    return _Set(count, member, _replaced(member, dict.fromkeys(tests, t.FALSE)), (*dict.fromkeys(tests.values()),))
+
+
+@frozen_by_identity
+class _Cell:
+    """The elements of a sort for which the features have these `values`. It `has` the `_element`."""
+
+    sort: Sort
+    values: Mapping[Term, Term]
+    has: Term
+    size: Term
+
+
+@lru_cache(maxsize=64)
+def _cells(sort: Sort, features: frozenset[tuple[Term, int]]) -> tuple[_Cell, ...]:
+    """The cells for these features, each of which has its number of values."""
+
+    def cases(feature: Term, number: int) -> list[tuple[Term, Term]]:
+        values = (t.app(Element(i, feature.sort), (), feature.sort) for i in range(number))
+        return [(feature, value) for value in ((t.TRUE, t.FALSE) if feature.sort == t.BOOL else values)]
+
+    rows = product(*starmap(cases, sorted(features, key=lambda each: identity(each[0]))))
+    tests = ((dict(row), t.and_(*starmap(t.eq, row))) for row in rows)
+    return tuple(_Cell(sort, values, has, t.count((_element(sort),), has)) for values, has in tests)
+
+
+@lru_cache(maxsize=1024)
+def _as_sum(whole: _Set, cells: Sequence[_Cell]) -> Term:
+    """The size of a set as that of its cells, corrected at each point."""
+    parts = [t.ite(_replaced(whole.usual, cell.values), cell.size, _ZERO) for cell in cells]
+    parts += _once_each(whole.points, lambda p: t.arithmetic("sub", _bit(whole.member, p), _bit(whole.usual, p)))
+    return t.eq(whole.size, added([part for part in parts if part != _ZERO]))
+
+
+@lru_cache(maxsize=256)
+def _with_points(cells: Sequence[_Cell], points: Sequence[Term]) -> Term:
+    """That each cell has at least the points that are in it."""
+    return t.and_(*(t.le(added(_once_each(points, partial(_bit, cell.has))), cell.size) for cell in cells))
+
+
+@lru_cache(maxsize=256)
+def _with_elements(cell: _Cell) -> Term:
+    """The meaning of the sizes 1 and 2 of a cell."""
+    x, y = _element(cell.sort), _element(cell.sort, 1)
+    one, two = t.exists((x,), cell.has), t.exists((x, y), t.and_(cell.has, _at(cell.has, y), t.not_(t.eq(x, y))))
+    return t.and_(t.iff(one, t.le(ONE, cell.size)), t.iff(two, t.le(t.integer(2), cell.size)))
+
+
+def _bit(member: Term, point: Term) -> Term:
+    return t.ite(_at(member, point), ONE, _ZERO)
+
+
+def _once_each(points: Sequence[Term], term: Callable[[Term], Term]) -> list[Term]:
+    """The term for each point, or 0 if it equals an earlier one."""
+    return [t.ite(t.or_(*(t.eq(p, q) for q in points[:i])), _ZERO, term(p)) for i, p in enumerate(points)]
+
+
+def _features(f: Term, element: Term) -> Iterator[Term]:
+    """The tests and the values of enums that decide whether a formula is true of the element."""
+    if element.name not in f.free:
+        return
+    if f.op in ("not", "and", "or", "iff", "ite") or (f.op == "eq" and isinstance(f.args[0].sort, ty.Enum)):
+        for part in f.args:
+            yield from _features(part, element)
+    else:
+        yield f
+
+
+def _replaced(formula: Term, values: Mapping[Term, Term]) -> Term:
+    @cache
+    def walk(x: Term) -> Term:
+        return values.get(x) or (t.rebuild(x, tuple(map(walk, x.args))) if x.free else x)
+
+    return walk(formula)
