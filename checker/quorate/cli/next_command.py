@@ -16,6 +16,7 @@ from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.report.results import Result
+from quorate.report.stored_names import is_about_start
 from quorate.source import Diagnostic, SpecError, is_module
 from quorate.verdict import Outcome, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
@@ -93,7 +94,7 @@ def _may_fill_network(verdict: Verdict, file: str) -> bool:
     It may have no states: each time that a queue is full, the search is compiled again with more room.
     """
     is_cut = verdict.cut in ("time", "memory") and not verdict.failures
-    if is_cut and verdict.engine not in ("hunt", "reduced") and "messages" not in dict(verdict.sizes):
+    if is_cut and verdict.engine not in ("hunt", "reduced", "prover") and "messages" not in dict(verdict.sizes):
         from quorate.language.load import load
 
         with suppress(SpecError):
@@ -248,9 +249,11 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         return Next("find out why a proof may be vacuous", ["explain", "trust"])
     if names := verdict.unprovable:
         return None if context.info_name == "ci" else Next(f"check {', '.join(names)} in an instance", ["check", file])
-    if {p.kind for p in unproved} == {"liveness"} and any(p.code != UNSUPPORTED for p in unproved):
+    liveness = {p.name for p in unproved if p.kind == "liveness"}
+    is_safe = all(o.status is Status.HOLDS or o.property in liveness for o in verdict.obligations)
+    if is_safe and {p.kind for p in unproved} == {"liveness"} and any(p.code != UNSUPPORTED for p in unproved):
         return for_ranking(infer, has_looked=bool(has_searched or context.params.get("suggest")))
-    if not has_searched and any(o.failure or o.diagnosis for o in verdict.obligations):
+    if not has_searched and any((o.failure or o.diagnosis) and not is_about_start(o) for o in verdict.obligations):
         return Next("find the missing lemmas", infer)
     return None
 

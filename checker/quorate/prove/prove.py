@@ -5,11 +5,12 @@ The `kernel` decides what the results prove.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
+from typing import cast
 
 from quorate.interpret.replay import place
 from quorate.language import ir
@@ -25,6 +26,8 @@ from quorate.prove.kernel import Accepted, Lack, accept
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.liveness.unsupported import unsupported
+from quorate.prove.logic.values import Ends
+from quorate.prove.open_ranges import with_open_ranges
 from quorate.prove.planning.constraints import Constraints, constraints_of
 from quorate.prove.planning.known_start import needs_transit
 from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, plan
@@ -45,7 +48,7 @@ from quorate.prove.witness.start import Starts
 from quorate.search.agenda import items_of, proof_agenda
 from quorate.search.engine import Engine
 from quorate.source import Diagnostic, SpecError
-from quorate.support.budget import Budget, Stopwatch, stop_for
+from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, cause_of, stop_for
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
 from quorate.verdict import (
@@ -131,6 +134,12 @@ def _proof(
     found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), discharger.cut)
     if not options.portfolio and not accepted.complete:
         return found, accepted
+    if not accepted.safe and not found.cut and not found.violations:
+        loosely = partial(_loose_proof, spec, options, known, cache, _Witnesses(starts, has_start), progress)
+        try:
+            found = with_open_ranges(found, obligations, results, loosely)
+        except STOPS as stop:
+            found = _cut_short(found, cause_of(stop))
     with options.profile.phase("validation"):
         found = _validated(obligations, found, spec, options.seed)
     with options.profile.phase("cross-check"):
@@ -147,6 +156,35 @@ def _proof(
             *advice,
         ),
     ), accepted
+
+
+def _loose_proof(
+    spec: ir.Spec,
+    options: ProofOptions,
+    known: Inherited,
+    cache: HintCache,
+    witnesses: _Witnesses,
+    progress: Callable[[ProofProgress], None],
+    kept: Mapping[str, Ends],
+) -> tuple[Sequence[Discharged], Accepted]:
+    """The results of a proof of safety in which the ranges of some variables have only the `kept` ends."""
+    left_out = [p.name for p in spec.liveness]
+    plan = planned(
+        spec, known.proved, endless=options.endless, in_transit=options.in_transit, left_out=left_out, kept=kept
+    )
+    unexplained = replace(options.budget, shrink=0.0, explore=0.0)
+    options = replace(options, timeout=min(options.timeout, _SECOND_LOOK), budget=unexplained, failures=None)
+    discharger = Discharger(plan, options, cache)
+    results = _run(discharger, plan, lambda now: progress(replace(now, latest=None)), lambda: None)
+    cache.save()
+    if discharger.cut:
+        raise stop_for(cast(Cause, discharger.cut))
+    if options.recheck:
+        results, _ = rechecked(results, discharger.writer, options.timeout, options.jobs)
+    accepted = accept(plan, results, known.proofs, witnesses)
+    if accepted.proved:
+        validate(plan, options.seed)
+    return results, accepted
 
 
 @frozen
@@ -217,9 +255,11 @@ def planned(
     endless: bool = False,
     in_transit: bool = False,
     left_out: Sequence[str] = (),
+    kept: Mapping[str, Ends] | None = None,
 ) -> ProofPlan:
-    """All obligations of a spec, without the parts that have an unsupported construct. For `inherited`, see `plan`.
+    """All obligations of a spec, without the parts that have an unsupported construct.
 
+    For `inherited` and `kept`, see `plan`.
     With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
     left to prove. `endless`: no order is known to have a last element.
     """
@@ -228,7 +268,7 @@ def planned(
     refusals: list[Refusal] = []
     while True:
         try:
-            found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only)))
+            found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only), kept))
             found = without_ends(found, {order.name for order in spec.orders}) if endless else with_finite_sets(found)
             found = with_counting(found)
             break

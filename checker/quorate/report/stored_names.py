@@ -58,6 +58,11 @@ def is_about_statement(o: ObligationResult) -> bool:
     return o.kind == "defined" and bool(o.action) and o.name.endswith(" is defined")
 
 
+def is_about_start(o: ObligationResult) -> bool:
+    """Whether the obligation is about the constants or the initial states. Then no lemma can help."""
+    return o.kind in ("initially", "range", "defined") and not o.action
+
+
 def denial_of(o: ObligationResult) -> str:
     """The opposite of the name of an obligation about definedness. Empty if its wording is unknown."""
     denial = o.name

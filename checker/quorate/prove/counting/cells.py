@@ -23,11 +23,12 @@ from quorate.prove.solver.smtlib_names import identity
 from quorate.support.frozen import frozen, frozen_by_identity
 
 _MOST_CELLS = 64  # of one sort in one query
+_MOST_POINTS = 4
 _ZERO = t.integer(0)
 
 
 class Detail(Enum):
-    """What a query knows about the elements of cells: only where its points are, which is linear, or more."""
+    """What a query knows about the elements of cells: which points it has, which is linear, or one more."""
 
     POINTS = auto()
     ELEMENTS = auto()
@@ -39,9 +40,9 @@ def counts_control_states(formulas: Iterable[Term], vocabulary: Vocabulary) -> b
     return any(f.sort != t.BOOL for x in counts for f in _features(x.args[0], x.bound[0]))
 
 
-def laws(formulas: Iterable[Term], vocabulary: Vocabulary, detail: Detail) -> Iterator[Term]:
+def laws(goal: Term, facts: Iterable[Term], vocabulary: Vocabulary, detail: Detail) -> Iterator[Term]:
     """Closed formulas about the sizes in these formulas, which are true in each finite structure."""
-    counts = _counts(formulas, vocabulary)
+    counts = _counts([goal, *facts], vocabulary)
     for sort in dict.fromkeys(x.bound[0].sort for x in counts):
         features, sets = dict[Term, int](), list[_Set]()
         for each in (_opened(x) for x in counts if x.bound[0].sort == sort):
@@ -51,17 +52,17 @@ def laws(formulas: Iterable[Term], vocabulary: Vocabulary, detail: Detail) -> It
         cells = _cells(sort, frozenset(features.items()))
         yield t.eq(added([cell.size for cell in cells]), size_of(sort, vocabulary))
         yield from (_as_sum(each, cells) for each in sets)
-        yield _with_points(cells, tuple(dict.fromkeys(point for each in sets for point in each.points)))
-        if detail is Detail.ELEMENTS:
-            yield from map(_with_elements, cells)
+        named = (x for x in t.subterms(goal) if x.op == "app" and x.sort == sort and not x.args)
+        points = dict.fromkeys((*(point for each in sets for point in each.points), *named))
+        yield _with_points(cells, tuple(points)[:_MOST_POINTS], detail)
 
 
 def _counts(formulas: Iterable[Term], vocabulary: Vocabulary) -> list[Term]:
     return [x for x in totals(formulas) if x.op == "count" and not x.free and finite_sort(x.bound, vocabulary)]
 
 
-def _element(sort: Sort, number: int = 0) -> Term:
-    return t.var(LogicVariable("v", number), sort)
+def _element(sort: Sort) -> Term:
+    return t.var(LogicVariable("v", 0), sort)
 
 
 def _at(formula: Term, value: Term) -> Term:
@@ -119,17 +120,14 @@ def _as_sum(whole: _Set, cells: Sequence[_Cell]) -> Term:
 
 
 @lru_cache(maxsize=256)
-def _with_points(cells: Sequence[_Cell], points: Sequence[Term]) -> Term:
-    """That each cell has at least the points that are in it."""
-    return t.and_(*(t.le(added(_once_each(points, partial(_bit, cell.has))), cell.size) for cell in cells))
-
-
-@lru_cache(maxsize=256)
-def _with_elements(cell: _Cell) -> Term:
-    """The meaning of the sizes 1 and 2 of a cell."""
-    x, y = _element(cell.sort), _element(cell.sort, 1)
-    one, two = t.exists((x,), cell.has), t.exists((x, y), t.and_(cell.has, _at(cell.has, y), t.not_(t.eq(x, y))))
-    return t.and_(t.iff(one, t.le(ONE, cell.size)), t.iff(two, t.le(t.integer(2), cell.size)))
+def _with_points(cells: Sequence[_Cell], points: Sequence[Term], detail: Detail) -> Term:
+    """That each cell has at least its points, and perhaps that it has more exactly if it has another element."""
+    laws = []
+    for cell in cells:
+        x, known = _element(cell.sort), added(_once_each(points, partial(_bit, cell.has)))
+        other = t.exists((x,), t.and_(cell.has, *(t.not_(t.eq(x, point)) for point in points)))
+        laws += [t.le(known, cell.size), t.iff(other, t.lt(known, cell.size)) if detail is Detail.ELEMENTS else t.TRUE]
+    return t.and_(*laws)
 
 
 def _bit(member: Term, point: Term) -> Term:

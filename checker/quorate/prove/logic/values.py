@@ -10,6 +10,7 @@ import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
+from enum import Flag
 from functools import cache, partial, reduce
 from typing import TypeAlias, assert_never
 
@@ -80,6 +81,15 @@ class SeqV:
 SymbolicValue: TypeAlias = (
     Term | RecordV | OptionV | SetV | MapV | SeqV | BagV["SymbolicValue"] | QueueV["SymbolicValue"]
 )
+
+
+class Ends(Flag):
+    """The ends of a range that a formula is about."""
+
+    NONE = 0
+    LOW = 1
+    HIGH = 2
+    BOTH = LOW | HIGH
 
 
 class NotInLogic(Exception):
@@ -436,38 +446,37 @@ class Signature:
             case _:
                 raise TypeError(f"cannot compare as {ty.show(type_)}: {a}, {b}")
 
-    def well_typed(self, type_: ty.Type, value: SymbolicValue) -> Term:
-        """The formula stating that all integers in the value are within their ranges."""
+    def well_typed(self, type_: ty.Type, value: SymbolicValue, ends: Ends = Ends.BOTH) -> Term:
+        """The formula stating that all integers in the value are within these ends of their ranges."""
+        fits = partial(self.well_typed, ends=ends)
         match type_, value:
-            case ty.Range(), Term():
-                return self.in_range(type_, value)
+            case ty.Range(low, high), Term():
+                limits = {Ends.LOW: t.le(self.bound(low), value), Ends.HIGH: t.le(value, self.bound(high))}
+                return t.and_(*(limit for end, limit in limits.items() if end in ends))
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                return t.and_(*(self.well_typed(ft, fields[f]) for f, ft in self.fields(type_)))
+                return t.and_(*(fits(ft, fields[f]) for f, ft in self.fields(type_)))
             case ty.Option(item), OptionV(some, inside):
-                return t.implies(some, self.well_typed(item, inside))
+                return t.implies(some, fits(item, inside))
             case ty.Queue(kinds), QueueV():
                 each = (copy for kind in kinds for copy in copies(self, value, kind))
-                fits = ((c, self.well_typed(ty.Message(c.kind), c.message)) for c in each)
-                return t.and_(*(t.forall(c.variables, t.implies(c.present, fit)) for c, fit in fits))
+                messages = ((c, fits(ty.Message(c.kind), c.message)) for c in each)
+                return t.and_(*(t.forall(c.variables, t.implies(c.present, fit)) for c, fit in messages))
             case ((ty.Set(item) | ty.Bag(item)), (SetV(contains) | BagV(contains))):
                 if not has_range(item, self):
                     return t.TRUE
-                return self.every(item, lambda v: t.implies(contains(v), self.well_typed(item, v)))
+                return self.every(item, lambda v: t.implies(contains(v), fits(item, v)))
             case ty.Map(key, item), MapV(at):
-                return self.every_key(key, lambda k: self.well_typed(item, at(k)))
+                return self.every_key(key, lambda k: fits(item, at(k)))
             case ty.Seq(index, item), SeqV(length, place):
                 p = self.fresh(self.sort(index))
                 zero = self.zero(index)
                 inside = t.and_(t.lt(zero, p), t.le(p, length))
-                size = t.and_(t.le(zero, length), self.well_typed(index, length))
-                return t.and_(size, t.forall((p,), t.implies(inside, self.well_typed(item, place(p)))))
+                size = t.and_(t.le(zero, length), fits(index, length))
+                return t.and_(size, t.forall((p,), t.implies(inside, fits(item, place(p)))))
             case ((ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum()), Term()):
                 return t.TRUE
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
-
-    def in_range(self, type_: ty.Range, value: Term) -> Term:
-        return t.and_(t.le(self.bound(type_.low), value), t.le(value, self.bound(type_.high)))
 
     def zero(self, index: ty.Type) -> Term:
         """The length of an empty sequence, which is the position before the first."""

@@ -26,7 +26,7 @@ from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, range_ends
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
+from quorate.prove.logic.values import Ends, NotInLogic, SymbolicValue, has_range
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.guidance import ClauseGoal, Guide
@@ -139,17 +139,18 @@ def plan(
     inherited: AbstractSet[str] = frozenset(),
     refusals: Sequence[Refusal] = (),
     wanted: Callable[[ir.Property], bool] = lambda _: True,
+    kept: Mapping[str, Ends] | None = None,
 ) -> ProofPlan:
     """The obligations of a spec whose network has the form that proofs use (`prove.for_every_size`).
 
     The `inherited` invariants are proved in an abstract spec. The parts in `refusals` are left out. Only the
-    `wanted` properties need their obligations. Raises SpecError with Q0901 (no property to prove) or Q0902 (an
-    unsupported construct in another part).
+    `wanted` properties need their obligations. `kept` has the variables whose ranges lack an end. Raises SpecError
+    with Q0901 (no property to prove) or Q0902 (an unsupported construct in another part).
     """
     if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims) and not has_assertions(spec):
         hint = "add an `invariant`, a `lemma`, a `step` property or a `liveness` property"
         raise SpecError([Diagnostic("Q0901", "the spec has no property to prove", spec.span, hint)])
-    return _Planner(spec, inherited, refusals, wanted).plan()
+    return _Planner(SymbolicEvaluator(spec, kept), inherited, refusals, wanted).plan()
 
 
 def numbered(plan: ProofPlan) -> ProofPlan:
@@ -166,13 +167,13 @@ def numbered(plan: ProofPlan) -> ProofPlan:
 class _Planner:
     def __init__(
         self,
-        spec: ir.Spec,
+        e: SymbolicEvaluator,
         inherited: AbstractSet[str],
         refusals: Sequence[Refusal],
         wanted: Callable[[ir.Property], bool],
     ) -> None:
-        self.spec, self.wanted, self.left_out = spec, wanted, {refusal.form for refusal in refusals}
-        self.e = SymbolicEvaluator(spec)
+        self.spec = spec = e.spec
+        self.e, self.wanted, self.left_out = e, wanted, {refusal.form for refusal in refusals}
         self.refused = unprovable(self.e.analysis, refusals)
         self.starts = {start_of(r.name) for r in spec.refinements}  # they only have to be true initially
         self.inherited = {
@@ -317,7 +318,7 @@ class _Planner:
                 with translating(v):
                     signature, value = self.e.signature, self.state[v.name]
                     network = laws_of_queues(signature, v.type, value), were_sent(self.e, v, self.here)
-                    formula = t.and_(signature.well_typed(v.type, value), *network)
+                    formula = t.and_(self.e.fits(v, value), *network)
                 if formula.op != "true":
                     yield Assumption(range_of(v.name), formula, range_of(v.name), Basis.RANGE)
 
@@ -403,7 +404,7 @@ class _Planner:
         if condition.op != "true":
             self.add(Obligation(f"{v.name} initially defined", "defined", v.span, condition, initial=True))
         if has_range(v.type, self.e.signature):
-            inside = self.e.signature.well_typed(v.type, self.start[v.name])
+            inside = self.e.fits(v, self.start[v.name])
             name = f"{v.name} initially in range"
             self.add(Obligation(name, "range", v.span, inside, about=range_of(v.name), initial=True))
 

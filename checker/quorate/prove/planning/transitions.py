@@ -13,7 +13,7 @@ from typing import Literal
 
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
-from quorate.prove.logic.definedness import defined, inside
+from quorate.prove.logic.definedness import conditions
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import Parameter
 from quorate.prove.logic.terms import Term
@@ -166,8 +166,8 @@ class _Taking:
 
     def must_be_defined(self, expr: ir.Expr, span: Span, is_ghost: bool = False) -> None:
         """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""
-        self.check(span, defined(expr, self.env, self.e), "defined", DEFINEDNESS, ir.is_assertion(expr))
-        edge = inside(expr, self.env, self.e)
+        is_defined, edge = conditions(expr, self.env, self.e.in_steps)
+        self.check(span, is_defined, "defined", DEFINEDNESS, ir.is_assertion(expr))
         if is_ghost:
             self.check(span, edge, "defined", DEFINEDNESS)
         elif edge.op != "true":
@@ -184,10 +184,9 @@ class _Taking:
             return known[1]
         self.must_be_defined(expr, span, is_ghost)
         value = self.e.value(expr, self.env)
-        type_ = next(v.type for v in self.e.spec.variables if v.name == variable)
-        if has_range(type_, self.e.signature):
-            inside_range = self.e.signature.well_typed(type_, value)
-            self.check(span, inside_range, "range", range_of(variable))
+        declared = next(v for v in self.e.spec.variables if v.name == variable)
+        if has_range(declared.type, self.e.signature):
+            self.check(span, self.e.fits(declared, value), "range", range_of(variable))
         self.latest[variable] = expr, value
         return value
 

@@ -69,7 +69,7 @@ class Formulas:
         formulas, vocabulary = [goal, *facts], self.plan.vocabulary
         self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas)}
         of_sums = sums.laws(goal, facts, vocabulary, sums.Reach.PAIRS)
-        of_cells = cells.laws(formulas, vocabulary, cells.Detail.ELEMENTS)
+        of_cells = cells.laws(goal, facts, vocabulary, cells.Detail.ELEMENTS)
         return [*laws(counted(formulas), vocabulary), *of_sums, *of_cells]
 
     def _is_confirmed(self, formula: Term) -> bool:

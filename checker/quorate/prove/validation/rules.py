@@ -43,6 +43,7 @@ T = TypeVar("T")
 
 _AFTER = 1  # the moment of the symbols that have the state after a step
 _AXIOMS, _PREMISES, _GOALS, _FRAMES = 10, 6, 8, 1  # the most that are tried at a time
+_LAW = 100  # units of work to state one
 _SCRIPT = 200_000  # the most units of work for the text of one obligation
 _DIFFERENT = "the formulas of the proof differ from the spec"
 
@@ -98,7 +99,8 @@ class Rules:
             self.enter(self.reference, self.reference.with_initial_values(self.state))
             is_initial = all(self.reference.value(formula, self.state) for formula in self.reference.start.initially)
         except EvaluationError as error:
-            if self.plan.refused.keys().isdisjoint([DEFINEDNESS, *(range_of(v.name) for v in self.spec.variables)]):
+            subjects = [DEFINEDNESS, *(range_of(v.name) for v in self.spec.variables)]
+            if self.plan.refused.keys().isdisjoint(subjects) and self._must_notice(error):
                 self._some_fails(start.checks, error.message)
             return
         self._load_after(self.state, self.plan.start)
@@ -144,9 +146,13 @@ class Rules:
     def failure(self, step: FailedStep) -> None:
         """Compare an undefined step from the current state."""
         action = self.spec.actions[step.action].qualified
-        if action not in self._incomplete:
+        if action not in self._incomplete and self._must_notice(step.error):
             checks = [o for path in self._paths(action, step.choices) for o in path.checks]
             self._some_fails(checks, f"a step of `{action}` is undefined ({step.error.message})")
+
+    def _must_notice(self, error: EvaluationError) -> bool:
+        """Whether an obligation must fail because of the error. A plan can be without the ends of some ranges."""
+        return error.kind != "range" or not self.plan.evaluator.kept
 
     def _paths(self, action: str, choices: Choices) -> list[Situation]:
         """Give values to the symbols of the choices. Returns the paths that begin with such choices."""
@@ -227,7 +233,9 @@ class Rules:
     def _laws_of_sizes(self, o: Obligation) -> list[Term]:
         if o.decided or o.unguided is not None or not has_count(o.goal):
             return []
-        return self.formulas.laws_of_sizes(o.goal, [f.formula for f in o.hypotheses if f.source == o.about])
+        laws = self.formulas.laws_of_sizes(o.goal, [f.formula for f in o.hypotheses if f.source == o.about])
+        self.meter.spent_already(_LAW * len(laws))
+        return laws
 
     def _least_tried(self, items: Iterable[T], count: int) -> list[T]:
         """Some of the items. One that was tested waits longer than one whose clause had the wrong value for a test."""
