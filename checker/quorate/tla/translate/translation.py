@@ -119,7 +119,7 @@ class _Pass:
         for words, level in ((config.constraints, Level.STATE), (config.action_constraints, Level.ACTION)):
             result.constraints += ((formulas.formula(self._at_most(word, level)), level) for word in words)
         if config.view:
-            result.view = [formulas.term(each) for each in self._at_most(config.view, Level.STATE).items()]
+            result.view = [formulas.term(each) for each in self._at_most(config.view, Level.STATE).items()] or [TRUE]
         if self._choices.is_kept:
             self._assumptions()
 

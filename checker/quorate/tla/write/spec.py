@@ -265,16 +265,17 @@ class _Writer:
     # --- fairness and properties --------------------------------------------------------------------
 
     def _formula(self, term: Term, *, is_step: bool = False, precedence: Precedence = Precedence.BINDER) -> Doc:
-        """Only `old` shows that a formula is about steps, so one with primes gets it."""
+        """Only `old` shows that a formula is about steps, so each such formula gets it."""
 
         def written(formula: Term) -> Doc:
             with self._scope.block(is_step=is_step or bool(formula.next)):
                 return self._expressions.formula(with_lets(formula), precedence)
 
-        if has_word(found := written(term), OLD) or not term.next:
+        if has_word(found := written(term), OLD) or term is TRUE or not (is_step or term.next):
             return found
-        some = Term(Form.VARIABLE, self._translation.ty.variable(min(term.next)), data=min(term.next))
-        return written(logic.conjunction([term, Term(Form.EQUAL, BOOL, (some, some), some.type)]))
+        name = min(term.next or self._model.variables)
+        some = Term(Form.VARIABLE, self._translation.ty.variable(name), data=name)
+        return written(Term(Form.AND, BOOL, (*logic.conjuncts(term), Term(Form.EQUAL, BOOL, (some, some), some.type))))
 
     def _for_each(self, bounds: Bounds) -> Doc:
         return Group("forall ", listed([self._expressions.binding(*each) for each in bounds]), ": ") if bounds else ""

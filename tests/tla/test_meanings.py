@@ -1,0 +1,36 @@
+"""Forms whose plain translation would mean something else. Each has its meaning in TLA+, or is refused at its place."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from quorate.source import SpecError
+
+from tests.tla.importing import result_of, verdict_of, written
+
+COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\n"
+
+
+def outcome(directory: Path, text: str) -> str:
+    """The result, or the text of the module at which it is refused."""
+    try:
+        return result_of(verdict_of(written(directory, text)))
+    except SpecError as error:
+        (found,) = error.diagnostics
+        assert found.code in ("Q1103", "Q1104") and found.span, found
+        return f"refused: {found.span.text}"
+
+
+# --- views, constraints and steps in temporal formulas ----------------------------------------------
+
+
+@pytest.mark.parametrize("view", ["<<>>", "<< <<>>, <<>> >>"])
+def test_an_empty_view_leaves_one_state(view: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"{COUNTER}V == {view}\n-- VIEW V") == "1"
+
+
+@pytest.mark.parametrize(("formula", "states"), [("On", "1"), ("~On", "3"), ("FALSE", "1"), ('x\' = "a"', "1")])
+def test_a_constant_action_constraint_cuts_only_steps(formula: str, states: str, tmp_path: Path) -> None:
+    text = f"CONSTANT On\n{COUNTER}Cut == {formula}\n-- CONSTANT On = FALSE ACTION_CONSTRAINT Cut"
+    assert outcome(tmp_path, text) == states
