@@ -34,3 +34,17 @@ def test_an_empty_view_leaves_one_state(view: str, tmp_path: Path) -> None:
 def test_a_constant_action_constraint_cuts_only_steps(formula: str, states: str, tmp_path: Path) -> None:
     text = f"CONSTANT On\n{COUNTER}Cut == {formula}\n-- CONSTANT On = FALSE ACTION_CONSTRAINT Cut"
     assert outcome(tmp_path, text) == states
+
+
+@pytest.mark.parametrize(
+    ("formula", "result"),
+    [
+        ("[](<<x' = 1>>_x => <>(x = 0))", "3"),
+        ("<<Next>>_x ~> x = 0", "violated"),
+        (r"\A i \in 0..1 : []([x # i]_x \/ <>(x = i))", "3"),
+        ("<<Next>>_x ~> <<x' = 2>>_x", "3"),
+    ],
+)
+def test_the_state_before_a_step_can_answer_it(formula: str, result: str, tmp_path: Path) -> None:
+    text = f"{COUNTER}Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P"
+    assert outcome(tmp_path, text) == result
