@@ -48,3 +48,41 @@ def test_a_constant_action_constraint_cuts_only_steps(formula: str, states: str,
 def test_the_state_before_a_step_can_answer_it(formula: str, result: str, tmp_path: Path) -> None:
     text = f"{COUNTER}Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P"
     assert outcome(tmp_path, text) == result
+
+
+# --- ENABLED ----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("formula", "result"),
+    [
+        (r"~ENABLED <<\A i \in {1} : y' = y>>_y", "1"),
+        (r"~ENABLED <<\A i \in {x} : Keep(y)>>_y", "1"),
+        (r"ENABLED (<<x' = x>>_<<x, y>> /\ x = 0)", "1"),
+        (r"~ENABLED (UNCHANGED y /\ <<x' = x>>_<<x, y>>)", "1"),
+        (r"ENABLED (<<x' = x>>_<<x, y>> /\ UNCHANGED y)", "refused: <<x' = x>>_<<x, y>>"),
+        (r"ENABLED ((<<TRUE>>_x \/ x = 1) /\ Next)", "refused: <<TRUE>>_x"),
+        (r"ENABLED (~UNCHANGED x /\ Next)", "refused: ~UNCHANGED x"),
+        ("ENABLED ~Keep(y)", "refused: ~Keep(y)"),
+        ('ENABLED (IF (y = "a")\' THEN FALSE ELSE TRUE)', 'refused: (y = "a")\''),
+    ],
+)
+def test_enabled_assumes_nothing_about_an_open_variable(formula: str, result: str, tmp_path: Path) -> None:
+    text = 'VARIABLES x, y\nInit == x = 0 /\\ y = "a"\nNext == UNCHANGED <<x, y>>\nKeep(v) == v\' = v\n'
+    assert outcome(tmp_path, f"{text}Inv == {formula}\n-- INVARIANT Inv") == result
+
+
+@pytest.mark.parametrize(
+    ("formula", "result"),
+    [
+        (r"ENABLED (b' = b + 1 /\ b < 1)", "1"),
+        ("ENABLED <<b' = b>>_<<a, b>>", "1"),
+        (r"Can(b' = 1 /\ b > 0)", "violated"),
+        ("Can(a' = a)", "refused: A"),
+    ],
+)
+def test_enabled_in_an_instance_with_a_parameter(formula: str, result: str, tmp_path: Path) -> None:
+    text = "VARIABLES f, z\nInit == f = <<0, 0>> /\\ z = 0\nNext == UNCHANGED <<f, z>>\n"
+    text += "I(i) == INSTANCE Part WITH a <- f[i], b <- z\nInv == \\A i \\in 1..2 : I(i)!It\n-- INVARIANT Inv\n"
+    text += f"++ Part\nEXTENDS Integers\nVARIABLES a, b\nCan(A) == ENABLED A\nIt == {formula}"
+    assert outcome(tmp_path, text) == result

@@ -19,6 +19,9 @@ Step: TypeAlias = Callable[[Frame, State], Iterable[State]]
 
 Goal: TypeAlias = tuple[Step, Frame]
 
+_OWED = ""
+"""Within `ENABLED`, this entry of a state has the subscripts that must change. They are tested at the end."""
+
 
 def step(m: Machine, t: Term) -> Step:
     found: Step | None = m.steps.get(t)
@@ -200,15 +203,21 @@ def _or_stutter(m: Machine, t: Term) -> Step:
 def _no_stutter(m: Machine, t: Term) -> Step:
     action, components = step(m, t.parts[0]), _components(m, t.parts[1])
 
-    def run(frame: Frame, known: State) -> Iterator[State]:
-        for state in action(frame, known):
-            m.after = state
-            for part, inner in components(frame):
-                if ((name := variable(m, part)) and name not in state) or not _stays(m, part, inner):
-                    yield state
-                    break
+    def run(frame: Frame, known: Any) -> Iterator[State]:
+        parts = components(frame)
+        for state in action(frame, {**known, _OWED: (*known[_OWED], parts)} if _OWED in known else known):
+            if _can_change(m, parts, state):
+                yield state
 
     return run
+
+
+def _can_change(m: Machine, parts: Iterable[tuple[Term, Frame]], state: State) -> bool:
+    m.after = state
+    return any(
+        (_OWED in state and (name := variable(m, part)) and name not in state) or not _stays(m, part, inner)
+        for part, inner in parts
+    )
 
 
 def _composition(m: Machine, t: Term) -> Step:
@@ -238,7 +247,12 @@ def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling:
 
 def _enabled(m: Machine, t: Term, loose: bool) -> Code:
     action = step(m, t.parts[0])
-    return lambda frame: _is_possible(m, action, frame, {}, t.scope.context)
+
+    def completed(frame: Frame, known: State) -> Iterable[State]:
+        states: Iterable[Any] = action(frame, known)
+        return (state for state in states if all(_can_change(m, each, state) for each in state[_OWED]))
+
+    return lambda frame: _is_possible(m, completed, frame, {_OWED: ()}, t.scope.context)
 
 
 def _is_composed(m: Machine, t: Term, loose: bool) -> Code:

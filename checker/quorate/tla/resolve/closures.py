@@ -120,6 +120,34 @@ class Closure:
         found = self.unfolded(mapped)
         return [item for part in found.parts for item in part.items(mapped)] if found.op is Op.TUPLE else [self]
 
+    def variables(self, mapped: Mapping[Definition, str], *, primed: bool) -> set[str]:
+        """The variables that it mentions, or only the `primed` ones. A recursion may prime all of its arguments."""
+        found, seen, todo = set[str](), set[object](), [(self, primed)]
+        while todo:
+            closure, needs_prime = todo.pop()
+            op, data = closure.op, closure.expr.data
+            if needs_prime and closure.level < Level.ACTION:
+                continue
+            needs_prime &= op not in (Op.PRIME, Op.UNCHANGED)
+            if op is Op.VARIABLE or (op is Op.CALL and data in mapped):
+                found.add(mapped.get(data, data))
+            elif op is Op.BOUND:
+                todo += ((each, needs_prime) for each in closure.arguments())
+            elif op in (Op.CALL, Op.LAMBDA) and (isinstance(data, Definition) or data in closure.env):
+                definition, env = closure.operator()
+                if op is Op.CALL and needs_prime and not definition.is_recursive:
+                    todo.append((closure.entered(), True))
+                    continue
+                body = Closure(definition.body, env)
+                todo += ((each, needs_prime and not closure.primes) for each in closure.parts)
+                needs_prime &= not any(each.primes for each in closure.parts)
+                key = definition, needs_prime, *body.arguments()
+                todo += [(body, needs_prime)] * (key not in seen)
+                seen.add(key)
+            else:
+                todo += ((each, needs_prime) for each in closure.parts)
+        return found
+
     def is_unlisted(self, depth: int = 12) -> bool:
         """Whether it is a set for which membership is better tested by its structure. Either way is right."""
         expr = self.expr

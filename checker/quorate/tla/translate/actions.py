@@ -57,7 +57,7 @@ class Actions:
         before = self._is_initial, self._is_hypothetical
         self._is_initial, self._is_hypothetical = False, True
         try:
-            return self._possible(self._block([_Conjunct(action)], frozenset(), is_last=False).statements, {})
+            return self._possible(self._block([_Conjunct(action)], frozenset(), is_last=True).statements, {})
         finally:
             self._is_initial, self._is_hypothetical = before
 
@@ -99,6 +99,8 @@ class Actions:
             if closure.op is Op.COMPOSITION and is_last and not todo and not block.assigned:
                 steps = tuple(self.step([each]) for each in closure.parts)
                 return replace(block, statements=[*block.statements, Statement(Verb.COMPOSE, span, (), steps)])
+            if is_last and self._can_change(closure, block) and all(each.level < Level.ACTION for each, _ in todo):
+                continue
             if closure.op is Op.CALL and assigns and closure.operator()[0].is_recursive:
                 depth += 1
             if depth > self._deepest:
@@ -107,9 +109,22 @@ class Actions:
                 todo += (_Conjunct(each, depth) for each in reversed(self._conjunct(closure, block)))
             else:
                 self._guard(closure, block)
-        if is_last and not block.is_dead and block.assigned != self._variables:
+        if is_last and not self._is_hypothetical and not block.is_dead and block.assigned != self._variables:
             self._test(block, Verb.ASSERT, FALSE, span)
         return block
+
+    def _can_change(self, closure: Closure, block: _Block) -> bool:
+        """Whether it is `~UNCHANGED v` within `ENABLED`, and v has a variable that is still open."""
+        if not (self._is_hypothetical and closure.op is Op.NOT and closure.parts[0].op is Op.UNCHANGED):
+            return False
+        items = closure.parts[0].parts[0].items(mapped := self._formulas.mapped)
+        return not {each.variable(mapped) for each in items} <= {None, *block.assigned}
+
+    def _read(self, closure: Closure, block: _Block) -> Closure:
+        """A formula to evaluate. Its term is folded by types, but in `ENABLED` an open variable can have any value."""
+        if self._is_hypothetical:
+            _require_values(closure.variables(self._formulas.mapped, primed=True), block, closure.expr.span)
+        return closure
 
     def _conjunct(self, closure: Closure, block: _Block) -> Sequence[Closure]:
         """Adds the statements for a formula that does not branch. Returns the formulas that it leaves to do."""
@@ -119,22 +134,17 @@ class Actions:
                 return parts
             case Op.ANGLE:
                 return [parts[0], closure.derived(Op.NOT, parts[1].expr)]
-            case Op.NOT if parts[0].op is Op.UNCHANGED and self._is_hypothetical:
-                if {each.variable(formulas.mapped) for each in parts[0].parts[0].items(formulas.mapped)} - {
-                    None,
-                    *block.assigned,
-                }:
-                    return []  # a variable that the action leaves open can change
             case Op.CALL | Op.BOUND if (following := closure.behind()) is not None:
                 formulas.parameters.fix([closure.expr.data] * getattr(closure.expr.data, "setting", False))
                 return [following]
             case Op.IF:
                 return [parts[1 if formulas.formula(parts[0]) is TRUE else 2]]
             case Op.EXISTS:
+                self._read(parts[0], block)
                 [(name, among)], body = formulas.bounds(closure)
                 self._add(block, Statement(Verb.PICK, span, (among,), name=name))
                 return [body]
-            case Op.FORALL if not formulas.formula(closure).next <= block.assigned:
+            case Op.FORALL if not closure.variables(formulas.mapped, primed=True) <= block.assigned:
                 if isinstance(values := formulas.parameters.evaluated(parts[0]), frozenset):
                     return [closure.inside(known(each)) for each in formulas.ty.order.sorted(values)]
                 return [_assigned_by_one(closure)]
@@ -144,6 +154,7 @@ class Actions:
                 block.assigned |= kept
                 for item, variable in items.items():
                     if variable not in kept:
+                        self._read(item.derived(Op.UNCHANGED, item.expr), block)
                         self._test(block, Verb.REQUIRE, formulas.unchanged(item), span)
                 return []
             case Op.EQUAL | Op.IN | Op.SUBSET_EQ if (
@@ -160,7 +171,7 @@ class Actions:
         return whole.parts[0].variable(self._formulas.mapped) if (whole := closure.unfolded()).op is Op.PRIME else None
 
     def _assign(self, variable: str, closure: Closure, block: _Block) -> None:
-        formulas, span, source = self._formulas, closure.expr.span, closure.parts[1]
+        formulas, span, source = self._formulas, closure.expr.span, self._read(closure.parts[1], block)
         try:
             value = formulas.term(source) if closure.op is Op.EQUAL else formulas.set(source)
             if closure.op is not Op.EQUAL:
@@ -177,7 +188,7 @@ class Actions:
 
     def _guard(self, closure: Closure, block: _Block) -> None:
         verb, formula = (Verb.ASSERT, closure.parts[0]) if closure.op is Op.ASSERT else (Verb.REQUIRE, closure)
-        self._test(block, verb, self._formulas.formula(formula), closure.expr.span)
+        self._test(block, verb, self._formulas.formula(self._read(formula, block)), closure.expr.span)
 
     def _test(self, block: _Block, verb: Verb, condition: Term, span: Span | None) -> None:
         for part in logic.conjuncts(condition):
@@ -189,9 +200,8 @@ class Actions:
             statement, block.is_dead = Statement(Verb.ASSERT, statement.span, (FALSE,)), True
         elif statement.name is not None and not statement.name.type:
             statement, block.is_dead = Statement(Verb.REQUIRE, statement.span, (FALSE,)), True
-        elif missing := sorted(frozenset[str]().union(*(each.next for each in statement.terms)) - block.assigned):
-            hint = f"put `{missing[0]}' = …` or `UNCHANGED {missing[0]}` before it"
-            raise Unsupported(f"`{missing[0]}'` is read before it has a value", statement.span, hint)
+        else:
+            _require_values({name for each in statement.terms for name in each.next}, block, statement.span)
         block.statements.append(statement)
 
     # --- branches -----------------------------------------------------------------------------------
@@ -203,7 +213,7 @@ class Actions:
             return Statement(Verb.EITHER, span), [[each] for each in parts]
         if closure.op not in (Op.IF, Op.IMPLIES):
             return None
-        test = self._formulas.formula(parts[0])
+        test = self._formulas.formula(self._read(parts[0], block))
         if closure.op is Op.IF and (test is TRUE or test is FALSE):
             return None
         return Statement(Verb.IF, span, (test,)), [parts[1:2], parts[2:]]
@@ -241,6 +251,13 @@ class Actions:
             return _Block(live[0].assigned, block.statements, is_ragged=not is_even(found))
         following = self._block(rest, live[0].assigned, is_last=is_last)
         return replace(following, statements=block.statements + following.statements)
+
+
+def _require_values(variables: set[str], block: _Block, span: Span | None) -> None:
+    if missing := variables - block.assigned:
+        name = min(missing).partition(" ")[0]  # that of an instance is followed by its place
+        hint = f"put `{name}' = …` or `UNCHANGED {name}` before it"
+        raise Unsupported(f"`{name}'` is read before it has a value", span, hint)
 
 
 def _assigned_by_one(forall: Closure) -> Closure:

@@ -107,12 +107,14 @@ class Formulas(Context):
     def _enabled_in_instance(self, action: Closure, mapped: Sequence[Definition]) -> Term:
         """There, an action chooses values for the variables of the instance, and not for what they stand for."""
         names = {each: f"{each.name} at {each.span and each.span.place}" for each in mapped}
-        values = {
-            name: self.term(Closure(Expr(Op.CALL, (), each.span, each), action.env)) for each, name in names.items()
-        }
-        for name, value in values.items():
-            self.ty.assign(name, value.type, whole=True)
-        inner = Formulas(self.ty, self.parameters, frozenset(values), self._deepest_action)
+        used, values = action.variables(names, primed=False), dict[str, Term]()
+        for each in (each for each in mapped if names[each] in used):
+            if not each.facts.free <= action.env.keys():
+                message = "`ENABLED` of an argument is not supported in an instance with parameters"
+                raise Unsupported(message, action.expr.span, "write the action directly after `ENABLED`")
+            values[names[each]] = value = self.term(Closure(Expr(Op.CALL, (), each.span, each), action.env))
+            self.ty.assign(names[each], value.type, whole=True)
+        inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action)
         inner.mapped = names
         inner.doubts, inner._gaps = self.doubts, self._gaps
         return Substitution(before=values)(inner.actions.enabled(action))
