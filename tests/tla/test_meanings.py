@@ -86,3 +86,38 @@ def test_enabled_in_an_instance_with_a_parameter(formula: str, result: str, tmp_
     text += "I(i) == INSTANCE Part WITH a <- f[i], b <- z\nInv == \\A i \\in 1..2 : I(i)!It\n-- INVARIANT Inv\n"
     text += f"++ Part\nEXTENDS Integers\nVARIABLES a, b\nCan(A) == ENABLED A\nIt == {formula}"
     assert outcome(tmp_path, text) == result
+
+
+# --- CHOOSE -----------------------------------------------------------------------------------------
+
+LISTED = r"""CONSTANTS Early, Z, A, Late
+VARIABLE x
+Init == x = 0
+Next == UNCHANGED x
+RECURSIVE Listed(_)
+Listed(S) == IF S = {} THEN <<>> ELSE LET e == CHOOSE e \in S : TRUE IN <<e>> \o Listed(S \ {e})
+Inv == Listed(IF x = 0 THEN All ELSE {}) = Listed(All)
+-- INVARIANT Inv CONSTANTS Early = Early Z = {z1, z2} A = {a1} Late = Late
+"""
+
+
+@pytest.mark.parametrize(
+    ("values", "result"),
+    [
+        ("{<<2>>, <<1, 1>>, 0 :> 1, 3 :> 0}", "1"),
+        (r"A \cup Z \cup {Early}", "1"),
+        (r"[by : Z \cup {Late}]", "1"),
+        ("{[p |-> 1, q |-> 2], [r |-> 2], <<1>>, {1}, 3}", "1"),
+        (r"[IF x = 0 THEN Z \cup {Early, Late} ELSE {} -> {1}]", "1"),
+        ("{<<0 :> 1>>, <<2 :> 0>>}", r"refused: e == CHOOSE e \in S : TRUE"),
+        (r"Z \cup {Early, Late}", r"refused: e == CHOOSE e \in S : TRUE"),
+    ],
+)
+def test_choose_has_one_order_for_constants_and_states(values: str, result: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, LISTED.replace("Inv ==", f"All == {values}\nInv ==")) == result
+
+
+def test_a_fold_without_an_order_is_refused_at_its_set(tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, TLC, FiniteSetsExt\n{COUNTER}All == {{<<0 :> 1>>, <<2 :> x>>}}\n"
+    text += "Inv == FoldSet(LAMBDA e, s : s \\cup {e}, {}, All) # {}\n-- INVARIANT Inv"
+    assert outcome(tmp_path, text) == "refused: All"

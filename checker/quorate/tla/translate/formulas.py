@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from quorate.source import Span
 from quorate.tla.errors import BadModule, Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
@@ -178,7 +179,8 @@ class Formulas(Context):
             case Op.FOLD:
                 words = [name.name for name in parts[0].operator()[0].parameters]
                 among, first = self.set(parts[2]), self.term(parts[1])
-                return sets.fold(ty, among, first, words, lambda *arguments: self.term(parts[0].applied(*arguments)))
+                step, span = parts[0].applied, _place(parts[2])
+                return sets.fold(ty, among, first, words, lambda *arguments: self.term(step(*arguments)), span=span)
         return None
 
     def _quantified(self, form: Form, name: Local, among: Term, test: Term) -> Term:
@@ -257,6 +259,11 @@ _STRICT = {
     Op.MERGE: functions.merged, Op.LENGTH: functions.length, Op.APPEND: functions.appended, Op.TAIL: functions.tail,
     Op.CONCAT: functions.concatenated, Op.SUBSEQUENCE: functions.subsequence,
 }  # fmt: skip
+
+
+def _place(closure: Closure) -> Span | None:
+    """Its place, or within the library that of an argument."""
+    return closure.expr.span or next(filter(None, map(_place, closure.arguments())), None)
 
 
 def _refuse(closure: Closure) -> Term:

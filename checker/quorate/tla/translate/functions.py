@@ -62,7 +62,7 @@ def all_functions(ty: Types, keys: Term, values: Term) -> Term:
             longer = merged(ty, singleton(ty, key, value.term), shorter.term)
             return sets.image([(shorter, partial), (value, range_)], longer)
 
-        return sets.fold(ty, among, only_empty, ("key", "partial"), extended)
+        return sets.fold(ty, among, only_empty, ("key", "partial"), extended, sets.any_of)
 
     every = helper(ty, "functions", {"keys": keys, "values": values}, listed, isinstance(member, Seq))
     return Term(Form.ALL_FUNCTIONS, (SetOf((member,)),), (values, every))

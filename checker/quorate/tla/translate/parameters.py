@@ -31,6 +31,7 @@ class Parameters:
         self._settings = {each: self._value(each) for each in model.settings}
         self._sort_named = dict(self._sorts(symmetric))
         self.sorts = {each.word: each for each in self._sort_named.values()}
+        ty.sorts = {name: elements(sort) for name, sort in self.sorts.items()}
         self._sort_of = {item: name for name, sort in self.sorts.items() for item in elements(sort)}
 
     @property

@@ -5,10 +5,25 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Sequence
 from typing import Any
 
+from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate import logic
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Routine, Term, number, same
-from quorate.tla.translate.types import BOOL, EMPTY, INT, Domain, Elements, Integer, Interval, SetOf, Type, Types, find
+from quorate.tla.translate.types import (
+    BOOL,
+    EMPTY,
+    INT,
+    Domain,
+    Elements,
+    Integer,
+    Interval,
+    Map,
+    SetOf,
+    Type,
+    Types,
+    find,
+    has_many_domains,
+)
 
 _MOST_WIDENINGS = 20
 
@@ -186,11 +201,38 @@ def chosen(name: Local, among: Term, condition: Term) -> Term:
         if test.form is Form.COMPARE and test.data in ("<=", ">=") and {each.data for each in test.args} == {*names}:
             word = "max" if (test.data == ">=") == (test.args[0].data is name) else "min"
             return Term(Form.EXTREME, INT, (among,), word, (name,))
-    return Term(Form.CHOOSE, name.type, (among, condition), binds=(name,))
+    if len(name.type) == 1 and has_many_domains(name.type[0]):
+        return logic.shared(image([(name, among)], name.term, condition), _first_function, "candidates")
+    return Term(Form.CHOOSE, name.type, (among, condition), (name.type,), (name,))
 
 
-def fold(ty: Types, among: Term, first: Term, words: Sequence[str], step: Callable[[Term, Term], Term]) -> Term:
-    """Applies `step(element, result)` to the elements in ascending order. `words` name its two arguments."""
+def _first_function(among: Term) -> Term:
+    """Functions are ordered by their domains first, and a spec orders maps with one domain by their values."""
+    if not (member := find(item_type(among), Map)):
+        return UNDEFINED
+    one, other = each_of("f", among), each_of("g", among)
+    own, others = (Term(Form.KEYS, (SetOf(member.key),), (each.term,)) for each in (one, other))
+    first = Local("first", own.type)
+    fits = Term(Form.EQUAL, BOOL, (own, first.term), own.type)
+    found = Term(Form.CHOOSE, one.type, (among, fits), (member.key, member.value), (one,))
+    return logic.let(first, chosen(Local("domain", own.type), image([(other, among)], others), TRUE), found)
+
+
+def any_of(name: Local, among: Term, condition: Term) -> Term:
+    """Like `chosen`, where it does not matter which element that is."""
+    return Term(Form.CHOOSE, name.type, (among, condition), (), (name,))
+
+
+def fold(
+    ty: Types,
+    among: Term,
+    first: Term,
+    words: Sequence[str],
+    step: Callable[[Term, Term], Term],
+    choose: Callable[[Local, Term, Term], Term] = chosen,
+    span: Span | None = None,
+) -> Term:
+    """Applies `step(element, result)` to the elements in the order of `choose`. `words` name its two arguments."""
     item, result = each_of(words[0], among), Local(words[1], first.type)
     if not item.type or not first.type:
         return first if among.type else UNDEFINED
@@ -208,13 +250,9 @@ def fold(ty: Types, among: Term, first: Term, words: Sequence[str], step: Callab
                 return whole if first.literal == 0 else logic.arithmetic("+", first, whole)
     if item.type == INT:
         return Term(Form.FOLD, result.type, (among, first, body), binds=(item, result))
-    return _recursive_fold(ty, among, first, item, result, body)
-
-
-def _recursive_fold(ty: Types, among: Term, first: Term, item: Local, result: Local, body: Term) -> Term:
     rest = Local("rest", among.type)
-    routine = Routine("folded", None, (rest, result), None, is_recursive=True, measure=size(rest.term))
-    least = chosen(each_of(item.word, among), rest.term, TRUE)
+    routine = Routine("folded", span, (rest, result), None, is_recursive=True, measure=size(rest.term))
+    least = choose(each_of(item.word, among), rest.term, TRUE)
     others = Term(Form.MINUS, among.type, (rest.term, enumeration(ty, [least])), among.type)
     following = Term(Form.LET, body.type, (least, body), binds=(item,))
     again = Term(Form.RECUR, result.type, (others, following), routine)

@@ -31,7 +31,8 @@ class Form(Enum):
     NOT, AND, OR, IMPLIES, IF = auto(), auto(), auto(), auto(), auto()
     EQUAL, IN, SUBSET, INTERSECT, MINUS = auto(), auto(), auto(), auto(), auto()  # the type in which values meet
     ARITHMETIC, COMPARE, EXTREME = auto(), auto(), auto()  # the operator
-    FORALL, EXISTS, CHOOSE, SUM = auto(), auto(), auto(), auto()
+    FORALL, EXISTS, SUM = auto(), auto(), auto()
+    CHOOSE = auto()  # the types whose order decides among its candidates
     FOLD = auto()  # operands: a range, the first result, the next one
     IMAGE = auto()  # bodies: a condition and an element
     SET, RANGE, SIZE, SUBSETS, UNION = auto(), auto(), auto(), auto(), auto()

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
 from dataclasses import field
+from itertools import pairwise
 from typing import Any, NamedTuple, TypeAlias
 
 from quorate.support.frozen import frozen
 from quorate.tla.errors import Unsupported
-from quorate.tla.values import Atom, Order
+from quorate.tla.values import Atom, Function, Order, Value
 
 _DEEPEST = 10
 
@@ -138,6 +139,10 @@ def is_sequence(member: Member) -> bool:
     return isinstance(member, Tuple | Seq)
 
 
+def has_many_domains(member: Member) -> bool:
+    return isinstance(member, Map) and member.domain is None
+
+
 def _depth(type_: Type) -> int:
     return 1 + max((_depth(each) for member in type_ for each in components(member)), default=0)
 
@@ -168,8 +173,9 @@ class Types:
     To store such a value is undefined.
     """
 
-    def __init__(self, order: Order, nesting: Nesting, *, cautious: bool) -> None:
-        self.order, self.cautious, self.changed = order, cautious, False
+    def __init__(self, order: Order, nesting: Nesting, *, cautious: bool, has_none: bool) -> None:
+        self.order, self.cautious, self.changed, self._has_none = order, cautious, False, has_none
+        self.sorts: dict[str, frozenset[Value]] = {}
         self._deepest = nesting.depth or _DEEPEST + 1
         self.helpers: dict[Hashable, Any] = {}
         self.names: dict[Record, set[str]] = {}
@@ -303,9 +309,32 @@ class Types:
 
     def sentinel(self, type_: Type) -> Enum | None:
         """The member that is written as `none`. Options cannot be nested."""
-        enum: Enum | None = find(type_, Enum) if len(type_) > 1 else None
+        enum: Enum | None = find(type_, Enum) if len(type_) > 1 and self._has_none else None
         is_alone = enum is not None and len(self._enums[enum.atom]) == 1
         return enum if enum and is_alone and enum.atom not in self._in_partial_maps else None
+
+    # --- the order of values ------------------------------------------------------------------------
+
+    def ends(self, member: Member) -> tuple[Any, Any]:
+        """Where its values begin and end among those of other members, as keys of the order."""
+        if isinstance(member, Sort | Enum):
+            keys = [*map(self.order.key, self.sorts[member.name] if isinstance(member, Sort) else self.atoms(member))]
+            return min(keys), max(keys)
+        if isinstance(member, Seq | Map):
+            return self.order.key(()), (float("inf"),)
+        example: Value = frozenset() if isinstance(member, SetOf) else (0,) * len(components(member)) or 0
+        key = self.order.key(Function(dict.fromkeys(member.fields, 0)) if isinstance(member, Record) else example)
+        return key, key
+
+    def is_ordered(self, type_: Type) -> bool:
+        """Whether `choose` of a spec follows the `order`. It tries `none` first, and compares maps entry by entry."""
+        members = sorted(type_, key=lambda each: (each != self.sentinel(type_), self.ends(each)))
+        return all(self.ends(a)[1] < self.ends(b)[0] for a, b in pairwise(members)) and all(
+            all(self.is_ordered(self.field(each, name)) for name in each.fields)
+            if isinstance(each, Record)
+            else not has_many_domains(each) and all(map(self.is_ordered, components(each)))
+            for each in members
+        )
 
     # --- variables and fields -----------------------------------------------------------------------
 

@@ -138,18 +138,13 @@ class Declarations:
 
     def _union(self, members: Type, hint: str) -> str:
         def declaration(name: str) -> Doc:
-            records = sorted((each for each in members if isinstance(each, Record)), key=self._position)
-            ordered = [*(each for each in members if not isinstance(each, Record)), *records]
             texts = (
                 self.case(each, members) if self.is_boxed(each, members) else self._member(each, members, "")
-                for each in ordered
+                for each in sorted(members, key=self._ty.ends)
             )
             return Group(f"type {name} = ", *[part for text in texts for part in (Mark.GAP, "| ", text)][2:])
 
         return self._declare(members, hint or "Either", declaration)
-
-    def _position(self, record: Record) -> tuple[Any, ...]:
-        return len(record.fields), [self._ty.order.key(name) for name in record.fields]
 
     def _range(self, slot: Hashable, hint: str) -> str:
         """A range that is part of a type has a name, because its uses must agree."""

@@ -121,7 +121,7 @@ class Definitions:
             (name, Term(Form.SET, (SetOf(name.type),), (each,))) for name, each in zip(names, term.args, strict=True)
         ]
         results = sets.image(bounds, Term(Form.CALL, term.type, tuple(each.term for each in names), routine))
-        return sets.chosen(Local("only", term.type), results, TRUE)
+        return sets.any_of(Local("only", term.type), results, TRUE)
 
     def _define(self, routine: Routine, captured: Sequence[Local]) -> None:
         """Copies of a definition share it if their text is the same."""

@@ -242,13 +242,13 @@ class Expressions:
         return _infix(left.at(P.SUM), _OPPOSITES[sign] if negated else sign, right, P.COMPARE)
 
     def _loop(self, term: Term) -> Code:
-        form, word = term.form, term.data or term.form.name.lower()
-        is_unique = (
-            form is Form.CHOOSE
-            and self._has_unique_choices
-            and any(isinstance(each, Sort) for each in self.ty.parts(term.type))
+        """A choice is written so that a tie fails if it must be symmetric, or if the spec has another order."""
+        form = term.form
+        is_unique = form is Form.CHOOSE and (
+            not all(map(self.ty.is_ordered, term.data))
+            or (self._has_unique_choices and any(isinstance(each, Sort) for each in self.ty.parts(term.type)))
         )
-        word = "max" if is_unique else word
+        word = "max" if is_unique else term.data if form is Form.EXTREME else form.name.lower()
         first = self.closed(term.args[1], term.type).at(P.IMPLIES) if form is Form.FOLD else ""
         bindings = [self.binding(term.binds[0], term.args[0])]
         while form in (Form.FORALL, Form.EXISTS) and term.args[1].form is form and not self.scope.is_step:
