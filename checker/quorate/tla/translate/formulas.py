@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from quorate.source import Span
 from quorate.tla.errors import BadModule, Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
@@ -107,12 +108,14 @@ class Formulas(Context):
     def _enabled_in_instance(self, action: Closure, mapped: Sequence[Definition]) -> Term:
         """There, an action chooses values for the variables of the instance, and not for what they stand for."""
         names = {each: f"{each.name} at {each.span and each.span.place}" for each in mapped}
-        values = {
-            name: self.term(Closure(Expr(Op.CALL, (), each.span, each), action.env)) for each, name in names.items()
-        }
-        for name, value in values.items():
-            self.ty.assign(name, value.type, whole=True)
-        inner = Formulas(self.ty, self.parameters, frozenset(values), self._deepest_action)
+        used, values = action.variables(names, primed=False), dict[str, Term]()
+        for each in (each for each in mapped if names[each] in used):
+            if not each.facts.free <= action.env.keys():
+                message = "`ENABLED` of an argument is not supported in an instance with parameters"
+                raise Unsupported(message, action.expr.span, "write the action directly after `ENABLED`")
+            values[names[each]] = value = self.term(Closure(Expr(Op.CALL, (), each.span, each), action.env))
+            self.ty.assign(names[each], value.type, whole=True)
+        inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action)
         inner.mapped = names
         inner.doubts, inner._gaps = self.doubts, self._gaps
         return Substitution(before=values)(inner.actions.enabled(action))
@@ -176,7 +179,8 @@ class Formulas(Context):
             case Op.FOLD:
                 words = [name.name for name in parts[0].operator()[0].parameters]
                 among, first = self.set(parts[2]), self.term(parts[1])
-                return sets.fold(ty, among, first, words, lambda *arguments: self.term(parts[0].applied(*arguments)))
+                step, span = parts[0].applied, _place(parts[2])
+                return sets.fold(ty, among, first, words, lambda *arguments: self.term(step(*arguments)), span=span)
         return None
 
     def _quantified(self, form: Form, name: Local, among: Term, test: Term) -> Term:
@@ -255,6 +259,11 @@ _STRICT = {
     Op.MERGE: functions.merged, Op.LENGTH: functions.length, Op.APPEND: functions.appended, Op.TAIL: functions.tail,
     Op.CONCAT: functions.concatenated, Op.SUBSEQUENCE: functions.subsequence,
 }  # fmt: skip
+
+
+def _place(closure: Closure) -> Span | None:
+    """Its place, or within the library that of an argument."""
+    return closure.expr.span or next(filter(None, map(_place, closure.arguments())), None)
 
 
 def _refuse(closure: Closure) -> Term:
