@@ -27,7 +27,7 @@ from quorate.report.stored_names import without_branch
 from quorate.report.text.repair import answer, lacks_only_rankings, report
 from quorate.report.text.style import named_sentence, seconds
 from quorate.report.text.trace import View
-from quorate.source import SpecError, digests
+from quorate.source import Source, SpecError, digests
 from quorate.support.budget import Budget, Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest
@@ -43,6 +43,7 @@ if TYPE_CHECKING:
 _TOTAL = 600.0  # seconds
 
 _STAGES = {
+    "guessing": "testing the guesses",
     "checking": "checking the proof as it is",
     "exploring": "exploring small instances",
     "searching": "searching for lemmas",
@@ -61,6 +62,7 @@ class RepairRequest:
     write: bool
     resume: bool
     full: bool
+    guesses: Source | None = None
 
 
 def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, console: Console) -> Exit:
@@ -127,7 +129,8 @@ class _FileSearch:
         self.candidates_key = digest("candidates", os.path.realpath(path))
         sources = (*loaded.sources, *loaded.spec.source.invariants)
         inputs = digests(sources), request.solver["seed"], request.solver["timeout"], request.solver["hunt"]
-        self.repair_key = digest(program_digest(), repr(inputs))
+        guesses = request.guesses and (request.guesses.name, request.guesses.text)
+        self.repair_key = digest(program_digest(), repr((inputs, guesses)))
 
     def result(self) -> ProofRepair:
         cached = self.request.solver["cache"]
@@ -151,7 +154,8 @@ class _FileSearch:
         options = proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver})
         with _SearchLine(self.console, spec.name, self.request.memory) as line, ResourceGuard(total, tick=line.refresh):
             candidates = (stored or b"").decode().splitlines()
-            return find_lemmas(spec, options, total, candidates, line, hunt=self.request.solver["hunt"])
+            hunt, guesses = self.request.solver["hunt"], self.request.guesses
+            return find_lemmas(spec, options, total, candidates, line, hunt=hunt, guesses=guesses)
 
     def finish(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
         """Writes the repair if that is requested, and prints it. The result is about the file as it is then.

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
+from quorate.infer.guesses import GuessFile
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
@@ -18,9 +20,12 @@ from quorate.language.load import expressions_about, reload
 from quorate.prove.prove import for_every_size
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.agenda import proof_agenda
-from quorate.source import SpecError
+from quorate.source import Source, SpecError
+from quorate.support.budget import Budget
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict, cut_text
-from quorate.verdict.repair import ProofRepair, TextChange
+from quorate.verdict.repair import Guesses, ProofRepair, TextChange
+
+_SCREENING = 30.0  # the most seconds for the searches for runs against guesses
 
 
 def find_lemmas(
@@ -31,13 +36,21 @@ def find_lemmas(
     progress: Callable[[RepairProgress], None] = lambda _: None,
     *,
     hunt: bool = False,
+    guesses: Source | None = None,
 ) -> ProofRepair:
-    """Search for at most `total` seconds, starting from the `candidates` of an earlier search.
+    """Search for at most `total` seconds, starting from the `candidates` of an earlier search, and from `guesses`.
 
     An interrupt ends the search with what it has found. For `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
     """
     known, in_transit = _formulas(spec, candidates)
-    found = repair(spec, RepairOptions(replace(options, in_transit=in_transit), total, known, hunt), progress)
+    budget, left_out = Budget(total), Guesses()
+    if guesses is not None:
+        file, tick = GuessFile(spec, guesses), partial(progress, RepairProgress("guessing"))
+        whole, clauses = file.clauses(file.screened(options.seed, budget.turn(_SCREENING), tick))
+        known, left_out = (*known, *_available(spec, whole, clauses)), file.found
+        in_transit |= bool(stores(whole))
+    search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
+    found = repair(spec, search, progress)
     result = ProofRepair(
         _with_false(_as_it_is(spec, found), found.false),
         spec.source.text,
@@ -45,7 +58,9 @@ def find_lemmas(
         stuck=found.stuck,
         last_obligation=found.last_obligation,
         counterexamples=found.counterexamples,
-        seconds=found.seconds,
+        seconds=budget.clock.seconds,
+        guesses=left_out,
+        undecided=found.undecided,
         invariants=tuple(each.text for each in spec.source.invariants),
     )
     if (change := found.patch) is None:
@@ -76,10 +91,14 @@ def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Expr, ...],
     name = "Candidates" + "_" * max(len(p.name) for p in (spec, *spec.claims))
     with suppress(SpecError, StopIteration):
         whole = for_every_size(reload(spec, "declared", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}"))[0]
-        clauses, in_transit = next(p.clauses for p in whole.properties if p.name == name), bool(stores(whole))
-        missing = {v.name for v in whole.variables if in_transit} - {v.name for v in spec.variables}
-        return tuple(c for c in clauses if missing.isdisjoint(Analysis(whole).reads(c))), in_transit
+        return _available(spec, whole, next(p.clauses for p in whole.properties if p.name == name)), bool(stores(whole))
     return (), False
+
+
+def _available(spec: ir.Spec, whole: ir.Spec, clauses: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
+    """The clauses that read only what a proof of the spec has. The `whole` one may also record sent messages."""
+    missing = {v.name for v in whole.variables if stores(whole)} - {v.name for v in spec.variables}
+    return tuple(c for c in clauses if missing.isdisjoint(Analysis(whole).reads(c)))
 
 
 def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:

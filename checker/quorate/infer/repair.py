@@ -73,7 +73,9 @@ class _Session:
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
         self.known = [Conjecture(clause_text(spec, formula), formula, _KNOWN_COST) for formula in options.known]
         self.clauses: ClauseSource | None = None
+        self.failing: _Failing = ()
         self.stuck = self.obligation = ""
+        self.undecided: tuple[str, ...] = ()
 
     def result(self, cut: Cut) -> Repair:
         verdict, patch = self.verifier.verdict, self.verifier.patch
@@ -86,14 +88,16 @@ class _Session:
             verdict = replace(verdict, notes=(*verdict.notes, *self.clauses.notes))
         last = self.obligation if cut else ""
         unproved = () if patch else tuple(clause.formula for clause in self.known)
-        return replace(found, verdict=verdict, unproved=unproved, stuck=self.stuck, cut=cut, last_obligation=last)
+        found = replace(found, verdict=verdict, unproved=unproved, stuck=self.stuck, cut=cut, last_obligation=last)
+        return replace(found, undecided=self.undecided) if unproved else found
 
     def enter(self, stage: Stage) -> None:
         self.now = replace(self.now, stage=stage, subject="")
         self.verifier.tick()
 
     def note_goal(self, search: Strengthening, goal: InductionGoal) -> None:
-        self.known = search.needed() or self.known
+        if (needed := search.needed() or self.known) != self.known:
+            self.known, self.undecided = needed, ()
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
         if stage == "searching":
             self.obligation = search.purpose(goal) or self.obligation
@@ -114,6 +118,8 @@ class _Session:
             except Unavailable as reason:
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None
+            if self.spec.has_transit and not self.clauses.keeps_stated:
+                self.explore(self.failing, 0, ROUNDS)
         return self.clauses
 
     def explore(self, failing: _Failing, states: int, rounds: int) -> None:
@@ -127,6 +133,7 @@ class _Session:
         while True:
             with suppress(ObligationsChanged):
                 self.strengthen()
+                self.verifier.resume_ranges()
                 if self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None:
                     self.enter("proving")
                     self.verifier.explain()
@@ -136,14 +143,16 @@ class _Session:
         """Search until the prover has nothing to object, or nothing is left to try."""
         self.enter("checking")
         base = self.verifier.patched(Additions())
-        failing = self.verifier.failing(base, ProofEffort.QUICK)
+        self.failing = failing = self.verifier.failing(base, ProofEffort.QUICK)
         if {o.property for o in failing} <= {p.name for p in self.verifier.spec.liveness}:
             self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
         if not failing:
             return
         self.explore(failing, _STATES_BEFORE, 0)
-        self.verifier.start_hunt(failing)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
+        if not goals.plan.constraints.assumed:
+            self.verifier.find_false_ranges(failing, _STATES_BEFORE)
+        self.verifier.start_hunt(failing)
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search)
@@ -162,12 +171,17 @@ class _Session:
     def run_rounds(self, fallbacks: Fallbacks, patch: Patch | None, failing: _Failing) -> None:
         """In each round, take the first fallback that changes the patch. At the end, give the prover its full time."""
         undecided: list[tuple[int, Patch | None]] = []
+        earlier = set[tuple[str, str]]()
         with suppress(_Stuck):
             for number in range(_MOST_PROVER_ROUNDS):
                 self.stuck = failing[0].name
                 steps: list[Callable[[_Failing], None]] = [fallbacks.reopen, fallbacks.require, fallbacks.enlarge]
                 if number > 0 and all(o.status is Status.UNKNOWN for o in failing):
                     undecided.append((len(failing), patch))
+                    self.known, self.undecided = fallbacks.search.needed(), tuple(o.name for o in failing)
+                    if (own := self.own_labels(failing)) & earlier:
+                        break  # other lemmas have not helped
+                    earlier = own if len(undecided) > 1 else earlier
                     steps += [fallbacks.try_larger_scopes, fallbacks.narrow]
                     if patch is not None and len(undecided) <= _AVOIDING_ROUNDS:
                         steps.append(partial(fallbacks.avoid, names=patch.names))
@@ -190,6 +204,11 @@ class _Session:
             if not self.verifier.failing(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL):
                 self.verifier.fragile()
 
+    def own_labels(self, failing: _Failing) -> set[tuple[str, str]]:
+        """The subjects and actions of the obligations, unless they belong to new lemmas."""
+        claims = {p.name for p in self.spec.claims}
+        return {(o.property, o.action) for o in failing if o.property in claims or o.kind == "range"}
+
     def establish(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
         """Make the obligations of the search true in its scopes. Raises _Stuck."""
         search = fallbacks.search
@@ -208,6 +227,7 @@ class _Session:
             self.stuck = o.name
             if number == 0:
                 self.explore(failing, _STATES_AFTER, ROUNDS)
+                self.verifier.postpone_ranges(failing, o.place.line)
             elif o.kind == "derived" and o.place.source.name == self.spec.source.name:
                 self.verifier.make_inductive(o.about)
         raise _Stuck

@@ -11,7 +11,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut, PropertyResult, Verdict
 
-Stage = Literal["checking", "exploring", "searching", "reducing", "proving"]
+Stage = Literal["guessing", "checking", "exploring", "searching", "reducing", "proving"]
 
 
 @frozen
@@ -68,6 +68,9 @@ class Repair:
     """The obligation for which lemmas were sought at the `cut`."""
     proved_as_it_is: tuple[PropertyResult, ...] = ()
     """Properties that are known to be proved without the `patch`."""
+
+    undecided: tuple[str, ...] = ()
+    """If the `unproved` clauses complete the proof in all finite scopes: the obligations that are open."""
 
     @property
     def proved(self) -> bool:

@@ -12,6 +12,7 @@ from quorate.failed_proofs.spurious import SpuriousSearch
 from quorate.failed_proofs.suspects import lost, on_both_networks, suspects
 from quorate.failed_proofs.unproved_liveness import liveness_refutation
 from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
+from quorate.infer.open_ranges import OpenRanges
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, patched
@@ -79,7 +80,8 @@ class Verifier:
         self.proved_as_it_is: tuple[PropertyResult, ...] = ()
         """The properties that a tested proof has shown without any patch."""
         self.is_safe = False
-        """Whether only liveness is left to prove, or nothing."""
+        """Whether only liveness is left to prove, or nothing, except for the `ranges` that are set aside."""
+        self.ranges = OpenRanges()
 
     def tick(self) -> None:
         self.waiting()
@@ -102,7 +104,7 @@ class Verifier:
     def failing(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""
         verdict = self._proof(patch.spec if patch else self.spec, self._plain, effort, self.hints)
-        failing = _failing(verdict)
+        failing = self.ranges.without(_failing(verdict))
         self.opened.update(o.property for o in failing)
         safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
         if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
@@ -110,7 +112,7 @@ class Verifier:
         holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
         if patch is None and effort is not ProofEffort.QUICK:
             self.proved_as_it_is = tuple(p for p in verdict.properties if p.name in holding)
-        is_better = not failing or not (safety or self.is_safe)
+        is_better = not failing or not (safety or (self.is_safe and not self.ranges.was_resumed))
         if patch is None or (is_better and holding.issuperset(patch.names)):
             self.verdict, self.patch, self.is_safe = verdict, patch, not safety
         return safety or failing
@@ -123,13 +125,13 @@ class Verifier:
         verdict, patch = self.verdict, self.patch
         if patch is None:
             return []
-        changed = {*patch.names, *self.opened}
+        changed = {*patch.names, *self.opened} - {o.property for o in _failing(verdict)}
         only = tuple(dict.fromkeys(o.property for o in verdict.obligations if o.property in changed))
         self.verdict = replace(verdict, notes=(*verdict.notes, _UNCONFIRMED))
         for seed in range(self.options.seed + 1, self.options.seed + 1 + _OTHER_SEEDS) if only else ():
             options = replace(self._plain, seed=seed, only=only)
             found = self._proof(patch.spec, options, ProofEffort.FULL, HintCache(None))
-            if failing := _failing(found):
+            if failing := self.ranges.without(_failing(found)):
                 return failing
         self.verdict = verdict
         return []
@@ -141,6 +143,23 @@ class Verifier:
     def explore(self, failing: Sequence[ObligationResult], states: int) -> None:
         if (found := self.runs.violation({o.property for o in failing}, self.false, states)) is not None:
             self._note_violations(found)
+
+    def find_false_ranges(self, failing: Sequence[ObligationResult], states: int) -> None:
+        """Give up the ranges that a run leaves beyond the constraint of an instance. Raises ObligationsChanged."""
+        if any(o.kind == "range" for o in failing):
+            for line in self.runs.leaving_ranges(states):
+                if self.ranges.set_aside(failing, line, for_good=True):
+                    raise ObligationsChanged
+
+    def postpone_ranges(self, failing: Sequence[ObligationResult], line: int) -> None:
+        """Prove the rest first, if the search is stuck at a range in this line. Raises ObligationsChanged."""
+        if self.ranges.set_aside(failing, line, for_good=False):
+            raise ObligationsChanged
+
+    def resume_ranges(self) -> None:
+        """Go back to the postponed ranges, if all else is proved. Raises ObligationsChanged."""
+        if self.is_safe and self.ranges.resume():
+            raise ObligationsChanged
 
     def start_hunt(self, failing: Sequence[ObligationResult]) -> None:
         """Hunt from now on for a violation of the properties of these obligations, if the options ask for it."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 
 from quorate.check.engines import engine
@@ -43,6 +43,12 @@ class RunFinder:
                 left -= found.census.states
                 self.complete.update((decl.name, name) for name in ("", *wanted) if not found.cut)
         return None
+
+    def leaving_ranges(self, states: int) -> Iterator[int]:
+        """The line of a range error in the first instance with a constraint, if that is taken away."""
+        for decl in [each for each in self.spec.instances if each.constraints][:1]:
+            found = self._explored(replace(decl, constraints=()), [], states)
+            yield from (p.place.line for p in (found.violations if found else ()) if p.kind == "range" and p.place)
 
     def _explored(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
         """The verdict, or None if the instance has an error. `check` reports these; proofs do not need instances."""

@@ -7,6 +7,7 @@ from dataclasses import field
 from quorate.support.frozen import frozen
 from quorate.verdict.check import PropertyResult, Verdict
 from quorate.verdict.outcome import Assurance
+from quorate.verdict.trace import Place
 
 
 @frozen
@@ -26,6 +27,22 @@ class TextChange:
     end_line: int
     end_column: int
     text: str
+
+
+@frozen
+class UnusedGuess:
+    """A guess that the search cannot use, and why."""
+
+    place: Place
+    reason: str
+
+
+@frozen
+class Guesses:
+    """The guessed lemmas that were left out. Each `false` one has a run that violates it."""
+
+    false: tuple[PropertyResult, ...] = ()
+    unused: tuple[UnusedGuess, ...] = ()
 
 
 @frozen
@@ -58,6 +75,9 @@ class ProofRepair:
     """How many of the `proofs` the spec did not have."""
     last_obligation: str = field(default="", repr=False)
     """The obligation for which lemmas were sought when a limit or an interrupt ended the search."""
+    guesses: Guesses = field(default=Guesses(), repr=False)
+    undecided: tuple[str, ...] = field(default=(), repr=False)
+    """If the `candidates` complete the proof for a few elements of each sort: the obligations that are still open."""
 
     @property
     def proved(self) -> bool:

@@ -55,6 +55,7 @@ solver_options = together(
     is_flag=True,
     help="Start from the candidates of an unfinished search.",
 )
+@click.option("--guesses", metavar="FILE", help="Start from the lemmas in this file. They may be false or useless.")
 @invariant_option
 @solver_options
 @click.option("--full", is_flag=True, help="Show the whole proof, all counterexamples and all candidates.")
@@ -66,6 +67,7 @@ def command(
     total: float | None,
     memory: int | None,
     resume: bool,
+    guesses: str | None,
     full: bool,
     invariants: tuple[str, ...],
     formats: Formats,
@@ -79,6 +81,7 @@ def command(
     not proved or written.
     """
     from quorate.cli.repairing import RepairRequest, repair_files
+    from quorate.language.syntax.parser import read_source
 
     if write and invariants:
         hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
@@ -88,4 +91,5 @@ def command(
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
         return conclude(console, formats, found.results, found.warnings)
-    return repair_files(found, RepairRequest(solver, total, memory, write, resume, full), formats, console)
+    guessed = None if guesses is None else read_source(guesses)
+    return repair_files(found, RepairRequest(solver, total, memory, write, resume, full, guessed), formats, console)

@@ -123,6 +123,11 @@ class ClauseSource:
         return sum(block.count for block in self._search.blocks)
 
     @property
+    def keeps_stated(self) -> bool:
+        """Whether the invariants and lemmas of the spec seem to be true in the sample."""
+        return all(map(self._is_true_in_sample, self._stated))
+
+    @property
     def is_shallow(self) -> bool:
         """Whether the random values of the constants have enabled hardly any step."""
         return bool(self.spec.constants) and all(s.count < FEW_STATES * len(s.instance.worlds) for s in self._samples)

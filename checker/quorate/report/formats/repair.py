@@ -7,7 +7,16 @@ from quorate.verdict import Assurance, Status
 from quorate.verdict.check import scope_of_holding
 from quorate.verdict.repair import ProofRepair
 
-_AS_THEY_ARE = ("lemmas", "proofs", "dropped", "edits", "candidates", "stuck", "counterexamples", "seconds")
+_AS_THEY_ARE = (
+    "lemmas",
+    "proofs",
+    "dropped",
+    "edits",
+    "candidates",
+    "stuck",
+    "counterexamples",
+    "seconds",
+)
 
 
 def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
@@ -20,5 +29,8 @@ def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
         "proved": found.proved,
         "proved_properties": [p.name for p in properties if p.status is Status.HOLDS],
         "false_lemmas": [lemma.name for lemma in found.false_lemmas],
+        "false_guesses": encode(found.guesses.false),
+        "unused_guesses": encode(found.guesses.unused),
+        "undecided": [*found.undecided],
         **{name: encode(getattr(found, name)) for name in _AS_THEY_ARE},
     }

@@ -18,10 +18,13 @@ _MOST_CANDIDATES = 12  # in a short report
 
 def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written: str = "") -> str:
     """The report. `written` is the file that has received the edits, if any."""
-    if found.repaired is None:
-        blocks = [_proof(found.verdict, style, view), *_failed_search(found, style, view)]
+    blocks = [*_guesses(found, style, view)]
+    if found.undecided:
+        blocks += _failed_search(found, style, view)
+    elif found.repaired is None:
+        blocks += [_proof(found.verdict, style, view), *_failed_search(found, style, view)]
     else:
-        blocks = list(_false_lemmas(found, style, view))
+        blocks += _false_lemmas(found, style, view)
         blocks += _declarations(found, style)
         blocks.append(_proof(found.repaired, style, view) if view.full or not found.proved else "")
     blocks.append(sentence(answer(found, written), style))
@@ -39,7 +42,9 @@ def _proof(verdict: Verdict, style: Style, view: View) -> str:
 
 def advice(found: ProofRepair) -> Iterator[str]:
     """Where an unfinished search was, and how to help it."""
-    if found.last_obligation:
+    if found.undecided:
+        yield "to see why, add the candidates as a `lemma`, and run `quorate prove`: it names the likely cause"
+    elif found.last_obligation:
         yield f"the search was at the obligation `{found.last_obligation}`"
         yield (
             "to help it, write the main reason why this holds as a `lemma`, or name a condition that matters "
@@ -51,7 +56,9 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
     """The result on one line, and its tone."""
     verdict = found.verdict
     if found.repaired is not None and not found.proved:
-        names = ", ".join(p.name for p in found.repaired.properties if p.status is not Status.HOLDS) or "the spec"
+        open_ = [p.name for p in found.repaired.properties if p.status is not Status.HOLDS]
+        open_ += (o.property for o in found.repaired.obligations if o.kind == "range" and o.status is not Status.HOLDS)
+        names = ", ".join(dict.fromkeys(open_)) or "the spec"
         done = f"{written} now has" if written else "even with"
         return printable(f"partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
     if found.repaired is not None:
@@ -95,10 +102,17 @@ def _obstacle(found: ProofRepair) -> str:
     match found.verdict.cut:
         case "interrupted":
             return "the search was interrupted"
+        case _ if found.undecided:
+            more = f" and {len(found.undecided) - 1} more" if len(found.undecided) > 1 else ""
+            return (
+                f"the candidates are enough for small sizes, but the solver did not decide `{found.undecided[0]}`{more}"
+            )
         case "time" | "memory":
             return f"the search ran out of {found.verdict.cut}"
         case _ if names := found.verdict.unprovable:
             return f"no lemma or ranking can prove {', '.join(names)}"
+        case _ if ranges := _open_ranges(found.verdict):
+            return f"the properties of safety are proved, but not the {ranges}"
         case _ if lacks_only_rankings(found):
             return "a liveness property needs a ranking; its proof may then need more lemmas"
         case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in found.verdict.obligations):
@@ -109,6 +123,23 @@ def _obstacle(found: ProofRepair) -> str:
             return f"a run violates {', '.join(p.name for p in false)}; correct or delete what is false"
         case _:
             return "the search found no lemmas that complete the proof"
+
+
+def _open_ranges(verdict: Verdict) -> str:
+    """The ranges that are not proved, if the properties of safety are."""
+    is_safe = all(p.status is Status.HOLDS or p.kind == "liveness" for p in verdict.properties)
+    open_ = (o.property for o in verdict.obligations if o.kind == "range" and o.status is not Status.HOLDS)
+    return " and ".join(dict.fromkeys(open_)) if is_safe else ""
+
+
+def _guesses(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
+    """Each false guess with its run, and the others that were left out."""
+    for guess in found.guesses.false:
+        yield style.paragraph(printable(f"The guess {headline(guess, found.verdict)}"), "warn")
+        yield from evidence(SharedRun(guess.trace, (guess,)), style, view)
+    for each in found.guesses.unused:
+        where = f"{each.place.file}:{each.place.line}"
+        yield style.paragraph(printable(f"The guess at {where} is not used: {each.reason}"), "warn")
 
 
 def _false_lemmas(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
@@ -144,9 +175,9 @@ def _failed_search(found: ProofRepair, style: Style, view: View) -> Iterator[str
     verdict = found.verdict
     if found.proved or any(p.kind != "lemma" for p in verdict.violations):
         return
-    if verdict.obligations:  # otherwise the report of the proof has shown them
+    if verdict.obligations or found.undecided:  # otherwise the report of the proof has shown them
         yield from _false_lemmas(found, style, view)
-    shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
+    shown = found.candidates if view.full or found.undecided else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
         lines += [line for text in shown for line in style.indented(printable(text), 4, hanging=4)]

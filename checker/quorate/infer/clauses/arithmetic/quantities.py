@@ -15,7 +15,7 @@ from quorate.language.analyses.transit import copies_of, counted, matching
 from quorate.language.ir import build
 from quorate.language.traverse import reached
 
-_MOST_PAIRS = 60
+_MOST_PAIRS, _FEW_TAGS = 60, 4
 
 
 class Guarded(NamedTuple):
@@ -34,6 +34,7 @@ class Quantities:
         self._parts = list(self._read())
         integers = [each for each in self._parts if each.term.type == ty.Int()]
         self.numbers = [each for each in integers if each.term.variables or terms.analysis.reads(each.term.expr)]
+        self.entries = [each for number in self.numbers for each in self._for_each_tag(number)]
         self.constants = [each.term for each in integers if each not in self.numbers and not each.guards]
         self.sizes = [
             terms.of(ir.SizeOf(ty.Sort(s.name), type=ty.Int(), span=spec.span)) for s in spec.sorts if not s.single
@@ -43,6 +44,15 @@ class Quantities:
     def _key(self, type_: ty.Type, beside: list[Term]) -> Term:
         is_single = ty.show(type_) in self._terms.spec.fixed_sizes
         return self._terms.constant(type_, 0) if is_single else self._terms.universal(type_, beside)
+
+    def _for_each_tag(self, number: Guarded) -> Iterator[Guarded]:
+        """The entries of a map whose only key is an enum or a `Bool`, such as the tallies of a vote."""
+        if (
+            len(keys := [*number.term.variables]) == 1
+            and not number.guards
+            and len(self._tags(keys[0].type)) <= _FEW_TAGS
+        ):
+            yield from (Guarded(self._terms.replaced(number.term, {keys[0]: tag})) for tag in self._tags(keys[0].type))
 
     def _read(self) -> Iterator[Guarded]:
         """The parts of the variables, constants, definitions and messages."""

@@ -23,6 +23,8 @@ _ROWS, _ROWS_OF_PREMISE, _MOST_EQUATIONS = 16_000, 1_000, 100
 _MOST_OFFSETS, _MOST_FORMS, _MOST_BOUNDS = 1_000, 1_000, 20_000
 """The limits on the sums of constants, on the sums that get a bound, and on their pairs with premises."""
 _LONGEST_BOUND = 3
+_MOST_LONG = 16
+"""The long forms whose parts get a bound under each premise."""
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
@@ -56,6 +58,7 @@ class Relations:
         for rows in (columns.levels(x).values() for x in constants):
             self._worlds = [a & b for a, b in product(self._worlds, rows) if a & b][:_MOST_WORLDS]
         self._numbers = dict(islice(self._varying(found.numbers), _MOST_QUANTITIES))
+        self._entries = [x for x, _ in islice(self._varying(found.entries), _MOST_QUANTITIES)]
         self._flying = dict(islice(self._varying(found.in_transit()), _MOST_QUANTITIES))
         self._guards = (
             self._numbers | self._flying | dict(islice(self._varying(found.totals(), _FLAG), _MOST_QUANTITIES))
@@ -91,8 +94,10 @@ class Relations:
             """Whether a bound can say more about totals than the equations do."""
             return self._counters(form) == form or any(x not in counted for _, x in self._counters(form))
 
-        for form in islice(filter(is_open, dict.fromkeys(self._balances(equations))), _MOST_EQUATIONS):
-            yield from self._fact((), form, "<=", self._peaks(form))
+        balances = [*islice(filter(is_open, dict.fromkeys(self._balances(equations))), _MOST_EQUATIONS)]
+        stricter = dict.fromkeys(self._stricter(balances, equations))
+        for premises, form in (*(((), form) for form in balances), *stricter):
+            yield from self._fact(premises, form, "<=", self._peaks(form, premises))
         yield from self._bounds(case for case in islice(self._cases(), _MOST_BOUNDS) if is_open(case[1]))
 
     # --- equations
@@ -115,7 +120,7 @@ class Relations:
 
     def _counters(self, form: Form) -> Form:
         """The form without its totals."""
-        return tuple((sign, x) for sign, x in form if x in self._numbers or x in self._flying)
+        return tuple((sign, x) for sign, x in form if x in self._numbers or x in self._flying or x in self._entries)
 
     def _needs_lemma(self, form: Form) -> bool:
         """Whether an equation is more than a split of one set or bag into its parts."""
@@ -137,10 +142,10 @@ class Relations:
     def _balances(self, equations: Sequence[Form]) -> Iterator[Form]:
         """Forms that would be conserved if nothing were lost: each short bound, with all that fits into its slack."""
         kept = {kind for form in equations for _, x in form for kind in _kinds(x)}
-        amounts = [x for x in self._plain if min(self._columns.levels(x)) >= 0]
+        amounts = [x for x in (*self._plain, *self._entries) if min(self._columns.levels(x)) >= 0]
         amounts.sort(key=lambda x: -sum(self._columns.of(x)))
         stored = [x for x in amounts if x not in self._flying]
-        pairs = (pair for pair in permutations(stored, 2) if not self._numbers.keys().isdisjoint(pair))
+        pairs = (pair for pair in permutations(stored, 2) if not {*self._numbers, *self._entries}.isdisjoint(pair))
         differences = (((1, a), (-1, b)) for a, b in pairs if {*a.variables} == {*b.variables})
         for form in islice(chain(forms_of((x for x in stored if x in self._numbers), 1), differences), _MOST_FORMS):
             self._tick()
@@ -148,15 +153,29 @@ class Relations:
             if len(full) > _LONGEST_BOUND or any(_kinds(x) - kept for _, x in full):
                 yield from [in_order(full)] if self._peaks(opposite(full)) != _negated(self._peaks(full)) else []
 
-    def _filled(self, form: Form, amounts: Iterable[Term]) -> Form:
+    def _stricter(self, *known: Sequence[Form]) -> Iterator[tuple[tuple[Term, ...], Form]]:
+        """The parts of long forms whose bound is lower under a premise. Each keeps all that is subtracted."""
+        long = (side for form in chain(*known) if len(form) > _LONGEST_BOUND for side in (form, opposite(form)))
+        for form, premises in product(islice(long, _MOST_LONG), self._literals):
+            self._tick()
+            reads = {name for sign, x in form if sign > 0 for name in self._terms.analysis.reads(x.expr)}
+            entries = [x for x in self._entries if self._terms.analysis.reads(x.expr) <= reads]
+            amounts = [*dict.fromkeys((*entries, *(x for sign, x in form if sign > 0)))]
+            for first in (x for x in amounts if x in self._numbers or x in entries):
+                start = ((1, first), *(each for each in form if each[0] < 0))
+                if _is_lower(self._peaks(start, premises), self._peaks(start)):
+                    full = self._filled(start, amounts, premises)
+                    yield from [(premises, in_order(full))] if len(full) > 2 else []
+
+    def _filled(self, form: Form, amounts: Iterable[Term], premises: Sequence[Term] = ()) -> Form:
         """The form plus each amount that does not raise its peaks."""
-        peaks = self._peaks(form)
-        at_peak = sum(
+        peaks = self._peaks(form, premises)
+        at_peak = self._rows(premises) & sum(
             dict(self._levels(form))[n] & w for n, w in zip(peaks, self._worlds, strict=True) if n is not None
         )
         for x in amounts:
             if not at_peak & ~self._columns.levels(x).get(0, 0) and all(x is not y for _, y in form):
-                form = longer if self._peaks(longer := ((1, x), *form)) == peaks else form
+                form = longer if self._peaks(longer := ((1, x), *form), premises) == peaks else form
         return form
 
     def _bounds(self, cases: Iterable[_Case]) -> Iterator[Fact]:
