@@ -244,19 +244,21 @@ class Spec:
         candidates: Sequence[str] = (),
         progress: Callable[[RepairProgress], None] | None = None,
         hunt: bool = True,
+        guesses: str | None = None,
     ) -> ProofRepair:
         """Searches for the lemmas that the proof lacks, and proves the spec with them. It changes no file.
 
         `total` is the time for the whole search, `timeout` for each obligation, in seconds. To continue a search that
-        was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. `hunt` and
-        SpecError are as in `prove`.
+        was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. `guesses`
+        is a text with lemmas that may be false or useless. `hunt` and SpecError are as in `prove`.
         """
         from quorate.infer.answers import find_lemmas
         from quorate.prove.solver.discharge import ProofOptions
 
         options = ProofOptions(timeout, seed=seed, jobs=jobs or cores())
         known = (candidates,) if isinstance(candidates, str) else candidates
-        return find_lemmas(self.typed, options, total, known, progress or (lambda _: None), hunt=hunt)
+        guessed = None if guesses is None else Source("guesses", guesses)
+        return find_lemmas(self.typed, options, total, known, progress or (lambda _: None), hunt=hunt, guesses=guessed)
 
     infer = repair
 

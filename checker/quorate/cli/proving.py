@@ -123,10 +123,13 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
     options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))
-    with (
-        ProofProgressLine(console, f"{loaded.spec.name} obligations") as line,
-        ResourceGuard(hanging, tick=limits.tick) as guard,
-    ):
+    line = ProofProgressLine(console, f"{loaded.spec.name} obligations")
+
+    def tick() -> None:
+        limits.tick()
+        line.prepare()
+
+    with line, ResourceGuard(hanging, tick=tick) as guard:
 
         def progress(now: ProofProgress) -> None:
             guard.renew()

@@ -154,6 +154,12 @@ class Verdict:
         return tuple(p.name for p in unproved) if is_all else ()
 
     @property
+    def open_ranges(self) -> tuple[str, ...]:
+        """The subjects of the obligations about ranges that are not proved, such as `range of x`."""
+        open_ = (o for o in self.obligations if o.kind == "range" and o.status is not Status.HOLDS)
+        return tuple(dict.fromkeys(o.property for o in open_))
+
+    @property
     def needs_declared_network(self) -> bool:
         """Whether a spurious run shows that the proof needs a lemma about the messages in transit."""
         return any(o.failure and o.failure.spurious for o in self.obligations)

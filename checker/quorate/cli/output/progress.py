@@ -175,13 +175,19 @@ class ProofProgressLine(CountProgress):
     def __init__(self, console: Console, label: str) -> None:
         super().__init__(console, label)
         self.failures: list[ObligationResult] = []
-        self.printed = 0
+        self.printed, self.has_begun = 0, False
+
+    def prepare(self) -> None:
+        """Show that work goes on before the first obligation is tried."""
+        if not self.has_begun and self.due(elapsed := self.clock.seconds):
+            self.show(f"translating the spec, {seconds(elapsed)}", elapsed)
 
     def note(self, latest: ObligationResult | None) -> None:
         """Take note of a result, and print the failures that are due."""
         from quorate.report.text.proof import distinct, in_brief
         from quorate.verdict import Status
 
+        self.has_begun = True
         if latest is not None and latest.status is not Status.HOLDS:
             self.failures = distinct([*self.failures, latest])
         while self.printed < len(self.failures) and self.clock.seconds >= FIRST_PLAIN:

@@ -57,8 +57,7 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
     verdict = found.verdict
     if found.repaired is not None and not found.proved:
         open_ = [p.name for p in found.repaired.properties if p.status is not Status.HOLDS]
-        open_ += (o.property for o in found.repaired.obligations if o.kind == "range" and o.status is not Status.HOLDS)
-        names = ", ".join(dict.fromkeys(open_)) or "the spec"
+        names = ", ".join([*open_, *found.repaired.open_ranges]) or "the spec"
         done = f"{written} now has" if written else "even with"
         return printable(f"partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
     if found.repaired is not None:
@@ -128,8 +127,7 @@ def _obstacle(found: ProofRepair) -> str:
 def _open_ranges(verdict: Verdict) -> str:
     """The ranges that are not proved, if the properties of safety are."""
     is_safe = all(p.status is Status.HOLDS or p.kind == "liveness" for p in verdict.properties)
-    open_ = (o.property for o in verdict.obligations if o.kind == "range" and o.status is not Status.HOLDS)
-    return " and ".join(dict.fromkeys(open_)) if is_safe else ""
+    return " and the ".join(verdict.open_ranges) if is_safe else ""
 
 
 def _guesses(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
