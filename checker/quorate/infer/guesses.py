@@ -26,6 +26,7 @@ from quorate.verdict.repair import Guesses, UnusedGuess
 
 _HEADER = re.compile(r"(?:explicit\s+)?(?:lemma|invariant)\s+(\w+)\s*:?(.*)")
 _IGNORED = re.compile(r"\s*(#.*|```.*)?$|spec\s")
+_BEGINS = re.compile(r"\s*(define|explicit|lemma|invariant|proof)\s")
 _CONTINUES = re.compile(r"\s*(and\b|or\b|then\b|else\b|=>|<=>|[)\]}])")
 _GOES_ON = re.compile(r".*(\band|\bor|\bwhere|=>|<=>|[:,+(\[{])\s*(#.*)?$")
 
@@ -166,7 +167,7 @@ def _blocks(lines: Sequence[_Line]) -> list[list[_Line]]:
     for number, line in lines:
         if found and (_depth(line) > _depth(found[-1][0][1]) or _CONTINUES.match(line)):
             found[-1].append((number, line if _depth(line) > _depth(found[-1][0][1]) else INDENT + line))
-        elif found and _GOES_ON.match(found[-1][-1][1]) and not _HEADER.match(line.strip()):
+        elif found and found[-1][-1][0] == number - 1 and _GOES_ON.match(found[-1][-1][1]) and not _BEGINS.match(line):
             found[-1].append((number, INDENT + line))
         else:
             found.append([(number, line)])

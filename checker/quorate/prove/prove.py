@@ -98,7 +98,12 @@ def prove(
 
 
 def _proof(
-    spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None], hints: HintCache | None
+    spec: ir.Spec,
+    options: ProofOptions,
+    progress: Callable[[ProofProgress], None],
+    hints: HintCache | None,
+    *,
+    is_abstract: bool = False,
 ) -> tuple[Verdict, Accepted]:
     """The verdict of `prove`, and the kernel's result from which it is made."""
     clock = Stopwatch()
@@ -134,7 +139,7 @@ def _proof(
     found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), discharger.cut)
     if not options.portfolio and not accepted.complete:
         return found, accepted
-    if not accepted.safe and not found.cut and not found.violations:
+    if not (accepted.safe or is_abstract or found.cut or found.violations):
         loosely = partial(_loose_proof, spec, options, known, cache, _Witnesses(starts, has_start), progress)
         try:
             found = with_open_ranges(found, obligations, results, loosely)
@@ -241,7 +246,7 @@ def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], N
     """What is proved about an abstract spec."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
     options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False, left_out=())
-    found, accepted = _proof(abstract, options, progress, None)
+    found, accepted = _proof(abstract, options, progress, None, is_abstract=True)
     if found.cut == "interrupted" or found.cut == "memory":  # the rest of the proof sees if the time is up
         raise stop_for(found.cut)
     return accepted

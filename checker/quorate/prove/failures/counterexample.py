@@ -78,8 +78,8 @@ def state_of(
         state, (world,) = decoder.state(instance, values), instance.worlds
         chosen = [(c.type, world.constants[c.name]) for c in spec.constants]
         if initial:
-            chosen += [(v.type, x) for v, x in zip(spec.variables, state, strict=False) if v.initial is None]
             state, assumed = _with_initial_values(interpreter, state), [*assumed, *spec.initially]
+            chosen += [(v.type, x) for v, x in zip(spec.variables, state, strict=False)]
         if any((outside := world.domains.outside(type_)) and outside(x) for type_, x in chosen):
             return None
         return None if not interpreter.holds(assumed, state) else (interpreter, state)

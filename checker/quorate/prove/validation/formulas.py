@@ -64,13 +64,13 @@ class Formulas:
             raise TooCostly
         return None
 
-    def laws_of_sizes(self, goal: Term, facts: Sequence[Term]) -> list[Term]:
-        """The laws about the sizes and sums in the formulas. Their unknown integers get their real values."""
+    def laws_of_sizes(self, goal: Term, facts: Sequence[Term]) -> list[list[Term]]:
+        """The laws of each kind about the sizes and sums in the formulas. Their unknowns get their real values."""
         formulas, vocabulary = [goal, *facts], self.plan.vocabulary
         self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas)}
         of_sums = sums.laws(goal, facts, vocabulary, sums.Reach.PAIRS)
         of_cells = cells.laws(goal, facts, vocabulary, cells.Detail.ELEMENTS)
-        return [*laws(counted(formulas), vocabulary), *of_sums, *of_cells]
+        return [found for kind in (laws(counted(formulas), vocabulary), of_sums, of_cells) if (found := [*kind])]
 
     def _is_confirmed(self, formula: Term) -> bool:
         """Whether the solver confirms that a formula is false. It is asked about each formula once or twice."""

@@ -226,15 +226,15 @@ class Rules:
                 key, wrong = (o.about, o.clause), None if o.kind == "defined" else False
                 if now(key) is wrong and (o.decided != "frame" or self.before(key) is not wrong):
                     self._goal(o, now if is_real else None)
-                for law in self._least_tried(self._laws(o), 1) if self._laws(o) else ():
+                for law in (law for kind in self._laws(o) for law in self._least_tried(kind, 1)):
                     if not self.formulas.holds(law):
                         raise self._alarm(f"a law of sizes is false for the sets of `{o.name}`")
 
-    def _laws_of_sizes(self, o: Obligation) -> list[Term]:
+    def _laws_of_sizes(self, o: Obligation) -> list[list[Term]]:
         if o.decided or o.unguided is not None or not has_count(o.goal):
             return []
         laws = self.formulas.laws_of_sizes(o.goal, [f.formula for f in o.hypotheses if f.source == o.about])
-        self.meter.spent_already(_LAW * len(laws))
+        self.meter.spent_already(_LAW * sum(map(len, laws)))
         return laws
 
     def _least_tried(self, items: Iterable[T], count: int) -> list[T]:

@@ -1,0 +1,242 @@
+"""Facts about finite sets prove what first-order logic cannot, and no encoding proves a mistake with them."""
+
+from random import Random
+
+import pytest
+from quorate.prove.counting import cells, finite_sets
+from quorate.prove.logic import terms as t
+from quorate.prove.prove import planned
+from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.solver.process.worker_pool import SolverProcess
+from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.validation.cross_check import FalseProof
+from quorate.prove.validation.validate import validate
+from quorate.verdict import Assurance
+
+from tests.edits import replaced
+from tests.fuzz.solvers import solving_here
+from tests.prove.proving import spec, verdict
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def solvers():
+    with solving_here():
+        yield
+
+
+PIPELINE = """
+spec Pipeline
+sort Job
+enum Stage = new, read, parsed, checked, built, stored, done
+state stage: Map[Job, Stage] = [j in Job -> new]
+state open: 0..size(Job) = 0
+state heavy: 0..size(Job) = 0
+define at(stages in Set[Stage]) = size({j in Job | stage[j] in stages})
+action begin(j in Job)
+    require stage[j] == new
+    stage[j] := read
+    open := open + 1
+action work(j in Job, to in {parsed, checked})
+    require stage[j] in {read, parsed}
+    stage[j] := to
+action build(j in Job)
+    require stage[j] == checked
+    stage[j] := built
+    heavy := heavy + 1
+action finish(j in Job)
+    require stage[j] in {built, stored}
+    stage[j] := done
+    open := open - 1
+    heavy := heavy - 1
+invariant Counted
+    open == at({read, parsed, checked, built, stored})
+    heavy == at({built, stored})
+    open + at({new}) + at({done}) == size(Job)
+    heavy == size(Job) => forall j in Job: stage[j] != new
+"""
+
+LINE = """
+spec Line
+sort Guest
+record Ticket(guest: Guest, late: Bool)
+state lines: Map[Bool, Seq[0..2*size(Guest), Ticket]] = [b in Bool -> []]
+action join(door in Bool, x in Ticket)
+    require x not in lines[door]
+    lines[door] := append(lines[door], x)
+action serve(door in Bool)
+    require lines[door] != []
+    lines[door] := tail(lines[door])
+invariant Once
+    forall b in Bool, i, j in 1..length(lines[b]): lines[b][i] == lines[b][j] => i == j
+"""
+
+WAITING = """
+spec Waiting
+sort Guest
+state line: Seq[0..size(Guest), Guest] = []
+action join(g in Guest)
+    require g not in line
+    line := append(line, g)
+invariant Once
+    forall i, j in 1..length(line): line[i] == line[j] => i == j
+invariant AsLong
+    length(line) == size({g in Guest | g in line})
+proof AsLong from Once
+"""
+
+COINS = """
+spec Coins
+sort Purse
+constant minted: Int
+assume minted > 0
+record Coin(purse: Purse, nth: 1..minted)
+state bank: 0..minted = minted
+state held: Map[Purse, 0..minted] = [p in Purse -> 0]
+action draw(p in Purse)
+    require bank > 0 and held[p] < minted
+    bank := bank - 1
+    held[p] := held[p] + 1
+invariant AllThere
+    bank + size({Coin(p, k) for p in Purse, k in 1..minted where k <= held[p]}) == minted
+"""
+
+BIDS = """
+spec Bids
+order Bidder
+state bid: Map[Bidder, 0..5] = any
+state in_time: Set[Bidder] = any
+state winner: Bidder? = none
+action close
+    require in_time != {}
+    winner := min b in in_time where forall other in in_time: bid[b] >= bid[other]
+invariant Cheapest
+    in_time != {} => exists b in in_time: forall other in in_time: bid[b] <= bid[other]
+"""
+
+SQUARES = """
+spec Doubles
+constant most: Int
+assume most > 0
+state got: Seq[0..most, 0..2*most] = []
+action add
+    require length(got) < most
+    got := append(got, 2 * length(got))
+invariant InOrder
+    got == [2 * i for i in 0..length(got)-1]
+"""
+
+DESIGNS = {
+    "control states": (
+        PIPELINE,
+        "Counted.2 by work",
+        "stage[j] in {read, parsed}",
+        "stage[j] in {read, parsed, built}",
+    ),
+    "a queue without repetitions": (LINE, "join: line 8 is defined", "0..2*size(Guest)", "0..2*size(Guest)-1"),
+    "its set of items": (WAITING, "AsLong from Once", "g in line})", "g in line and g != line[1]})"),
+    "pairs": (COINS, "AllThere by draw", "k <= held[p]", "k < held[p]"),
+    "least elements": (BIDS, "close: line 9 is defined", "bid[b] >= bid[other]", "bid[b] > bid[other]"),
+    "a listed sequence": (SQUARES, "InOrder by add", "2 * length(got))", "2 * length(got) + 1)"),
+}
+
+
+@pytest.mark.parametrize("name", DESIGNS)
+def test_a_design_is_proved(name):
+    assert verdict(DESIGNS[name][0]).assurance is Assurance.PROVED
+
+
+@pytest.mark.parametrize("name", DESIGNS)
+def test_no_encoding_proves_its_mutant(name):
+    """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""
+    text, label, *edit = DESIGNS[name]
+    plan, child, limit = planned(spec(replaced(text, tuple(edit)))), SolverProcess(), steps(0.03)
+    (o,) = (o for o in plan.obligations if o.name == label)
+    for encoding in (each for each in ENCODINGS.values() if not each.style.skolem):
+        script = Writer(plan.vocabulary, encoding.style).script(o.facts, o.goal)
+        assert child.ask(encoding.request(script, limit), patience(limit))["answer"] in ("sat", "unknown")
+    child.close()
+
+
+def random_counts(random):
+    def test(depth=2):
+        if depth and random.random() < 0.6:
+            return f"({test(depth - 1)} {random.choice(['and', 'or', '=>', '<=>'])} {test(depth - 1)})"
+        return random.choice(["s[x] == a", "s[x] != b", "s[x] == s[boss]", "on[x]", "x == boss", "n[x] > 0", "flag"])
+
+    updates = ["s[p] := c", "s[q] := s[p]", "on[q] := not on[p]", "n[p] := 1 - n[q]", "boss := q", "flag := on[p]"]
+    body = "".join(f"    {each}\n" for each in random.sample(updates, 3))
+    return f"""
+spec Counts
+sort P
+enum S = a, b, c
+state s: Map[P, S] = any
+state on: Map[P, Bool] = any
+state n: Map[P, 0..1] = any
+state boss: P = any
+state flag: Bool = any
+action go(p, q in P)
+{body}
+invariant Some
+    size({{x in P | {test()}}}) <= size({{x in P | {test()}}}) + size({{x in P | s[x] == c}})
+"""
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_laws_of_cells_hold_in_all_small_structures(seed):
+    plan = planned(spec(random_counts(Random(seed))))
+    (o,) = (o for o in plan.obligations if o.name == "Some by go")
+    laws = [*cells.laws(o.goal, [f.formula for f in o.hypotheses], plan.vocabulary, cells.Detail.ELEMENTS)]
+    check = FiniteCheck(scope(plan, 2 + seed % 2), 10.0)
+    assert len(laws) > 2
+    assert check.decide((), t.and_(*laws), smallest=False, model=False).facts == ()
+    assert isinstance(check.decide((), t.not_(t.and_(*laws)), smallest=False), FiniteModel)
+    check.close()
+
+
+def test_the_validation_finds_a_wrong_law_of_cells(monkeypatch):
+    monkeypatch.setattr(cells, "_as_sum", lambda whole, _: t.eq(whole.size, t.integer(0)))
+    with pytest.raises(FalseProof, match="a law of sizes is false"):
+        validate(planned(spec(PIPELINE)))
+
+
+def test_the_validation_finds_a_wrong_law_of_sequences(monkeypatch):
+    monkeypatch.setattr(finite_sets, "size_of", lambda *_: t.integer(1))
+    with pytest.raises(FalseProof, match="the fact `length of line` is false"):
+        validate(planned(spec(WAITING)))
+
+
+def test_the_validation_finds_a_wrong_law_of_keys(monkeypatch):
+    monkeypatch.setattr(finite_sets, "_with_extreme", lambda claim: [t.FALSE])
+    with pytest.raises(FalseProof, match="the fact `extreme key 1` is false"):
+        validate(planned(spec(BIDS)))
+
+
+def nested(depth):
+    steps = "".join(
+        f"define level{i + 1} = {{Put(e.key, e.old, none, e.sync) for e in level{i} where e is Put and e in log}}\n"
+        for i in range(depth)
+    )
+    return f"""
+spec Nested
+sort Key
+enum Entry = Put(key: Key, old: Key?, new: Key?, sync: Bool), Drop(key: Key, old: Key?), Mark(key: Key)
+state log: Set[Entry] = {{}}
+define level0 = {{e in log | e is Put}}
+{steps}
+action copy
+    log := log union level{depth}
+invariant NoMark
+    forall e in log: e is not Mark
+"""
+
+
+def test_nested_comprehensions_do_not_multiply_the_cases_of_an_enum():
+    def work(depth):
+        return next(planned(spec(nested(depth))).evaluator.signature.counter)
+
+    assert work(6) <= 2 * work(3)
+    assert verdict(nested(6)).assurance is Assurance.PROVED

@@ -1,0 +1,89 @@
+"""A declared range that is not proved does not block the properties, and never helps to prove one."""
+
+import pytest
+from quorate.verdict import Assurance, Status
+
+from tests.edits import replaced
+from tests.fuzz.solvers import solving_here
+from tests.prove.proving import verdict
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def solvers():
+    with solving_here():
+        yield
+
+
+JOURNAL = """
+spec Journal
+sort Entry
+state entries: Seq[0..3, Entry] = []
+state read: 0..3 = 0
+state balance: -2..2 = 0
+state light: 0..1 = 0
+action write(e in Entry)
+    entries := append(entries, e)
+    light := 1 - light
+action follow
+    require read < length(entries)
+    read := read + 1
+invariant Behind
+    0 <= read <= length(entries) and light <= 1
+"""
+
+
+def statuses(found):
+    return {p.name: p.status for p in found.properties}
+
+
+def test_the_properties_are_proved_and_the_range_is_reported():
+    found = verdict(JOURNAL)
+    assert (found.assurance, statuses(found)) == (Assurance.INCONCLUSIVE, {"Behind": Status.HOLDS})
+    assert found.open_ranges == ("range of entries",)
+    assert found.properties[0].message == "the range of `entries`, `read` is open"
+    assert any(
+        "`entries` is not proved to fit `0..3`" in x and "`type Count = 0..` would fit" in x for x in found.notes
+    )
+
+
+@pytest.mark.parametrize("claim", ["length(entries) <= 3", "read <= 3", "read < 100 or entries == []"])
+def test_what_rests_on_the_failed_bound_is_not_proved(claim):
+    found = verdict(f"{JOURNAL}invariant Short\n    {claim}\n")
+    assert statuses(found)["Short"] is Status.UNKNOWN
+
+
+def test_a_range_that_fails_at_both_ends():
+    text = replaced(JOURNAL, ("entries := append(entries, e)", "balance := balance - 1"))
+    found = verdict(f"{text}invariant InDebt\n    balance <= 0\ninvariant Modest\n    balance >= -2\n")
+    assert statuses(found)["Modest"] is Status.UNKNOWN
+    found = verdict(f"{text}invariant InDebt\n    balance <= 0\n")
+    assert statuses(found)["InDebt"] is Status.HOLDS
+    assert any("`type Count = ..` would fit" in note for note in found.notes)
+
+
+def test_an_undefined_operation_beside_the_range_still_blocks():
+    found = verdict(replaced(JOURNAL, ("append(entries, e)", "append(entries, entries[1])")))
+    assert statuses(found) == {"Behind": Status.UNKNOWN}
+
+
+def test_the_assumption_that_an_empty_range_lacks_completes_the_proof():
+    text = """
+spec Slots
+constant slots: Int
+state last: 0..slots-1 = 0
+action fill
+    require last < slots - 1
+    last := last + 1
+invariant Inside
+    last < slots
+instance three
+    slots = 3
+"""
+    found = verdict(text)
+    (line,) = {o.diagnosis.advice.split("`")[1] for o in found.obligations if o.diagnosis} | {
+        note.split("`")[1] for note in found.notes if note.startswith("the spec needs")
+    }
+    assert line == "assume slots-1 >= 0"
+    assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
