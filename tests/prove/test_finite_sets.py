@@ -4,6 +4,7 @@ from random import Random
 
 import pytest
 from quorate.prove.counting import cells, finite_sets
+from quorate.prove.instance.induction import prove_instance
 from quorate.prove.logic import terms as t
 from quorate.prove.prove import planned
 from quorate.prove.solver.budget import patience, steps
@@ -240,3 +241,20 @@ def test_nested_comprehensions_do_not_multiply_the_cases_of_an_enum():
 
     assert work(6) <= 2 * work(3)
     assert verdict(nested(6)).assurance is Assurance.PROVED
+
+
+def test_an_instance_has_all_positions_of_a_listed_sequence():
+    text = """
+spec Listed
+type Count = 0..
+state lamp: Bool = false
+define flags: Seq[Count, Bool] = [i != 25 or not lamp for i in 20..29]
+action light
+    lamp := true
+invariant AllTrue
+    forall b in flags: b
+instance small
+    Count <= 2
+"""
+    loaded = spec(text)
+    assert prove_instance(loaded, loaded.instances[0], 1, 10.0).assurance is not Assurance.INDUCTIVE

@@ -87,3 +87,22 @@ instance three
     }
     assert line == "assume slots-1 >= 0"
     assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
+
+
+def test_a_spec_with_only_liveness_keeps_its_report():
+    text = """
+spec Endless
+state ticks: 0..200 = 0
+state done: Bool = false
+action tick
+    ticks := ticks + 1
+action finish
+    fair
+    done := true
+liveness Ends
+    eventually done
+proof Ends
+    decreases {b in Bool | b and not done}
+"""
+    found = verdict(text)
+    assert (statuses(found), found.open_ranges) == ({"Ends": Status.UNKNOWN}, ("range of ticks",))

@@ -40,7 +40,7 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
     listed = ", ".join(f"`{name}`" for name in kept)
 
     def row(p: PropertyResult) -> PropertyResult:
-        if p.status is not Status.UNKNOWN or p.name not in proved:
+        if p.status is not Status.UNKNOWN or p.name not in proved or p.kind == "liveness":
             return p
         within = ["only for runs within the constraint"] * (p.name in plan.constraints.dependent)
         return replace(p, status=Status.HOLDS, message=", and ".join([*within, f"the range of {listed} is open"]))

@@ -173,14 +173,15 @@ def _loose_proof(
     kept: Mapping[str, Ends],
 ) -> tuple[Sequence[Discharged], Accepted]:
     """The results of a proof of safety in which the ranges of some variables have only the `kept` ends."""
-    left_out = [p.name for p in spec.liveness]
     plan = planned(
-        spec, known.proved, endless=options.endless, in_transit=options.in_transit, left_out=left_out, kept=kept
+        spec, known.proved, endless=options.endless, in_transit=options.in_transit, left_out=options.left_out, kept=kept
     )
+    liveness = {p.name for p in plan.spec.liveness}
     unexplained = replace(options.budget, shrink=0.0, explore=0.0)
     options = replace(options, timeout=min(options.timeout, _SECOND_LOOK), budget=unexplained, failures=None)
     discharger = Discharger(plan, options, cache)
-    results = _run(discharger, plan, lambda now: progress(replace(now, latest=None)), lambda: None)
+    of_safety = replace(plan, obligations=tuple(o for o in plan.obligations if o.about not in liveness))
+    results = _run(discharger, of_safety, lambda now: progress(replace(now, latest=None)), lambda: None)
     cache.save()
     if discharger.cut:
         raise stop_for(cast(Cause, discharger.cut))

@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import chain
 
 from quorate.language.ir import build
+from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
@@ -74,6 +75,9 @@ def _seems_possible(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternative
     """Like `_possible_anywhere`, but for the facts with sums it is enough that the solver does not refute them."""
     if not any(has_sum(plan, fact) for fact in chain(*alternatives)):
         return _possible_anywhere(plan, checks, *alternatives)
+    sums = totals(fact.formula for fact in chain(*alternatives))
+    if all(v.sort != t.INT for x in sums for v in x.bound) and _possible(checks[:1], *alternatives):
+        return True
     open_ = (facts for facts in alternatives if not follows(plan, facts, t.FALSE))
     return any(_possible_anywhere(plan, checks, [f for f in facts if not has_sum(plan, f)]) for facts in open_)
 
