@@ -7,5 +7,5 @@ The method is inductive strengthening with candidates that are true in reachable
 and Tripakis, 2022): each counterexample to induction selects lemmas that exclude it. Like DistAI (Yao et al., 2021), it
 tests candidates in sampled states of small instances. Unlike both, it lists only the candidates that come from the
 steps. If none of these excludes a counterexample, it searches a grammar for the cheapest ones that do.
-The user gives no predicates or templates.
+The user gives no predicates or templates, but can give `guesses`, which are the first candidates.
 """

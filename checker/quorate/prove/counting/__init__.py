@@ -13,5 +13,6 @@ is a normal form, so comparisons that are written differently share their quorum
 own.
 
 Quorums cannot relate a size to a variable. For this, one encoding of queries has sizes as integers (`differences`).
-Others have all sums and sizes as integers, whatever their elements are (`sums`).
+Others have all sums and sizes as integers, whatever their elements are (`sums`), or one integer for each control state
+(`cells`). The facts of `finite_sets` are formulas that each encoding gets.
 """
