@@ -120,3 +120,12 @@ invariant NotBoth
     not (opposed and unanimous)
 """
     assert repaired(tmp_path, text, hunt=False).proved
+
+
+def test_a_failed_proof_shows_a_true_fact_that_completes_it(shell):  # noqa: F811
+    assert shell("prove", "--no-hunt") == 4 and "try:" not in shell.out
+    assert shell("prove") == 4
+    facts = [line.split("try:")[1].strip() for line in shell.out.splitlines() if "try:" in line]
+    shell.path.with_name("facts.txt").write_text("\n".join(facts))
+    assert facts and shell("infer", "--guesses=facts.txt", "--write") == 0
+    assert "The guess" not in shell.out

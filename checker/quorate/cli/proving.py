@@ -157,6 +157,10 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
                 from quorate.infer.suggest import with_suggestions
 
                 verdict = with_suggestions(loaded.spec, verdict, options, progress)
+            elif request.solver["hunt"] and not options.only and is_open and request.printed and not console.quiet:
+                from quorate.infer.suggest import with_first_suggestion
+
+                verdict = with_first_suggestion(loaded.spec, verdict, options, progress)
         else:
             from quorate.interpret.instance import selected_instances
             from quorate.prove.instance.induction import prove_instance

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
+from typing import TypeAlias
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
@@ -25,6 +26,8 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import ObligationResult, Verdict
 
 _SECONDS = 10.0  # for one obligation, unless the budget has another limit
+_BRIEF = 8.0  # for the first suggestion, with its sample
+_Progress: TypeAlias = Callable[[ProofProgress], None]
 _LIMITS = Attempt(effort=0, counterexamples=30, most_failures=0)
 
 
@@ -34,19 +37,40 @@ def suggesting(options: ProofOptions) -> ProofOptions:
 
 
 def with_suggestions(
-    spec: ir.Spec, verdict: Verdict, options: ProofOptions, progress: Callable[[ProofProgress], None] = lambda _: None
+    spec: ir.Spec, verdict: Verdict, options: ProofOptions, progress: _Progress = lambda _: None
 ) -> Verdict:
     """The verdict of a proof, with lemmas for the counterexamples to induction that may be unreachable.
 
     The options must be `suggesting`.
     """
-    wanted = {o.name for o in verdict.obligations if _lacks_a_lemma(o)}
+    return _suggested(spec, verdict, {o.name for o in verdict.obligations if _lacks_a_lemma(o)}, options, progress)
+
+
+def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions, progress: _Progress) -> Verdict:
+    """Like `with_suggestions`, for the one counterexample that a short report shows. A run would explain more."""
+    broken = sorted((o for o in verdict.obligations if o.failure), key=lambda o: o.kind in ("defined", "range"))
+    if verdict.violations or any(o.failure and (o.failure.spurious or o.failure.missing) for o in broken):
+        return verdict
+    turn = options.total.turn(_BRIEF)
+
+    def briefly(now: ProofProgress) -> None:
+        progress(now)
+        if turn.is_late:
+            raise _TooLong
+
+    with suppress(_TooLong):
+        wanted = {o.name for o in broken[:1] if _lacks_a_lemma(o)}
+        return _suggested(spec, verdict, wanted, suggesting(options), briefly)
+    return verdict
+
+
+def _suggested(
+    spec: ir.Spec, verdict: Verdict, wanted: set[str], options: ProofOptions, progress: _Progress
+) -> Verdict:
     if not wanted or verdict.cut:
         return verdict
-    goals, done = (
-        Goals(planned(spec, in_transit=verdict.needs_declared_network)),
-        ProofProgress(len(verdict.obligations), len(verdict.obligations)),
-    )
+    goals = Goals(planned(spec, in_transit=verdict.needs_declared_network))
+    done = ProofProgress(len(verdict.obligations), len(verdict.obligations))
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
     found: dict[str, tuple[str, ...]] = {}
     note = "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"
@@ -68,11 +92,16 @@ def with_suggestions(
 
 
 def _lacks_a_lemma(o: ObligationResult) -> bool:
-    return o.failure is not None and not o.failure.reachable and o.kind in ("kept", "step", "derived")
+    is_about_states = o.kind in ("kept", "step", "derived") or (o.kind in ("defined", "range") and bool(o.action))
+    return o.failure is not None and not o.failure.reachable and is_about_states
 
 
 class _Enough(Exception):
     """The search has reached the clauses' own obligations, or its time limit."""
+
+
+class _TooLong(Exception):
+    """The time for the first suggestion is over."""
 
 
 def _support(
