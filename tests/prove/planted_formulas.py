@@ -233,7 +233,7 @@ FORMULAS = {
     "none_is_not_least": fault(OFFERS, evaluate.at_most, "t.and_(q, at_most(x, y))", "at_most(x, y)"),
     "domain_is_ignored": fault(OFFERS, Evaluator.member, "self.contains(binder.domain, env)(value)", "t.TRUE"),
     "none_equals_all": fault(OFFERS, Signature.equal, "t.iff(some_a, some_b)", "t.implies(some_a, some_b)"),
-    "range_lacks_its_end": fault(OFFERS, Signature.in_range, "t.le(value, self", "t.lt(value, self"),
+    "range_lacks_its_end": fault(OFFERS, Signature.well_typed, "t.le(value, self", "t.lt(value, self"),
     "range_is_not_checked": fault(OFFERS, transitions._Taking.assign, "if has_range(", "if False and has_range("),
     "unwrap_is_total": fault(OFFERS, definedness._operation, "e.option(expr.operand, env).some", "t.TRUE"),
     "or_guards_like_and": fault(OFFERS, definedness._in_turn, "t.not_(value) if until else value", "value"),

@@ -79,12 +79,19 @@ def state_of(
         chosen = [(c.type, world.constants[c.name]) for c in spec.constants]
         if initial:
             state, assumed = _with_initial_values(interpreter, state), [*assumed, *spec.initially]
-            chosen += [(v.type, x) for v, x in zip(spec.variables, state, strict=False)]
+            pairs = zip(spec.variables, state, strict=False)
+            chosen += [(v.type, x) for v, x in pairs if v.initial is None or _has_empty_range(instance, v.type)]
         if any((outside := world.domains.outside(type_)) and outside(x) for type_, x in chosen):
             return None
         return None if not interpreter.holds(assumed, state) else (interpreter, state)
     except _NOT_A_STATE:
         return None
+
+
+def _has_empty_range(instance: Instance, type_: ty.Type) -> bool:
+    """Whether the constants leave a range of the type without a value. Then the spec lacks an `assume`."""
+    ranges = (each for each in ty.types_in(type_, instance.spec) if isinstance(each, ty.Range))
+    return any(low > high for low, high in map(instance.worlds[0].domains.bounds, ranges))
 
 
 def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> Counterexample | None:
