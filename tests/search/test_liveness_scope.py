@@ -152,3 +152,27 @@ instance small
     shown = " ".join(report(verdict, PLAIN).split())
     assert "only within the bounds of Count" in shown
     assert "only within the limit Count <= 2" in shown
+
+
+@pytest.mark.parametrize(("line", "is_named"), [("1 of Node", True), ("{n1}", False)])
+def test_a_constant_that_an_instance_only_narrows_is_open(line, is_named):
+    verdict = verdict_of(f"""
+sort Node
+type Count = 0..
+constant slow: Set[Node]
+constant boss: Node
+state delay: Count = if boss in slow then 5 else 0
+state done: Bool = false
+action go
+    fair
+    require delay < 4
+    done := true
+liveness L
+    eventually done
+instance small
+    Node = 2
+    slow = {line}
+    boss = n0
+    Count <= 3
+""")
+    assert ("only within the bounds of Count" in " ".join(report(verdict, PLAIN).split())) is is_named
