@@ -129,3 +129,19 @@ def test_a_failed_proof_shows_a_true_fact_that_completes_it(shell):  # noqa: F81
     shell.path.with_name("facts.txt").write_text("\n".join(facts))
     assert facts and shell("infer", "--guesses=facts.txt", "--write") == 0
     assert "The guess" not in shell.out
+
+
+def test_a_guessed_definition_cannot_change_the_steps(tmp_path):
+    text = """
+spec Front
+state items: Seq[0..2, 0..2] = [1, 2]
+state taken: 0..2 = 0
+action take
+    require items != []
+    taken := head(items)
+invariant Any
+    taken <= 2
+"""
+    found = repaired(tmp_path, text, guesses="define head(s in Seq[0..2, 0..2]) = s[length(s)]\ntaken != 2\n")
+    assert not found.guesses.false
+    assert [each.reason for each in found.guesses.unused] == ["the spec already uses `head`; choose another name"]

@@ -106,3 +106,8 @@ proof Ends
 """
     found = verdict(text)
     assert (statuses(found), found.open_ranges) == ({"Ends": Status.UNKNOWN}, ("range of ticks",))
+
+
+def test_a_sequence_that_is_too_long_in_another_statement_still_blocks():
+    found = verdict(replaced(JOURNAL, ("light := 1 - light", "light := if [e, e] + [e, e] == entries then 0 else 1")))
+    assert statuses(found) == {"Behind": Status.UNKNOWN}

@@ -25,6 +25,7 @@ from quorate.verdict import Clause, Place, PropertyResult
 from quorate.verdict.repair import Guesses, UnusedGuess
 
 _HEADER = re.compile(r"(?:explicit\s+)?(?:lemma|invariant)\s+(\w+)\s*:?(.*)")
+_CALL = re.compile(r"(\w+)\s*\(")  # a definition with such a name could hide a built-in one, and change the steps
 _IGNORED = re.compile(r"\s*(#.*|```.*)?$|spec\s")
 _BEGINS = re.compile(r"\s*(define|explicit|lemma|invariant|proof)\s")
 _CONTINUES = re.compile(r"\s*(and\b|or\b|then\b|else\b|=>|<=>|[)\]}])")
@@ -56,6 +57,9 @@ class GuessFile:
 
     def screened(self, seed: int, budget: Budget, tick: Callable[[], None]) -> ir.Spec:
         """The spec with a lemma for each guess that can be read and proved about, and that no short search refutes."""
+        called = {name for source in (self.spec.source, *self.spec.bases) for name in _CALL.findall(source.text)}
+        for entry in [each for each in self.entries if each.is_definition and each.name in called]:
+            self._drop(entry, f"the spec already uses `{entry.name}`; choose another name")
         try:
             whole = self._with(self.entries)
         except SpecError:

@@ -60,8 +60,8 @@ def _open_variables(plan: ProofPlan, results: Sequence[Discharged]) -> list[str]
     """The variables with a failed range, if nothing else fails. A sequence that is too long is also undefined."""
     failed = _failed(plan, results)
     ranges = [o for o in failed if o.kind == "range"]
-    actions = {o.action for o in ranges}
-    if all(o.kind == "range" or (o.about == DEFINEDNESS and o.action in actions) for o in failed):
+    lines = {(o.action, o.place.line) for o in ranges}
+    if all(o.kind == "range" or (o.about == DEFINEDNESS and (o.action, o.place.line) in lines) for o in failed):
         return [v.name for v in plan.spec.variables if any(o.about == range_of(v.name) for o in ranges)]
     return []
 

@@ -52,7 +52,7 @@ def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl) -> set[str]:
 def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
     """The unbounded types whose bounds may exclude the values of open constants that give a large initial value."""
     constants = {c.name for c in spec.constants if c.origin is not ir.Origin.BOUND}
-    if constants.difference(name for name, value in decl.constants if isinstance(value, ir.Expr)):
+    if constants.difference(name for name, value in decl.constants if isinstance(value, ir.Expr | ir.Entries)):
         for clause in (c for p in spec.properties if p.origin is ir.Origin.BOUND for c in p.clauses):
             if any(isinstance(x, ir.Read) and x.name in constants for x in reached(spec, clause)):
                 yield from bounds_in(clause)
