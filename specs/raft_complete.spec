@@ -1,4 +1,4 @@
-# Raft with both snapshots and single-server membership changes.
+# Raft with snapshots and single-server membership changes, but without reads or pre-votes.
 #
 # Combines chapter 3 and sections 4.1 and 5.1 of Ongaro's dissertation. A snapshot replaces the
 # entries that define the members, so it must include the latest configuration. Reads, pre-vote and
