@@ -24,7 +24,8 @@ from quorate.source import Source
 ROOT = Path(__file__).parent.parent
 SPECS = sorted((ROOT / "specs").rglob("*.spec"))
 BUGS = [path for path in SPECS if path.parent.name == "bugs"]
-PROTOCOLS = [path for path in SPECS if path.parent.name not in ("naive", "bugs")]
+WRONG = [path for path in SPECS if path.parent.name == "naive" or path.stem.endswith("_bug")]
+PROTOCOLS = [path for path in SPECS if path not in BUGS and path not in WRONG]
 
 QUICK = frozenset(
     {

@@ -124,6 +124,11 @@ GUARDS_WITHOUT_MUTANT = {
         "require phase[p] == waiting and q not in done[p]",
         "require phase[p] == served",
     },
+    # An event can be published twice, and a saga can repeat its compensation.
+    "outbox": {"require o not in orders"},
+    "saga": {"require status == charging"},
+    # A delete is always safe.
+    "cache_invalidation": {"require s.phase == updated"},
     "ricart_agrawala": {"require m.from != self", "require inside"},
     # A byzantine node that also follows the protocol does no additional harm. A second value never gets a quorum.
     "reliable_broadcast": {

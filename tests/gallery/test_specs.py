@@ -25,7 +25,7 @@ from quorate.source import Source, SpecError
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, Verdict
 
-from tests.catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
+from tests.catalogue import BUGS, PROTOCOLS, ROOT, WRONG, by_spec, instance, loaded, names
 from tests.catalogue import SPECS as FILES
 from tests.edits import replaced
 from tests.gallery.independent_models import (
@@ -158,10 +158,17 @@ def _never_taken(verdict: Verdict) -> set[str]:
     return {action.name for action in verdict.census.actions if action.taken == 0}
 
 
-@pytest.mark.parametrize("path", sorted((SPECS / "naive").glob("*.spec")), ids=_name)
-def test_naive_spec_is_violated_in_every_instance(path: Path) -> None:
+@pytest.mark.parametrize("path", WRONG, ids=_name)
+def test_wrong_spec_is_violated_in_every_instance(path: Path) -> None:
     for decl in loaded(path).spec.instances:
         assert any(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
+
+
+@pytest.mark.parametrize("path", [path for path in PROTOCOLS if path.parent.name == "services"], ids=_name)
+def test_a_service_is_short_and_has_a_bug_and_a_proof_of_liveness(path: Path) -> None:
+    text = path.read_text(encoding="ascii")
+    assert len(text.splitlines()) < 100 and "\n    decreases " in text
+    assert path.with_stem(f"{path.stem}_bug") in WRONG
 
 
 @pytest.mark.parametrize("path", BUGS, ids=_name)
