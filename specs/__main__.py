@@ -9,7 +9,7 @@ import tomllib
 from itertools import groupby
 from pathlib import Path
 
-from quorate.bundle.gallery import Example, examples
+from quorate.bundle.gallery import Example, examples, starters
 from quorate.language.load import load
 
 SPECS = Path(__file__).parent
@@ -22,23 +22,33 @@ HEAD = """\
 `quorate examples NAME` copies a spec. Its comments name its sources and assumptions, and its instances state the
 expected results, which CI checks. Specs in **bold** are proved for every size. Where liveness holds, each fair step is
 necessary.
-
-The specs in `bugs/` [model public bug reports](../docs/finding-bugs.md), not the code of these systems. Each has the
-instances `bug` and `repaired`.
 """
+
+NOTES = {
+    "Services": "Each design has its repair and its proof. `NAME_bug` removes the repair, and is copied with it.",
+    "Reported bugs of real systems": (
+        "These specs [model public bug reports](../docs/finding-bugs.md), not the code of the systems. Each has the\n"
+        "instances `bug` and `repaired`."
+    ),
+}
 
 
 def gallery() -> str:
     """The whole page, as Markdown."""
-    lines = [HEAD]
+    lines = [HEAD, *_section("Start here", starters())]
     for group, members in groupby(examples(), key=lambda example: example.group):
-        lines += [f"## {group}", "", "| spec | description |", "|---|---|", *map(_row, members), ""]
+        lines += _section(group, [(example, example.summary) for example in members])
     return "\n".join(lines)
 
 
-def _row(example: Example) -> str:
+def _section(title: str, rows: list[tuple[Example, str]]) -> list[str]:
+    note = [NOTES[title], ""] if title in NOTES else []
+    return [f"## {title}", "", *note, "| spec | description |", "|---|---|", *(_row(*row) for row in rows), ""]
+
+
+def _row(example: Example, description: str) -> str:
     name = f"**{example.name}**" if _is_proved(example) else example.name
-    return f"| [{name}]({example.file}) | {example.summary} |"
+    return f"| [{name}]({example.file}) | {description} |"
 
 
 def _is_proved(example: Example) -> bool:

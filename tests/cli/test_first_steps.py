@@ -71,6 +71,19 @@ def test_the_list_has_every_spec_with_a_sentence(quorate):
     assert [e.name for e in gallery.examples() if e.group == "Others" or not e.summary.endswith(".")] == []
 
 
+def test_the_list_begins_with_the_specs_to_start_from(quorate):
+    first = quorate("examples")[1].partition("\n\n")[0]
+    names = re.findall(r"^  (\S+) +[A-Z]", first, re.MULTILINE)
+    assert first.startswith("Start here\n") and names == [example.name for example, _ in gallery.starters()]
+    assert {"services/outbox", "paxos", "raft", "zab_concurrent"} <= set(names)
+
+
+def test_a_service_comes_with_its_bug(quorate, tmp_path):
+    code, printed = quorate("examples", "outbox")
+    assert code == 0 and "Next:\n  quorate check specs/services/outbox_bug.spec\n" in printed
+    assert set(files(tmp_path)) == {"specs/services/outbox.spec", "specs/services/outbox_bug.spec"}
+
+
 @pytest.mark.slow
 def test_an_example_comes_with_all_its_bases(quorate, tmp_path):
     assert quorate("examples", "raft_etcd")[0] == 0

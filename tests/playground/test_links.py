@@ -33,7 +33,7 @@ def test_additions_and_extensions_come_with_the_earlier_blocks(page: str) -> Non
 
 
 def test_the_gallery_links_to_each_example() -> None:
-    assert sorted(ROOT / "specs" / f"{name}.spec" for name in links("specs/README.md", "example")) == SPECS
+    assert {ROOT / "specs" / f"{name}.spec" for name in links("specs/README.md", "example")} == set(SPECS)
 
 
 def test_the_site_links_from_a_nested_page_to_the_playground() -> None:

@@ -11,7 +11,24 @@ from quorate.bundle import ROOT
 from quorate.support.frozen import frozen
 
 _SPECS = ROOT / "specs"
+_STARTERS = {
+    "services/outbox": "Publish an event for each database write, even if the service crashes.",
+    "services/saga": "Undo the steps of an order across services, even if a request arrives late.",
+    "services/idempotent_payments": "Charge once, even if a retry races with the first request.",
+    "services/cache_invalidation": "Keep stale values out of a cache in front of a database.",
+    "services/webhook": "Receive events that are retried and arrive out of order.",
+    "services/object_store_commit": "Commit to a table on S3 with a conditional PUT.",
+    "two_phase_commit": "Commit one transaction in several databases.",
+    "chubby": "Protect a resource with a lock service whose sessions expire.",
+    "isr_replication": "Kafka's replication, with a set of in-sync replicas.",
+    "paxos": "Paxos for one value. For a log, use `multi_paxos`.",
+    "raft": "Raft's elections and log. For etcd's library, use `real/raft_etcd`.",
+    "zab_concurrent": "ZooKeeper's protocol, Zab. Read its bases `zab` and `zab_sync` first.",
+}
+"""The specs to start from, each with the reason to choose it."""
+
 _GROUPS = {
+    "Services": "services/*",
     "Locks and mutual exclusion": "bakery* chubby* dining_* lease lock_* peterson* ricart_* spin_* ticket_* token_*",
     "Atomic commit": "two_phase_* three_phase_*",
     "Consensus and broadcast": "paxos* fast_* flexible_* multi_* floodset* byzantine_* reliable_* signed_* tender*",
@@ -61,6 +78,12 @@ class Example:
         assert paragraph is not None
         return re.split(r"(?<=\.)\s", " ".join(line[2:] for line in paragraph[0].splitlines()))[0]
 
+    @property
+    def bug(self) -> Example | None:
+        """The extension `NAME_bug`, which shows the bug that this spec repairs."""
+        found = Example(f"{self.name}_bug")
+        return found if (_SPECS / found.file).exists() else None
+
     def bases(self) -> tuple[Example, ...]:
         """The specs that this one extends, directly or through others."""
         from quorate.language.load import load
@@ -76,6 +99,11 @@ def examples() -> list[Example]:
     """All specs, ordered by group and name."""
     order = list(_GROUPS)
     return sorted(map(_at, _SPECS.rglob("*.spec")), key=lambda example: (order.index(example.group), example.name))
+
+
+def starters() -> list[tuple[Example, str]]:
+    """The specs to start from, each with the reason to choose it."""
+    return [(Example(name), reason) for name, reason in _STARTERS.items()]
 
 
 def find(name: str) -> Example | None:

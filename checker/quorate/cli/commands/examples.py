@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from quorate.bundle.gallery import Example, examples, find
+from quorate.bundle.gallery import Example, examples, find, starters
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
@@ -32,7 +32,8 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
     """List the example specs, or copy each NAME together with the specs that it extends.
 
     In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten. If you have
-    another version of a base, the copies go to a subdirectory with the name of the example.
+    another version of a base, the copies go to a subdirectory with the name of the example. An example of a service
+    comes with NAME_bug, which shows its bug.
     """
     console = Console()
     named = [_example(name) for name in names]
@@ -43,8 +44,9 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
         if (others := _in_the_way(bases, out)) and not _in_the_way(named, out):
             out /= Path(named[0].name).name
             console.out(console.style.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n"))
-        console.out(_copy([*named, *bases], out, console.style))
-        console.out(f"\nNext:\n{_commands(out / named[0].file)}")
+        bugs = [example.bug for example in named if example.bug]
+        console.out(_copy([*named, *bugs, *bases], out, console.style))
+        console.out(f"\nNext:\n{_commands(named[0], out)}")
     else:
         console.out(_overview(examples(), console.style))
     return Exit.OK
@@ -60,14 +62,17 @@ def _example(name: str) -> Example:
 
 def _overview(examples: list[Example], style: Style) -> str:
     width = max(len(example.name) for example in examples)
+
+    def section(title: str, rows: list[tuple[Example, str]]) -> str:
+        cells: list[list[Cell]] = [[(e.name.ljust(width), "name"), (text, "plain")] for e, text in rows]
+        return f"{style.paint(title, 'strong')}\n{table(cells, style)}"
+
     groups = [
-        style.paint(group, "strong")
-        + "\n"
-        + table([[(e.name.ljust(width), "name"), (e.summary, "plain")] for e in members], style)
+        section(group, [(e, e.summary) for e in members])
         for group, members in groupby(examples, key=lambda example: example.group)
     ]
     advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` shows which are proved."
-    return "\n\n".join([*groups, advice])
+    return "\n\n".join([section("Start here", starters()), *groups, advice])
 
 
 def _copy(examples: list[Example], directory: Path, style: Style) -> str:
@@ -96,12 +101,14 @@ def _contains(path: Path, text: str) -> bool:
         return False
 
 
-def _commands(path: Path) -> str:
+def _commands(example: Example, directory: Path) -> str:
     """The commands to try first. Later instances of a spec can take many minutes."""
     from quorate.language.load import load
 
+    path = directory / example.file
     spec, file = load(path).spec, shlex.quote(str(path))
-    lines = [f"  quorate check {file} -i {instance.name}" for instance in spec.instances[:1]]
+    lines = [f"  quorate check {shlex.quote(str(directory / example.bug.file))}"] if example.bug else []
+    lines += [f"  quorate check {file} -i {instance.name}" for instance in spec.instances[:1]]
     if (map_file := path.with_suffix(".toml")).exists():
         lines.append(f"  quorate conform {file} --map {shlex.quote(str(map_file))} *.log")
     if spec.has_proof:
