@@ -495,9 +495,13 @@ class Signature:
 
 def over_all_shapes(totals: list[Term]) -> Term:
     """The size or sum that has one of these parts for each shape of the elements."""
-    if any(isinstance(v.sort, Objects) for total in totals for v in total.bound):
-        raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
+    require_countable(v for total in totals for v in total.bound)
     return reduce(partial(t.arithmetic, "add"), totals or [t.integer(0)])
+
+
+def require_countable(variables: Iterable[Term]) -> None:
+    if any(isinstance(v.sort, Objects) for v in variables):
+        raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
 
 
 def has_range(type_: ty.Type, signature: Signature) -> bool:
