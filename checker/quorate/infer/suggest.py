@@ -22,6 +22,7 @@ from quorate.prove.planning.obligations import Obligation
 from quorate.prove.prove import ProofProgress, planned
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.engine import Unavailable
+from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import ObligationResult, Verdict
 
@@ -58,7 +59,7 @@ def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions
         if turn.is_late:
             raise _TooLong
 
-    with suppress(_TooLong):
+    with suppress(_TooLong, SpecError):
         wanted = {o.name for o in broken[:1] if _lacks_a_lemma(o)}
         return _suggested(spec, verdict, wanted, suggesting(options), briefly)
     return verdict

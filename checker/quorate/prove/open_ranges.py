@@ -14,7 +14,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.unbounded import bounds_in
 from quorate.prove.kernel import Accepted
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.values import Ends
+from quorate.prove.logic.values import RangeEnds
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.planning.transitions import DEFINEDNESS, range_of
@@ -22,7 +22,7 @@ from quorate.prove.reporting.size_limits import follows
 from quorate.prove.solver.results import Discharged
 from quorate.verdict import PropertyResult, Status, Verdict
 
-Attempt = Callable[[Mapping[str, Ends]], tuple[Sequence[Discharged], Accepted]]
+Attempt = Callable[[Mapping[str, RangeEnds]], tuple[Sequence[Discharged], Accepted]]
 """Proves the spec with only these ends of the ranges of some variables."""
 
 
@@ -31,9 +31,9 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
     empty = [*dict.fromkeys(_empty_ranges(plan, _failed(plan, results)))]
     if empty:
         found = _with_assumptions(found, plan, _failed(plan, results), empty)
-    kept, proved = dict[str, Ends](), frozenset[str]()
-    while (names := _open_variables(plan, results)) and any(kept.get(name) is not Ends.NONE for name in names):
-        kept |= {name: Ends.NONE if name in kept else Ends.LOW for name in names}
+    kept, proved = dict[str, RangeEnds](), frozenset[str]()
+    while (names := _open_variables(plan, results)) and any(kept.get(name) is not RangeEnds.NONE for name in names):
+        kept |= {name: RangeEnds.NONE if name in kept else RangeEnds.LOW for name in names}
         results, accepted = attempt(kept)
         proved = accepted.proved
     notes = [_advice(plan, name, ends) for name, ends in kept.items() if not empty and not _failed(plan, results)]
@@ -102,8 +102,8 @@ def _with_assumptions(
     return replace(found, obligations=tuple(obligations), notes=(*found.notes, f"the spec needs {advice}"))
 
 
-def _advice(plan: ProofPlan, name: str, ends: Ends) -> str:
+def _advice(plan: ProofPlan, name: str, ends: RangeEnds) -> str:
     ranges = [*dict.fromkeys(_ranges(plan, next(v.type for v in plan.spec.variables if v.name == name)))]
     declared = " or ".join(f"`{ty.show(x)}`" for x in ranges)
-    wider = " or ".join(dict.fromkeys(f"`type Count = {text(x.low.span) * (ends is Ends.LOW)}..`" for x in ranges))
+    wider = " or ".join(dict.fromkeys(f"`type Count = {text(x.low.span) * (ends is RangeEnds.LOW)}..`" for x in ranges))
     return f"`{name}` is not proved to fit {declared}. It needs a lemma, or else an unbounded type: {wider} would fit"

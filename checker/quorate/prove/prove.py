@@ -26,7 +26,7 @@ from quorate.prove.kernel import Accepted, Lack, accept
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.liveness.unsupported import unsupported
-from quorate.prove.logic.values import Ends
+from quorate.prove.logic.values import RangeEnds
 from quorate.prove.open_ranges import with_open_ranges
 from quorate.prove.planning.constraints import Constraints, constraints_of
 from quorate.prove.planning.known_start import needs_transit
@@ -170,7 +170,7 @@ def _loose_proof(
     cache: HintCache,
     witnesses: _Witnesses,
     progress: Callable[[ProofProgress], None],
-    kept: Mapping[str, Ends],
+    kept: Mapping[str, RangeEnds],
 ) -> tuple[Sequence[Discharged], Accepted]:
     """The results of a proof of safety in which the ranges of some variables have only the `kept` ends."""
     plan = planned(
@@ -261,7 +261,7 @@ def planned(
     endless: bool = False,
     in_transit: bool = False,
     left_out: Sequence[str] = (),
-    kept: Mapping[str, Ends] | None = None,
+    kept: Mapping[str, RangeEnds] | None = None,
 ) -> ProofPlan:
     """All obligations of a spec, without the parts that have an unsupported construct.
 

@@ -83,7 +83,7 @@ SymbolicValue: TypeAlias = (
 )
 
 
-class Ends(Flag):
+class RangeEnds(Flag):
     """The ends of a range that a formula is about."""
 
     NONE = 0
@@ -446,12 +446,12 @@ class Signature:
             case _:
                 raise TypeError(f"cannot compare as {ty.show(type_)}: {a}, {b}")
 
-    def well_typed(self, type_: ty.Type, value: SymbolicValue, ends: Ends = Ends.BOTH) -> Term:
+    def well_typed(self, type_: ty.Type, value: SymbolicValue, ends: RangeEnds = RangeEnds.BOTH) -> Term:
         """The formula stating that all integers in the value are within these ends of their ranges."""
         fits = partial(self.well_typed, ends=ends)
         match type_, value:
             case ty.Range(low, high), Term():
-                limits = {Ends.LOW: t.le(self.bound(low), value), Ends.HIGH: t.le(value, self.bound(high))}
+                limits = {RangeEnds.LOW: t.le(self.bound(low), value), RangeEnds.HIGH: t.le(value, self.bound(high))}
                 return t.and_(*(limit for end, limit in limits.items() if end in ends))
             case ((ty.Record() | ty.Message()), RecordV(fields)):
                 return t.and_(*(fits(ft, fields[f]) for f, ft in self.fields(type_)))

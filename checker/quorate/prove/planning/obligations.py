@@ -26,7 +26,7 @@ from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, range_ends
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import Ends, NotInLogic, SymbolicValue, has_range
+from quorate.prove.logic.values import NotInLogic, RangeEnds, SymbolicValue, has_range
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.guidance import ClauseGoal, Guide
@@ -139,7 +139,7 @@ def plan(
     inherited: AbstractSet[str] = frozenset(),
     refusals: Sequence[Refusal] = (),
     wanted: Callable[[ir.Property], bool] = lambda _: True,
-    kept: Mapping[str, Ends] | None = None,
+    kept: Mapping[str, RangeEnds] | None = None,
 ) -> ProofPlan:
     """The obligations of a spec whose network has the form that proofs use (`prove.for_every_size`).
 
