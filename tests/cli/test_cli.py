@@ -699,7 +699,7 @@ main()
         ("quorate.cli.output.progress:ProgressLine/due", "simulate endless.spec --walks 1000000000"),
         ("quorate.cli.output.progress:ProgressLine/due", "generate endless.spec --states 1000000000"),
         ("quorate.cli.output.progress:ProgressLine/due", "conform endless.spec --trace run.ndjson --set N=3"),
-        ("quorate.cli.output.progress:ProgressLine/due", "prove endless.spec --no-cache"),
+        ("quorate.cli.output.progress:ProofProgressLine/note", "prove endless.spec --no-cache"),
         ("quorate.history.check/find_fault", "history history.ndjson --consistency eventual --consistency sequential"),
     ],
     ids=lambda text: text.split()[0] if " " in text else "",

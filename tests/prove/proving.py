@@ -15,7 +15,7 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan, plan
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
 from quorate.source import Source
 from quorate.verdict import InductionFailure, Status, Verdict
 
@@ -46,11 +46,12 @@ def until_refuted(text: str, most_facts: int, **options: object) -> Verdict:
 
 def refutations(of: ProofPlan, among: list[Obligation], options: ProofOptions) -> Iterator[InductionFailure]:
     """The prover's counterexamples. To save the proofs of the others, it only gets obligations that fail finitely."""
-    for size in (2, 3):
+    for size in (2, 3, 4):  # a Byzantine node needs three others
         left = iter(among)
         while True:
             with closing(Discharger(of, options, HintCache(None))) as discharger:
-                doubtful = next(filter(partial(_fails, discharger.checks[size]), left), None)
+                with closing(FiniteCheck(scope(of, size), options.timeout)) as larger:
+                    doubtful = next(filter(partial(_fails, discharger.checks.get(size, larger)), left), None)
                 if doubtful is None:
                     break
                 (result,) = discharger.run([doubtful])
