@@ -22,6 +22,7 @@ nav:
       - docs/language/instances.md
   - Use:
       - docs/checking.md
+      - docs/results.md
       - docs/runs.md
       - docs/finding-bugs.md
       - docs/scaling.md

@@ -22,6 +22,7 @@ _MERGED = {
     "docs/language/steps.md": ("language/initial-states", "language/roles"),
     "docs/language/types.md": ("language/maps",),
     "docs/proofs.md": ("inference", "proof-control"),
+    "docs/results.md": ("exit-codes",),
     "docs/runs.md": ("debugger", "html-reports"),
     "docs/tutorial.md": ("tutorial-liveness",),
     "specs/README.md": ("membership", "zab"),
