@@ -33,7 +33,7 @@ body:
       label: Which of these give the same verdict?
       options:
         - label: "`quorate check --engine interpreter`"
-        - label: "`quorate check --engine native`"
+        - label: "`quorate check --engine plain`"
         - label: "`quorate prove --no-cache`"
   - type: input
     id: versions

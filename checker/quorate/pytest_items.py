@@ -28,6 +28,7 @@ from quorate.source import SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.agenda import REPEATED_LIES, Standing
+from quorate.verdict.words import Word
 
 WHOLE = "verdict"
 """The name of the test for an instance or proof as a whole."""
@@ -142,9 +143,9 @@ class LeftOut(pytest.Item):
 
     def runtest(self) -> None:
         if self.fails:
-            pytest.fail(self.text, pytrace=False)
+            pytest.fail(f"{Word.UNKNOWN}: {self.text}", pytrace=False)
         self.warn(pytest.PytestWarning(self.text))
-        pytest.skip("not checked")
+        pytest.skip(f"{Word.UNKNOWN}: not checked")
 
     def reportinfo(self) -> tuple[Path, int, str]:
         return self.path, 0, self.name
@@ -192,6 +193,11 @@ class InstanceTests(pytest.Collector):
         return [case for case in cases(result) if (case.name if case.name in self.cases else WHOLE) == name]
 
 
+def _report(case: Case) -> str:
+    """The result of a case that fails, and below it the run or the errors."""
+    return clean(case.line if case.text in ("", case.message) else f"{case.line}\n\n{case.text}")
+
+
 class PropertyTest(pytest.Item):
     """A test of one property or expectation. If it was not decided, `setup` fails, so that pytest reports an error."""
 
@@ -203,21 +209,21 @@ class PropertyTest(pytest.Item):
 
     def setup(self) -> None:
         if self.parent.job.skipped:
-            pytest.skip("excluded by `skip` in the settings of Quorate")
+            pytest.skip(f"{Word.UNKNOWN}: excluded by `skip` in the settings of Quorate")
         self.user_properties.extend(numbers(_session(self.config).result(self.parent.job)))
         for case in self.parent.answers(self.name):
             if case.answer == "error":
-                pytest.fail(clean(f"{case.type}: {case.text or case.message}"), pytrace=False)
+                pytest.fail(_report(case), pytrace=False)
 
     def runtest(self) -> None:
         answers = self.parent.answers(self.name)
         for case in answers:
             if case.answer == "failure":
-                pytest.fail(clean(case.text or case.message), pytrace=False)
+                pytest.fail(_report(case), pytrace=False)
         self._warn_if_unchecked()
         for case in answers:
             if case.answer == "skipped":
-                pytest.skip(clean(case.message))
+                pytest.skip(clean(case.line))
 
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
@@ -228,7 +234,7 @@ class PropertyTest(pytest.Item):
         if entries and result.verdict is not None:
             message = clean(not_checked(entries, result.verdict))
             if session.settings.deny_warnings:
-                pytest.fail(message, pytrace=False)
+                pytest.fail(f"{Word.UNKNOWN}: {message}", pytrace=False)
             self.warn(pytest.PytestWarning(message))
 
     def reportinfo(self) -> tuple[Path, int, str]:

@@ -203,7 +203,7 @@ def test_proofs_can_be_required_for_specs_without_lemmas(project: Project) -> No
     assert "1 proof" in project.quorate("ci", "--assurance", "proved").out
     project.write("quorate.toml", 'assurance = "proved"\n')
     ran = project.quorate("ci")
-    assert ran.code == 0 and "proof" in ran.out and "holds: proved for every size" in ran.out
+    assert ran.code == 0 and "proof" in ran.out and "proved for every size" in ran.out
     project.write("a.spec", good(2))
     ran = project.quorate("ci")
     assert ran.code == 0 and "1 proof" in ran.out
@@ -321,7 +321,7 @@ def test_a_timeout_is_not_a_success_and_is_not_cached(project: Project) -> None:
     for _ in range(2):
         ran = project.quorate("ci", "--timeout", "1", "--junit", "o.xml", "--json", "o.json")
         assert ran.code == 4 and "cached" not in ran.out
-        assert "inconclusive: out of time" in ran.out and "1 out of budget" in ran.out
+        assert "unknown: out of time" in ran.out and "1 out of budget" in ran.out
     suites = JUnitXml.fromroot(ET.parse(project.root / "o.xml").getroot())
     assert suites.errors >= 1 and suites.failures == 0
     (result,) = json.loads((project.root / "o.json").read_text())["results"]

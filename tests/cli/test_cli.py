@@ -572,7 +572,7 @@ def test_interrupted_runs_report_their_progress(endless: str, engine: str) -> No
         assert any("states/s" in line for line in child.stderr)  # the search has begun
         out, err = interrupted(child)
     assert child.returncode == 130, err
-    assert "inconclusive: interrupted" in out and "no violation among" in out
+    assert "unknown: interrupted" in out and "no violation among" in out
     assert "holds" not in out and "Traceback" not in err
 
 
@@ -584,7 +584,7 @@ def test_runs_that_reach_a_limit_are_inconclusive(
 ) -> None:
     code, out, _ = quorate("check", endless, "--engine", engine, *limit)
     assert code == 4
-    assert "inconclusive: out of " in out and "holds" not in out
+    assert "unknown: out of " in out and "holds" not in out
 
 
 def forever(*_: object, **__: object) -> None:
@@ -640,7 +640,7 @@ def test_a_hanging_compiler_is_stopped_at_the_time_limit(
     monkeypatch.setattr("quorate.support.budget.memory_used", lambda: number.exists() << 60)
     monkeypatch.setattr("quorate.native.build.find_compiler", lambda: Compiler((str(script),), "hangs"))
     code, out, _ = quorate("check", endless, "--engine", "native", "--memory", "1G")
-    assert code == 4 and "inconclusive: out of memory" in out
+    assert code == 4 and "unknown: out of memory" in out
     assert ends(int(number.read_text()))
 
 

@@ -388,7 +388,7 @@ def test_the_time_limit_covers_reading(history: Command) -> None:
 def test_running_out_of_memory_is_inconclusive(history: Command, monkeypatch: pytest.MonkeyPatch, place: str) -> None:
     monkeypatch.setattr(f"quorate.history.check.{place}", Mock(side_effect=MemoryError))
     code, output = history("register", in_turn("write 1"))
-    assert code == 4 and "inconclusive: out of memory" in output and "Q0722" in output
+    assert code == 4 and "unknown: out of memory" in output and "Q0722" in output
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")  # other systems do not limit allocations
@@ -399,7 +399,7 @@ def test_an_allocation_beyond_the_memory_of_the_machine_is_inconclusive(
     monkeypatch.setattr("quorate.support.machine.memory", lambda: 4 << 30)
     monkeypatch.setattr("quorate.history.check.find_fault", lambda *_: bytes(4 << 30) and None)
     code, output = history("register", in_turn("write 1"))
-    assert code == 4 and "inconclusive: out of memory" in output
+    assert code == 4 and "unknown: out of memory" in output
     assert resource.getrlimit(resource.RLIMIT_DATA) == before
 
 
@@ -412,7 +412,7 @@ def test_a_long_check_shows_progress_and_stops_before_the_memory_is_full(
     monkeypatch.setattr("quorate.support.resource_limits._EVERY", 600)
     monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 81 << 30)
     code, output = history("register", in_turn("write 1", "read 1"))
-    assert code == 4 and "inconclusive: out of memory" in output
+    assert code == 4 and "unknown: out of memory" in output
     assert "history: checking linearizable on 2 operations of h0," in output
 
 

@@ -66,7 +66,7 @@ def test_a_violation_is_in_all_formats(command, tmp_path):
 def test_finding_nothing_has_exit_code_4(command):
     code, out = command(UNEXPECTED + "    check Bounded\n", "hunt", "--timeout", "0.3")
     assert code == 4
-    assert "inconclusive: out of time" in out and "holds" not in out
+    assert "unknown: out of time" in out and "holds" not in out
 
 
 @pytest.mark.parametrize("verb", ["check", "hunt", pytest.param("ci", marks=pytest.mark.slow)])

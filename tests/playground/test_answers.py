@@ -52,7 +52,7 @@ def test_an_expected_violation_has_the_colour_of_its_trace() -> None:
 def test_too_many_states_are_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(answers, "MOST_STATES", 3)
     answer = ask("check", COUNTER)
-    assert answer["line"].startswith("inconclusive: stopped after 4 states")
+    assert answer["line"].startswith("unknown: stopped after 4 states")
     assert answer["events"][0]["tooLarge"] and answer["tooLarge"]
 
 
@@ -76,6 +76,6 @@ def test_proofs_in_a_browser_need_no_threads_or_processes(monkeypatch: pytest.Mo
     monkeypatch.delattr(subprocess, "Popen")
     monkeypatch.delattr(time, "thread_time")
     text = COUNTER[: COUNTER.index("instance")]
-    assert ask("prove", replaced(text, ("n < 9", "n < 7")))["line"] == "holds: proved for every size"
+    assert ask("prove", replaced(text, ("n < 9", "n < 7")))["line"] == "proved for every size"
     refuted = ask("prove", replaced(text, ("n < 8", "n < 2")))
     assert refuted["counterexample"] and refuted["tone"] != "good"

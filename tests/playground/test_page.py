@@ -165,7 +165,7 @@ def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Vis
 
 def test_paxos_is_proved(page: Visitor) -> None:
     page.follow("#example=paxos")
-    assert page.result("#prove") == "holds: proved for every size"
+    assert page.result("#prove") == "proved for every size"
     assert "invariants  Agreement" in page.text("#text")
 
 
@@ -272,7 +272,7 @@ def test_the_page_loads_again_without_the_network_and_keeps_to_the_memory_of_a_s
             "action see(k in Key)\n    seen[k] := true\n"
             "invariant Fine\n    true\ninstance many\n    Key = 1000\n"
         )
-        assert page.result("#check") == "inconclusive: out of memory: the limit of 128 MiB is reached"
+        assert page.result("#check") == "unknown: out of memory: the limit of 128 MiB is reached"
         assert page.text("#command") == "quorate check mine.spec --instance many"
     finally:
         page.driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", script)

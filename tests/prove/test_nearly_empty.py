@@ -41,9 +41,9 @@ state known: Set[Guest] = {}
 action add(g in Guest)
     known := known union {g}
 """
-PROVED = "holds: proved for every size"
+PROVED = "proved for every size"
 SLIP = "assume forall g, h in Guest: g != h => rank[g] < rank[h]"
-BUT = "holds: proved, but the assumptions allow at most "
+BUT = "proved, but the assumptions allow at most "
 
 
 @pytest.fixture(autouse=True)
@@ -96,7 +96,7 @@ def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
 
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(size_limits, "follows", lambda *_: False)
-    assert headline(SLIP) == "holds: proved, but no initial state was found with more than one element of Guest"
+    assert headline(SLIP) == "proved, but no initial state was found with more than one element of Guest"
 
 
 @pytest.mark.parametrize("image", ["{}", "served minus seated"])

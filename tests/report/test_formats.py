@@ -102,7 +102,7 @@ def test_the_page_never_says_that_an_unsuccessful_result_holds(outcome: Outcome)
     assert "holds: " not in text
     given = result(outcome)
     if given.verdict is None:
-        assert f"inconclusive: {outcome.value}: {given.message}" in " ".join(text.split())
+        assert f"unknown: {outcome.value}: {given.message}" in " ".join(text.split())
 
 
 def test_all_outcomes_are_different_in_every_format() -> None:

@@ -58,7 +58,7 @@ def test_a_complete_proof_fits_on_a_screen() -> None:
     short, full = (report(found, Style(80, terminal=True), View(each)) for each in (False, True))
     assert short.startswith(SUMMARY)
     assert len(lines := short.splitlines()) <= 24 and max(map(len, lines)) <= 80
-    assert lines[-2] == full.splitlines()[-2] == "holds: proved for every size"
+    assert lines[-2] == full.splitlines()[-2] == "proved for every size"
     assert full.count("lemma      proved for every size") == 9 and "The proof covers" in full
     assert verdict_from_json(verdict_to_json(found)).scope == found.scope
 

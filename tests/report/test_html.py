@@ -187,7 +187,7 @@ def test_inconclusive_is_not_shown_as_success() -> None:
     open_ = PropertyResult("Agreement", "invariant", Status.UNKNOWN, message="not violated so far")
     verdict = Verdict("Paxos", "small", "interpreter", Assurance.INCONCLUSIVE, (open_,), reason="out of time")
     text = page([verdict])
-    assert 'class="line warn">inconclusive: out of time' in text
+    assert 'class="line warn">unknown: out of time' in text
     assert "holds" not in Reading(text).text
 
 

@@ -47,10 +47,10 @@ def verdict_of(
         (verdict_of(Assurance.SAMPLED), "no violation in the sample: 100 states seen on random walks"),
         (
             verdict_of(Assurance.INCONCLUSIVE, reason="out of memory"),
-            "inconclusive: out of memory; no violation among 100 states to depth 7",
+            "unknown: out of memory; no violation among 100 states to depth 7",
         ),
         (verdict_of(Assurance.INDUCTIVE), "holds: inductive for this instance"),
-        (verdict_of(Assurance.PROVED), "holds: proved for every size"),
+        (verdict_of(Assurance.PROVED), "proved for every size"),
         (violated(), "violated: Agreement after 12 steps"),
     ],
 )

@@ -64,4 +64,4 @@ def test_the_wheel_alone_finds_a_bug_and_proves_raft(environment, tmp_path, monk
     assert succeeds(empty, quorate, "explain", "tutorial").startswith("# Tutorial")
     assert "quorum Read of Replica" in succeeds(empty, quorate, "explain", "quorum")
     succeeds(empty, quorate, "examples", "raft")
-    assert "holds: proved for every size" in succeeds(empty, quorate, "prove", "specs/raft.spec")
+    assert "proved for every size" in succeeds(empty, quorate, "prove", "specs/raft.spec")

@@ -39,7 +39,7 @@ WORK_BEFORE_COMPILER = 3_000_000
 """The same if the options need generated code."""
 
 _BY_INTERPRETER = "the interpreter, which is about 100 times slower than compiled code"
-_BY_EVALUATOR = "the evaluator, which uses one thread and is slower than generated code"
+_BY_EVALUATOR = "the plain search without compiled code, which uses one thread and is slower"
 
 
 @frozen
@@ -57,7 +57,7 @@ class Stage:
 def engine(name: ir.EngineChoice) -> Engine:
     """The engine of this name.
 
-    If compiled code is not available, a search with `native` or `reduced` raises SpecError (Q0714), and one with `auto`
+    If compiled code is not available, a search with `plain` or `reduced` raises SpecError (Q0714), and one with `auto`
     uses the interpreter and adds a note to its answer.
     """
     match name:
@@ -65,7 +65,7 @@ def engine(name: ir.EngineChoice) -> Engine:
             return automatic(STAGES)
         case "interpreter":
             return INTERPRETER
-        case "native":
+        case "plain" | "native":  # the second is its former name
             return first_of(name, (_NATIVE,))
         case "reduced":
             return replace(REDUCED, explore=_InTurn(name, (Stage(REDUCED),)).explore)

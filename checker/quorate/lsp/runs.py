@@ -110,9 +110,7 @@ class CommandRun:
         for repair in (FoundRepair(each) for each in document.get("repairs", ()) if each["edits"]):
             unproved = open_properties(verdict)
             return CommandResult(f"{repair.purpose}, {repair.title}", True, None, unproved, repair)
-        text = ("no repair was found; " if self.repairs and verdict.outcome is not Outcome.PASSED else "") + answer(
-            verdict
-        )[0]
+        text = answer(verdict)[0] + "; no repair was found" * (self.repairs and verdict.outcome is not Outcome.PASSED)
         unproved = open_properties(verdict) if verdict.engine == "prover" else ()
         return CommandResult(text, verdict.outcome is Outcome.PASSED, page if page.exists() else None, unproved)
 

@@ -13,12 +13,14 @@ from typing import Literal
 from quorate.report.results import KNOWN_GAP, PLAIN, Result
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.summary import result_answer
 from quorate.report.text.unchecked import not_checked
-from quorate.report.text.verdicts import answer
+from quorate.report.text.verdicts import answer, status_cell
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Outcome, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import Standing
 from quorate.verdict.check import Entry
+from quorate.verdict.words import Word
 
 CaseStatus = Literal["", "failure", "error", "skipped"]
 
@@ -31,13 +33,23 @@ NOT_CHECKED = "not checked"
 
 @frozen
 class Case:
-    """One test case: an entry of the checklist, or the result as a whole. `answer` is empty for success."""
+    """One test case: an entry of the checklist, or the result as a whole. `answer` is empty for success.
+
+    `row` is the result as a table of the text has it. Without one, a case that is not a success is unknown.
+    """
 
     name: str
     answer: CaseStatus = ""
     type: str = ""
     message: str = ""
     text: str = ""
+    row: str = ""
+
+    @property
+    def line(self) -> str:
+        """The word of a case that is not a success, with its reason."""
+        reasons = (Word.UNKNOWN.value, self.type if self.answer == "error" else "", self.message)
+        return self.row or ": ".join(dict.fromkeys(filter(None, reasons)))
 
 
 _WHOLE: dict[Outcome, CaseStatus] = {
@@ -71,7 +83,9 @@ def whole(result: Result) -> Case:
     verdict = result.verdict
     message = result.message or (answer(verdict)[0] if verdict is not None else result.outcome.value)
     text = "\n\n".join(d.render() for d in result.diagnostics) or message
-    return Case(result.name or "spec", _WHOLE[result.outcome], result.outcome.value, message, text)
+    return Case(
+        result.name or "spec", _WHOLE[result.outcome], result.outcome.value, message, text, result_answer(result)[0]
+    )
 
 
 def _cases(result: Result) -> Iterator[Case]:
@@ -98,14 +112,18 @@ def _case(result: Result, verdict: Verdict, entry: Entry) -> Case:
     if entry.is_known_gap:
         return Case(name, "skipped", Outcome.KNOWN.value, f"{KNOWN_GAP}: {(p and p.message) or 'not decided'}")
     if p is not None and p in (*verdict.failures, *verdict.doubts):
-        text, title = render_result(p, verdict, PLAIN), headline(p, verdict)
+        text, title, row = render_result(p, verdict, PLAIN), headline(p, verdict), status_cell(p, verdict)[0]
         if entry.standing is Standing.KNOWN:
-            return Case(name, "skipped", Outcome.KNOWN.value, f"known violation: {title}", text)
-        return Case(name, *_open(result), title, text) if entry.is_open else Case(name, "failure", p.kind, title, text)
+            known = Outcome.KNOWN.value
+            return Case(name, "skipped", known, f"{known}: {title}", text, f"{row}; {known}")
+        if entry.is_open:
+            return Case(name, *_open(result), title, text, row)
+        return Case(name, "failure", p.kind, title, text, row)
     if p is not None:
         return Case(name, *_open(result), p.message or "not decided", "\n\n".join(_obligations(verdict, p)))
     if expectation is not None and entry.standing is Standing.FAILED:
-        return Case(name, "failure", "expectation not met", f"found {expectation.found}")
+        found = f"found {expectation.found}"
+        return Case(name, "failure", "expectation not met", found, row=f"{Word.VIOLATED} expectation: {found}")
     return Case(name, *_open(result), "not decided" + (f": {expectation.found}" if expectation else ""))
 
 

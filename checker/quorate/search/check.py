@@ -341,7 +341,7 @@ _UNCONFIRMED = "not decided: the run that was found does not fit the declared ne
 
 def _doubt(question: Problem, subjects: frozenset[int]) -> str:
     names = ("an undefined operation" if s == ERROR else question.goals[s].name for s in sorted(subjects))
-    return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine native`)"
+    return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine plain`)"
 
 
 def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:

@@ -27,10 +27,11 @@ if TYPE_CHECKING:
 @run_options("check")
 @click.option(
     "--engine",
-    type=click.Choice(["auto", "interpreter", "native", "reduced", "bmc"]),
+    type=click.Choice(["auto", "plain", "reduced", "bmc", "interpreter", "native"]),
     default="auto",
-    help="auto: as the instance says, or else the engines take turns; native: only the plain search; reduced: far "
-    "fewer states, but no deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver.",
+    help="auto: as the instance says, or else the engines take turns; plain: every state; reduced: far "
+    "fewer states, but no deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver; "
+    "interpreter: plain, but never compiled; native: the former name of plain.",
 )
 @click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
 @memory_option

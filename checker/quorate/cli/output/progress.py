@@ -56,10 +56,11 @@ def sentence(progress: Progress, memory: int) -> str:
 def announcement(news: Sequence[Decision], open_: Sequence[str]) -> str:
     """The properties that have just been decided, and those that are left, on one line."""
     from quorate.report.text.exploration import some_names
+    from quorate.verdict.words import engine_name, word_of_status
 
     groups: dict[str, list[str]] = {}
     for each in news:
-        groups.setdefault(f"{each.status.value} (engine {each.engine})", []).append(each.name)
+        groups.setdefault(f"{word_of_status(each.status)} (engine {engine_name(each.engine)})", []).append(each.name)
     left = {"still open": open_} if open_ else {}
     return "; ".join(f"{what}: {some_names(names)}" for what, names in {**groups, **left}.items())
 

@@ -394,7 +394,7 @@ _SHAPES = {
     "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
     "constraint": "`constraint length(queue) <= 2`",
     "view": "`view produced - consumed` or `view without count, Server.ghost_updates`",
-    "engine": "`engine native`",
+    "engine": "`engine plain`",
     "check": "`check Agreement, Validity`",
     "allow": "`allow deadlock` or `allow unchecked errors`",
     "expect": "`expect states 3921`, `expect violated Agreement after 12 steps` or `expect unreachable Done`",

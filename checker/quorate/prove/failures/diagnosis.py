@@ -32,9 +32,17 @@ def undecided(plan: ProofPlan, work: ObligationWork, session: QuerySession, time
         reason = "the hints of its `proof` hide too much"
         why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).for_hints())
     else:
-        reason = f"no strategy decided it within {timeout:g} s of work"
+        reason = _why_stopped(work, timeout)
         why = _from_instances(plan, work, session, timeout)
     return Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
+
+
+def _why_stopped(work: ObligationWork, timeout: float) -> str:
+    if work.is_satisfiable:
+        return "the solver stopped early, because it does not follow from its premises"
+    if work.spent < steps(timeout):
+        return f"no strategy decided it, and the attempts ended before the limit of {timeout:g} s of work"
+    return f"no strategy decided it within {timeout:g} s of work"
 
 
 def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Diagnosis:

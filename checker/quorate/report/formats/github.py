@@ -12,8 +12,7 @@ from quorate.report.findings import Finding, findings
 from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
 from quorate.report.results import Report, Result
 from quorate.report.text.style import printable
-from quorate.report.text.summary import duration
-from quorate.report.text.verdicts import answer
+from quorate.report.text.summary import duration, result_answer
 from quorate.verdict import Outcome
 
 MOST_SHOWN = 10
@@ -106,8 +105,7 @@ def _verdict(report: Report) -> str:
 def _table(results: Iterable[Result]) -> str:
     rows = ["| | spec | what | answer | time |", "|---|---|---|---|---|"]
     for r in results:
-        verdict = None if r.outcome is Outcome.WEAK else r.verdict
-        said = f"{r.outcome.value}: {r.message}" if verdict is None else answer(verdict)[0]
+        said, _ = result_answer(r)
         mark = _MARKS.get(r.outcome, ":x:")
         rows.append(f"| {mark} | {_cell(r.file)} | {_cell(r.name)} | {_cell(said)} | {duration(r)} |")
     return "\n".join(rows)

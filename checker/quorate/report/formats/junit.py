@@ -9,11 +9,11 @@ import re
 import xml.etree.ElementTree as ET
 from collections.abc import Sequence
 
-from quorate.report.cases import Case, CaseStatus, cases, numbers
+from quorate.report.cases import Case, cases, numbers
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.text import history
 from quorate.source import SUFFIXES
-from quorate.verdict import Consistency
+from quorate.verdict import Consistency, Outcome
 
 _FORBIDDEN = re.compile(r"[^\t\n -\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 """Characters that XML 1.0 forbids, and carriage returns, which XML parsers normalise."""
@@ -38,9 +38,10 @@ def junit_of_histories(answers: Sequence[Consistency], refused: Sequence[Result]
 def _level_case(answer: Consistency) -> Case:
     if answer.answer == "consistent" and not answer.is_empty:
         return Case(answer.level, message="\n".join(answer.notes))
-    outcome, message = history.sentence(answer)
-    status: CaseStatus = "failure" if answer.answer == "inconsistent" else "error"
-    return Case(answer.level, status, outcome, message, history.report(answer, PLAIN))
+    message, text = history.explanation(answer), history.report(answer, PLAIN)
+    if answer.answer == "inconsistent":
+        return Case(answer.level, "failure", Outcome.VIOLATED.value, message, text)
+    return Case(answer.level, "error", Outcome.NOTHING.value if answer.is_empty else answer.answer, message, text)
 
 
 def _document(suites: list[ET.Element]) -> str:

@@ -22,14 +22,14 @@ from quorate.report.results import KNOWN_GAP, Report, Result, of_verdict
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.stored_names import handled_by
 from quorate.report.story import Story, story
-from quorate.report.text import exploration, proof
+from quorate.report.text import conform, exploration, proof
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.guarantees import covered
 from quorate.report.text.state_changes import brief
 from quorate.report.text.state_table import Table, tables
 from quorate.report.text.style import TIED, Style, printable
 from quorate.report.text.trace import View, changed, event, forever, sends
-from quorate.report.text.verdicts import is_proof, verdict_line
+from quorate.report.text.verdicts import status_cell, verdict_line
 from quorate.report.text.watches import watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
@@ -48,6 +48,7 @@ from quorate.verdict import (
 )
 from quorate.verdict.check import COMPLETE
 from quorate.verdict.values import sizes_text
+from quorate.verdict.words import Word, word_of_verdict
 
 if TYPE_CHECKING:
     from jinja2 import Environment
@@ -55,7 +56,6 @@ if TYPE_CHECKING:
 
 _WIDE = Style(width=1_000_000)  # the browser wraps lines
 _OVERVIEW = 60  # the most steps in the compact diagram of a long run
-_PROOF_TONES = {Assurance.PROVED: "good", Assurance.INDUCTIVE: "good", Assurance.VIOLATED: "bad"}
 
 
 @frozen
@@ -315,26 +315,29 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
     line, tone = verdict_line(verdict, _WIDE), _tone(verdict)
     rows = []
     for p in verdict.properties:
-        words, shade = proof.status_cell(p, verdict) if is_proof(verdict) else exploration.status_cell(p, verdict)
+        words, shade = conform.status_cell(p, result.log) if result.log else status_cell(p, verdict)
         if p.name in result.known:
             words, shade = f"{words} ({KNOWN_GAP if p.status is Status.UNKNOWN else 'known violation'})", "plain"
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
     if result.outcome is Outcome.KNOWN:
-        line, tone = f"{result.label}: {line}", "expected"
+        line, tone = f"{line}; {result.label}", "expected"
+    if result.log is not None:
+        line, tone = conform.answer(result.log)
     coverage = covered(verdict, Style(100)) or "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
     return Summary(_about(verdict), printable(line), tone, tuple(rows), coverage)
 
 
 def _tone(verdict: Verdict) -> str:
     """The tone of the first words of an answer. Unlike in a terminal, the remarks after them do not change it."""
-    if is_proof(verdict):
-        return _PROOF_TONES.get(verdict.assurance, "warn")
-    if verdict.failures or any(each.met is False for each in verdict.expectations):
-        return "bad"
-    if verdict.violations and verdict.assurance is not Assurance.INCONCLUSIVE:
-        return "expected" if any(p.status is Status.VIOLATED for p in verdict.violations) else "good"
-    has_claims = verdict.properties or verdict.checks_assertions
-    return "good" if has_claims and verdict.assurance in COMPLETE and not verdict.assumes_view else "warn"
+    match word_of_verdict(verdict):
+        case Word.VIOLATED:
+            return "expected" if verdict.outcome is Outcome.PASSED else "bad"
+        case Word.UNREACHABLE:
+            return "good"
+        case Word.PROVED | Word.HOLDS if verdict.assurance in COMPLETE and not verdict.assumes_view:
+            return "good"
+        case _:
+            return "warn"
 
 
 # --- one run ----------------------------------------------------------------------------------------

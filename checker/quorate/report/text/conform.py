@@ -25,8 +25,10 @@ from quorate.verdict import (
     Verdict,
     show,
 )
+from quorate.verdict.words import Word, word_of_log
 
-_TONES: dict[Conforms, Tone] = {Conforms.YES: "good", Conforms.NO: "bad", Conforms.UNKNOWN: "warn"}
+_TONES: dict[Word, Tone] = {Word.CONFORMS: "good", Word.DEVIATES: "bad", Word.UNKNOWN: "warn"}
+_WHOLE = "Conformance"  # the name of the property that stands for the trace
 _LONGEST = 240  # characters of an event that is quoted
 _MOST_CHANGES = 6  # of one variable in one step
 
@@ -64,7 +66,7 @@ def _table(head: Sequence[str], rows: Sequence[Sequence[str | int]], style: Styl
 def quiet_report(found: Conformance, style: Style) -> str:
     """Only the answer, with the name of the spec and the number of warnings."""
     text = sentence(found) + (f" ({count(len(found.warnings), 'warning')})" if found.warnings else "")
-    return named_sentence(printable(found.spec), (printable(text), _TONES[found.answer]), style)
+    return named_sentence(printable(found.spec), (printable(text), _TONES[word_of_log(found)]), style)
 
 
 def _notes(found: Conformance) -> tuple[str, ...]:
@@ -86,32 +88,45 @@ def _title(found: Conformance, style: Style) -> str:
 def sentence(found: Conformance) -> str:
     """The answer with its scope."""
     start = " from the given state" if found.started else ""
-    match found.answer:
-        case Conforms.YES if found.events == 0:
-            return "nothing to check: the trace has no events"
-        case Conforms.YES if found.not_done and not found.assumed:
+    match word := word_of_log(found):
+        case Word.CONFORMS if found.not_done and not found.assumed:
             steps, checks = f"all {found.events:,} events", "; ".join(each.text for each in found.not_done)
-            return f"conforms in part: {steps} are steps of the spec{start}; not checked: {checks}"
-        case Conforms.YES if found.assumed:
+            return f"{word} in part: {steps} are steps of the spec{start}; not checked: {checks}"
+        case Word.CONFORMS if found.assumed:
             steps = f"{found.events - found.assumed:,} of {found.events:,} events are steps of the spec{start}"
-            return f"conforms in part: {steps}; not checked: the others, which need messages from before the start"
-        case Conforms.YES:
-            return f"conforms: all {found.events:,} events are steps of the spec{start}"
-        case Conforms.NO if found.fault is not None:
+            return f"{word} in part: {steps}; not checked: the others, which need messages from before the start"
+        case Word.CONFORMS:
+            return f"{word}: all {found.events:,} events are steps of the spec{start}"
+        case Word.DEVIATES if found.fault is not None:
             total = f" of {found.events:,}" if found.finished else ""
             unchecked = found.assumed or (found.deviations and found.deviations[0].doubt)
             first = f"the first {found.accepted:,}{total} events are accepted{' or skipped' * bool(unchecked)}{start}"
             certain = sum(each.count for each in found.deviations if not each.doubt)
             more = f"; {certain:,} events deviate in all" if certain > 1 else ""
-            return f"does not conform: {first}, line {found.fault.line} of {found.fault.file} is not{more}"
+            return f"{word}: {first}, line {found.fault.line} of {found.fault.file} is not{more}"
+        case _ if found.answer is Conforms.YES:
+            return f"{word}: nothing to check, because the trace has no events"
         case _:
-            return f"inconclusive: {found.reason}"
+            return f"{word}: {found.reason}"
+
+
+def answer(found: Conformance) -> Cell:
+    """The answer with its scope, and its tone."""
+    return printable(sentence(found)), _TONES[word_of_log(found)]
+
+
+def status_cell(result: PropertyResult, found: Conformance) -> Cell:
+    """The word for a property of `as_verdict` with its reason, and its tone."""
+    if result.name == _WHOLE:
+        return answer(found)
+    word = Word.UNKNOWN if result.status is Status.UNKNOWN else Word.DEVIATES
+    return f"{word}: {result.message}", _TONES[word]
 
 
 def _answer(found: Conformance, style: Style) -> Iterator[str]:
     head, colon, rest = sentence(found).partition(":")
     lines = wrap(printable(head + colon + rest), style.width, indent=2)
-    yield style.paint(head, _TONES[found.answer]) + lines[0][len(head) :]
+    yield style.paint(head, _TONES[word_of_log(found)]) + lines[0][len(head) :]
     yield from lines[1:]
 
 
@@ -215,7 +230,7 @@ def as_verdict(found: Conformance) -> Verdict:
             f": {said[0]})" if said else ")"
         )
     result = PropertyResult(
-        "Conformance",
+        _WHOLE,
         "step",
         status,
         obstacles[0].place if obstacles else None,
@@ -235,5 +250,5 @@ def _as_result(deviation: Deviation) -> PropertyResult:
     obstacle, status = deviation.first.obstacles[0], Status.UNKNOWN if deviation.doubt else Status.VIOLATED
     message = "; ".join((f"{deviation.count:,} x, first at {headline(deviation)}", *obstacle.differences))
     clauses = () if obstacle.clause is None else (obstacle.clause,)
-    name = f"Conformance at {deviation.first.file}:{deviation.first.line}"
+    name = f"{_WHOLE} at {deviation.first.file}:{deviation.first.line}"
     return PropertyResult(name, "step", status, obstacle.place, None, clauses, message)

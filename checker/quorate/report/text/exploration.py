@@ -31,15 +31,19 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.agenda import NO_DEADLOCK
-from quorate.verdict.check import FAILED_ASSERTION, checklist, scope_of_holding, unchecked
+from quorate.verdict.check import FAILED_ASSERTION, checklist, unchecked
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import readable_sizes
+from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
 _MOST_NAMES = 6
 
-PART_OF_A_PROOF: Cell = ("the selected obligations hold: this is not a proof of the spec", "warn")
+PART_OF_A_PROOF = "the selected obligations hold, but this is not a proof of the spec"
+
+OF_PROOFS = {Assurance.PROVED: " for every size", Assurance.INDUCTIVE: ": inductive for this instance"}
+"""The scopes of proofs, to follow their words."""
 
 
 def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
@@ -75,23 +79,17 @@ def instance(verdict: Verdict) -> str:
 
 
 def answer(verdict: Verdict) -> Cell:
-    """The answer and its scope on one line, and its tone."""
-    text, tone = _answer_under_view(verdict)
-    if entries := unchecked(verdict):
-        return f"{text}; not fully checked: {some_names(entry_names(entries))}", "warn"
-    if verdict.outcome is Outcome.INTERRUPTED and verdict.assurance is not Assurance.INCONCLUSIVE:
-        return f"{text}; interrupted before the end of the check", "warn"
-    return text, tone
-
-
-def _answer_under_view(verdict: Verdict) -> Cell:
-    text, tone = _answer(verdict)
+    """The word of the verdict with its scope or reason on one line, and its tone."""
+    word = word_of_verdict(verdict)
+    rest, tone = _after(word, verdict)
     is_universal = any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)
-    if not verdict.assumes_view or not (is_universal or _assertions_hold(verdict)):
-        return text, tone
-    if verdict.assurance is not Assurance.EXHAUSTIVE or verdict.violations or tone == "bad":
-        text += _assuming(verdict)  # a "holds" has it at the front
-    return text, "bad" if tone == "bad" else "warn"
+    if verdict.assumes_view and (is_universal or _assertions_hold(verdict)):
+        is_first = word is Word.HOLDS and verdict.assurance is Assurance.EXHAUSTIVE
+        rest = _assuming(verdict) + rest if is_first else rest + _assuming(verdict)
+        tone = "bad" if tone == "bad" else "warn"
+    if entries := unchecked(verdict):
+        return f"{word}{rest}; not fully checked: {some_names(entry_names(entries))}", "warn"
+    return word + rest, tone
 
 
 def _assertions_hold(verdict: Verdict) -> bool:
@@ -102,40 +100,78 @@ def _assuming(verdict: Verdict) -> str:
     return printable(f", {verdict.assumption}") if verdict.assumes_view else ""
 
 
-def _answer(verdict: Verdict) -> Cell:
-    runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED)
-    how = " or ".join(dict.fromkeys(filter(None, (_manner(p, verdict) for p in runs))))
-    longer = f"; the search is {how}, so a shorter run may exist" if how else ""
+def _after(word: Word, verdict: Verdict) -> Cell:
+    """The text that follows the word of a verdict."""
+    if word is Word.UNKNOWN:
+        return f": {_why_unknown(verdict)}", "warn"
     if verdict.failures:
-        return f"violated: {_listed(verdict.failures)}{longer}", "bad"
+        return f": {_listed(verdict.failures)}{_longer(verdict)}", "bad"
     if unmet := [e for e in verdict.expectations if e.met is False]:
-        return f"not as expected: {'; '.join(map(_expectation, unmet))}", "bad"
-    if not verdict.properties and not verdict.checks_assertions:
-        return f"nothing to check: the spec has no properties; {_states(verdict)}", "warn"
-    violated = any(result.status is Status.VIOLATED for result in verdict.violations)
-    found = f"{'violated ' if violated else ''}as expected: {_listed(verdict.violations)}"
-    expected = f"{found}{longer * bool(verdict.contributions)}; " if verdict.violations else ""
-    no_other = "no other violation" if violated else "no violation"
+        return f" expectation: {'; '.join(map(_expectation, unmet))}", "bad"
+    expected = _as_expected(verdict)
     match verdict.assurance:
         case Assurance.VIOLATED:
-            return found + longer, "good"
-        case Assurance.INCONCLUSIVE if _is_partly_decided(verdict):
-            return f"inconclusive: {verdict.reason}; {expected}not decided: {_undecided(verdict)}", "warn"
-        case Assurance.INCONCLUSIVE:
-            return f"inconclusive: {verdict.reason or 'no reason given'}; {no_other} {_so_far(verdict)}", "warn"
-        case Assurance.SAMPLED:
-            states = count(verdict.census.states, "state")
-            return f"{expected}{no_other} in the sample: {states} seen on random walks", "warn"
-        case Assurance.BOUNDED:
-            return f"{expected}{no_other} to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
+            return expected, "good"
         case Assurance.EXHAUSTIVE:
-            return qualified((expected or f"holds{_assuming(verdict)}: ") + _whole(verdict), verdict)
-        case Assurance.INDUCTIVE:
-            return "holds: inductive for this instance", "good"
-        case Assurance.PROVED:
-            return "holds: proved for every size", "good"
-        case Assurance.SELECTED:
-            return PART_OF_A_PROOF
+            return qualified((f"{expected}; " if expected else ": ") + _whole(verdict), verdict)
+        case _ if expected:
+            return f"{expected}; {_nothing_found(verdict)}", "warn"
+        case Assurance.BOUNDED:
+            return f" up to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
+        case scope:
+            return OF_PROOFS[scope], "good"
+
+
+def _why_unknown(verdict: Verdict) -> str:
+    """The reason why there is no answer, and what is known."""
+    outcome = verdict.outcome
+    if outcome is Outcome.NOTHING:
+        return f"nothing to check, because the spec has no properties; {_states(verdict)}"
+    if verdict.assurance is Assurance.SELECTED:
+        return PART_OF_A_PROOF
+    word = Word.VIOLATED if _has_violating_run(verdict) else Word.UNREACHABLE
+    expected = f"{word}{_as_expected(verdict)}; " if verdict.violations else ""
+    if verdict.assurance is Assurance.INCONCLUSIVE and _is_partly_decided(verdict):
+        return f"{verdict.reason}; {expected}not decided: {_undecided(verdict)}"
+    if verdict.assurance is Assurance.INCONCLUSIVE:
+        return f"{verdict.reason or 'no reason given'}; {_nothing_found(verdict)}"
+    if outcome is Outcome.PASSED:
+        return _nothing_found(verdict)
+    is_interrupted = outcome is Outcome.INTERRUPTED
+    reason = "interrupted before the end of the check" if is_interrupted else f"not decided: {_undecided(verdict)}"
+    return f"{reason}; {expected}{_nothing_found(verdict)}"
+
+
+def _has_violating_run(verdict: Verdict) -> bool:
+    return any(result.status is Status.VIOLATED for result in verdict.violations)
+
+
+def _as_expected(verdict: Verdict) -> str:
+    """The expected violations, to follow their word. Empty if there are none."""
+    if not _has_violating_run(verdict):
+        return f" as expected: {', '.join(p.name for p in verdict.violations)}" if verdict.violations else ""
+    has_ended_search = verdict.assurance is Assurance.VIOLATED or bool(verdict.contributions)
+    return f" as expected: {_listed(verdict.violations)}{_longer(verdict) * has_ended_search}"
+
+
+def _nothing_found(verdict: Verdict) -> str:
+    """The part of the instance in which the search has found no further violation."""
+    none = "no other violation" if _has_violating_run(verdict) else "no violation"
+    match verdict.assurance:
+        case Assurance.SAMPLED:
+            return f"{none} in the sample: {count(verdict.census.states, 'state')} seen on random walks"
+        case Assurance.BOUNDED:
+            return f"{none} to depth {verdict.depth_bound}: {_to_bound(verdict)}"
+        case Assurance.EXHAUSTIVE:
+            return f"{none} in {_whole(verdict)}"
+        case _:
+            return f"{none} {_so_far(verdict)}"
+
+
+def _longer(verdict: Verdict) -> str:
+    runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED)
+    how = " or ".join(dict.fromkeys(filter(None, (_manner(p, verdict) for p in runs))))
+    return f"; the search is {how}, so a shorter run may exist" if how else ""
 
 
 def _manner(result: PropertyResult, verdict: Verdict) -> str:
@@ -226,9 +262,7 @@ def _so_far(verdict: Verdict) -> str:
 def _to_bound(verdict: Verdict) -> str:
     census = verdict.census
     beyond = f", {census.frontier:,} of them not explored further" if census.frontier else ""
-    open_ones = [p.name for p in verdict.properties if p.status is Status.UNKNOWN]
-    undecided = f"; not decided: {', '.join(open_ones)}" if open_ones else ""
-    return f"{_states(verdict, 'state')}{beyond}{undecided}"
+    return f"{_states(verdict, 'state')}{beyond}"
 
 
 def _when(result: PropertyResult) -> str:
@@ -407,65 +441,64 @@ def _properties(verdict: Verdict, style: Style) -> str:
             continue
         text, tone = status_cell(p, verdict)
         kind = "" if p.kind == "deadlock" else p.kind
-        by = "" if p.status is Status.UNKNOWN else f"engine {printable(verdict.source(p).engine)}"
+        by = "" if p.status is Status.UNKNOWN else f"engine {printable(engine_name(verdict.source(p).engine))}"
         source: list[Cell] = [(by, "soft")] if verdict.contributions else []
         rows.append([(printable(p.name), "plain"), (kind, "soft"), *source, (text, tone)])
     return table(rows, style)
 
 
 def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
-    expected = result in verdict.violations and result not in verdict.failures
-    tail = ", as expected" if expected else ""
-    assuming = ", unless the view hides one" if verdict.assumes_view else ""
-    bad: Tone = "good" if expected else "bad"
-    match result.status:
-        case Status.VIOLATED:
-            return f"violated {_when(result)}".rstrip() + tail, bad
-        case Status.UNREACHED if verdict.source(result).census.reduced:
-            return f"no witness in any reachable state{tail}", bad
-        case Status.UNREACHED:
-            return f"no witness in all {count(verdict.census.states, 'state')}{assuming}{tail}", bad
-        case Status.REACHED:
-            return f"reached {_when(result)}".rstrip(), "good"
-        case Status.UNKNOWN if result.trace is not None:
-            return f"may be violated: {forever(result.trace)}", "warn"
-        case Status.UNKNOWN:
-            return result.message or "not decided", "warn"
-        case Status.HOLDS if result.kind == "liveness" and result.message:
-            return result.message, "warn"
-        case Status.HOLDS if verdict.assumes_view:
+    """The word for one property with its scope or reason, and its tone."""
+    word = word_of_property(result, verdict)
+    rest, tone = _after_property(word, result, verdict)
+    if result in verdict.violations and result not in verdict.failures:
+        return f"{word}{rest}, as expected", "good"
+    return word + rest, tone
+
+
+def _after_property(word: Word, result: PropertyResult, verdict: Verdict) -> Cell:
+    match word:
+        case Word.VIOLATED | Word.REACHED:
+            return f" {_when(result)}".rstrip(), "good" if word is Word.REACHED else "bad"
+        case Word.UNREACHABLE if verdict.source(result).census.reduced:
+            return ": no witness in any reachable state", "bad"
+        case Word.UNREACHABLE:
+            assuming = ", unless the view hides one" if verdict.assumes_view else ""
+            return f": no witness in all {count(verdict.census.states, 'state')}{assuming}", "bad"
+        case Word.UNKNOWN if result.trace is not None:
+            return f": may be violated: {forever(result.trace)}", "warn"
+        case Word.UNKNOWN if result.status is Status.HOLDS:
+            return ": not violated so far", "warn"
+        case Word.UNKNOWN:
+            return f": {result.message or 'not decided'}", "warn"
+        case _ if result.kind == "liveness" and result.message:
+            is_scope = result.only_within_bounds and not result.vacuous
+            return f" {result.message}" if is_scope else f" ({result.message})", "warn"
+        case _ if verdict.assumes_view:
             return f"{_extent(result, verdict)}, if the view hides nothing", "warn"
-        case Status.HOLDS:
+        case _:
             return _extent(result, verdict), "plain"
 
 
 def _extent(result: PropertyResult, verdict: Verdict) -> str:
-    """The scope in which a property holds."""
-    census = verdict.source(result).census
-    scope = verdict.assurance
-    if scope is Assurance.INCONCLUSIVE or verdict.contributions:  # about the other properties
-        scope = scope_of_holding(verdict)
-    match scope:
-        case Assurance.PROVED:
-            return "proved for every size"
-        case Assurance.INDUCTIVE:
-            return "inductive for this instance"
-        case Assurance.BOUNDED:
-            return f"not violated to depth {verdict.depth_bound}"
-        case Assurance.SAMPLED:
-            return "not violated in the runs sampled"
-        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "liveness":
-            return "holds on all fair runs"
-        case Assurance.VIOLATED if census.frontier:
-            return "not violated so far"
-        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if census.reduced:
-            return "holds on every step" if result.kind == "step" else "holds in every reachable state"
-        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "step":
-            return f"holds on all {count(census.transitions, 'step')}"
-        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "deadlock":
-            return f"none in all {count(census.states, 'state')}"
+    """The scope in which a property holds, to follow its word."""
+    census, scope = verdict.source(result).census, scope_of_property(result, verdict)
+    states = "every reachable state" if census.reduced else f"all {count(census.states, 'state')}"
+    match scope, result.kind:
+        case Assurance.PROVED | Assurance.INDUCTIVE, _:
+            return OF_PROOFS[scope]
+        case Assurance.BOUNDED, "deadlock":  # the steps from the last states were not tried
+            return f": no deadlock below depth {verdict.depth_bound}"
+        case Assurance.BOUNDED, _:
+            return f" up to depth {verdict.depth_bound}"
+        case _, "liveness":
+            return " on all fair runs"
+        case _, "step":
+            return " on every step" if census.reduced else f" on all {count(census.transitions, 'step')}"
+        case _, "deadlock":
+            return f": no deadlock in {'any reachable state' if census.reduced else states}"
         case _:
-            return f"holds in all {count(census.states, 'state')}"
+            return f" in {states}"
 
 
 def _actions(verdict: Verdict, style: Style) -> str:
@@ -534,7 +567,7 @@ def _numbers(verdict: Verdict) -> list[str]:
 
 def _counts(search: Contribution) -> Iterator[str]:
     census = search.census
-    yield f"engine {search.engine}"
+    yield f"engine {engine_name(search.engine)}"
     if census.reduced:
         yield count(census.states, "reduced state")
     elif census.states:

@@ -40,7 +40,7 @@ def _scope_rows(verdict: Verdict) -> Iterator[tuple[str, str]]:
     parts = {
         "sizes": [f"{sizes}; but {verdict.size_limit}" if verdict.size_limit else sizes],
         "network": scope.networks,
-        "faults": scope.faults or ["none of nodes, unless an action models one"],
+        "faults": scope.faults or ["no node fails, unless an action models it"],
         "assuming": scope.assumptions,
     }
     yield from ((label if n == 0 else "", text) for label, texts in parts.items() for n, text in enumerate(texts))

@@ -9,8 +9,9 @@ from quorate.report.text.style import Style, Tone, printable, seconds, wrap
 from quorate.source import Diagnostic
 from quorate.support.plurals import count
 from quorate.verdict import Anomaly, Answered, Consistency
+from quorate.verdict.words import Word, word_of_history
 
-_TONES: dict[str, Tone] = {"consistent": "good", "inconsistent": "bad", "inconclusive": "warn"}
+_TONES: dict[Word, Tone] = {Word.CONSISTENT: "good", Word.INCONSISTENT: "bad", Word.UNKNOWN: "warn"}
 
 _ADJECTIVES = {
     "linearizable": "linearizable",
@@ -35,9 +36,9 @@ _MOST = 24
 
 def report(found: Consistency, style: Style) -> str:
     """The complete report: one sentence, and the timeline of the inconsistent part or the anomalies."""
-    head, rest = sentence(found)
+    head, rest = word_of_history(found), explanation(found)
     lines = wrap(printable(f"{head}: {rest}"), style.width, indent=2)
-    blocks = ["\n".join([style.paint(head, _TONES[found.answer]) + lines[0][len(head) :], *lines[1:]])]
+    blocks = ["\n".join([style.paint(head, _TONES[head]) + lines[0][len(head) :], *lines[1:]])]
     if found.part:
         blocks.append("\n".join(timeline(found.part, style)))
     blocks += ["\n".join(_anomaly(anomaly, style)) for anomaly in found.anomalies]
@@ -61,19 +62,19 @@ def _anomaly(anomaly: Anomaly, style: Style) -> Iterator[str]:
         yield from style.indented(printable(reason), 4, hanging=4)
 
 
-def sentence(found: Consistency) -> tuple[str, str]:
-    """The outcome, and a sentence that explains it."""
+def explanation(found: Consistency) -> str:
+    """The sentence that follows the word of the result."""
     adjective = _ADJECTIVES.get(found.level, f"consistent with {found.level.replace('-', ' ')}")
-    match found.answer:
-        case "consistent":
+    match word_of_history(found):
+        case Word.CONSISTENT:
             model = f"{found.model} transactions" if found.are_transactions else f"a {found.model}"
-            return "holds", f"{found.file} is {adjective} (as {model})"
-        case "inconsistent":
-            return "violated", f"{found.file} is not {adjective}: {found.message}"
-        case "inconclusive":
-            if found.is_empty:
-                return "nothing to check", f"{found.reason}, so {found.file} cannot show a fault"
-            return "inconclusive", f"{found.reason}; {found.file} may or may not be {adjective}"
+            return f"{found.file} is {adjective} (as {model})"
+        case Word.INCONSISTENT:
+            return f"{found.file} is not {adjective}: {found.message}"
+        case _ if found.is_empty:
+            return f"nothing to check, because {found.reason}; {found.file} cannot show a fault"
+        case _:
+            return f"{found.reason}; {found.file} may or may not be {adjective}"
 
 
 def timeline(part: tuple[Answered, ...], style: Style) -> Iterator[str]:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from quorate.report.stored_names import denial_of, is_about_statement, variable_of
 from quorate.report.story import story
-from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
+from quorate.report.text.exploration import OF_PROOFS, PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.guarantees import covered, guarantees
 from quorate.report.text.state_changes import brief
 from quorate.report.text.story import story_blocks
@@ -32,6 +32,7 @@ from quorate.verdict import (
 from quorate.verdict.check import FAILED_ASSERTION
 from quorate.verdict.proof import SpuriousRun
 from quorate.verdict.values import sizes_text
+from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
 
 _SLOW = 0.5  # seconds; a slower obligation is named
 _MOST_NAMED = 4  # further obligations that a short report names
@@ -67,28 +68,28 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, *, names_o
 
 
 def answer(verdict: Verdict) -> Cell:
-    """The answer and its scope on one line, and its tone."""
-    match verdict.assurance:
-        case Assurance.PROVED:
+    """The word of the verdict with its scope or reason on one line, and its tone."""
+    match word := word_of_verdict(verdict):
+        case Word.PROVED:
             text, tone = how_proved(verdict)
             left_out = ", ".join(item.name for item in verdict.left_out)
-            return printable(f"holds: {text}" + (f"; not proved: {left_out}" if left_out else "")), tone
-        case Assurance.INDUCTIVE:
-            return "holds: inductive for this instance", "good"
-        case Assurance.SELECTED:
-            return PART_OF_A_PROOF
-        case Assurance.VIOLATED:
+            return printable(text + (f"; not proved: {left_out}" if left_out else "")), tone
+        case Word.HOLDS:
+            return word + OF_PROOFS[Assurance.INDUCTIVE], "good"
+        case Word.VIOLATED:
             names = ", ".join("an assertion" if p.code == FAILED_ASSERTION else p.name for p in verdict.violations)
-            return printable(f"violated: {names}, in a run from an initial state"), "bad"
+            return printable(f"{word}: {names}, in a run from an initial state"), "bad"
+        case _ if verdict.assurance is Assurance.SELECTED:
+            return f"{word}: {PART_OF_A_PROOF}", "warn"
         case _:
-            return printable(f"not proved: {verdict.reason}"), "warn"
+            return printable(f"{word}: not proved: {verdict.reason or verdict.outcome.value}"), "warn"
 
 
 def how_proved(verdict: Verdict) -> Cell:
-    """The scope of a complete proof, such as `proved for every size`, and its tone."""
+    """The word and the scope of a complete proof, such as `proved for every size`, and its tone."""
     if verdict.size_limit:
-        return qualified(printable(f"proved, but {verdict.size_limit}"), verdict)[0], "warn"
-    return qualified("proved for every size", verdict)
+        return qualified(printable(f"{Word.PROVED}, but {verdict.size_limit}"), verdict)[0], "warn"
+    return qualified(Word.PROVED + OF_PROOFS[Assurance.PROVED], verdict)
 
 
 # --- obligations that fail or are undecided ---------------------------------------------------------
@@ -217,7 +218,7 @@ def headline(o: ObligationResult) -> str:
 
 def in_brief(o: ObligationResult) -> str:
     """A failure on one line, for a proof that still runs."""
-    text = (f"undecided: {o.name}" if o.failure is None else headline(o)) + (" (recalled)" if o.recalled else "")
+    text = (f"{Word.UNKNOWN}: {o.name}" if o.failure is None else headline(o)) + (" (recalled)" if o.recalled else "")
     return text if o.diagnosis is None else f"{text}; try: {o.diagnosis.advice}"
 
 
@@ -358,21 +359,20 @@ def _row(p: PropertyResult, verdict: Verdict) -> list[Cell]:
 
 
 def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
-    match p.status:
-        case Status.HOLDS if p in verdict.qualified:
-            return f"proved, but {p.message}", "warn"
-        case Status.HOLDS if verdict.size_limit:
-            return "proved for the sizes that the assumptions allow", "good"
-        case Status.HOLDS if verdict.engine == "prover":
-            return "proved for every size", "good"
-        case Status.HOLDS if verdict.obligations:
-            return "inductive for this instance", "good"
-        case Status.HOLDS:
-            return "not proved, but holds in this instance", "warn"
-        case Status.VIOLATED:
-            return "violated", "bad"
+    """The word for one property with its scope or reason, and its tone."""
+    match word := word_of_property(p, verdict):
+        case Word.PROVED if p in verdict.qualified:
+            return f"{word}, but {p.message}", "warn"
+        case Word.PROVED if verdict.size_limit:
+            return f"{word} for the sizes that the assumptions allow", "good"
+        case Word.PROVED | Word.HOLDS if scope := OF_PROOFS.get(scope_of_property(p, verdict)):
+            return word + scope, "good"
+        case Word.HOLDS:
+            return f"{word} in this instance, but is not proved", "warn"
+        case Word.UNKNOWN:
+            return f"{word}: {p.message or 'not proved'}", "warn"
         case _:
-            return f"not proved: {p.message}" if p.message else "not proved", "warn"
+            return word.value, "good" if word is Word.REACHED else "bad"
 
 
 def _graph(verdict: Verdict) -> str:
@@ -466,6 +466,6 @@ def _statistics(verdict: Verdict, style: Style) -> Iterator[str]:
 def _footer(verdict: Verdict) -> str:
     if not verdict.obligations:
         return "  " + seconds(verdict.seconds)
-    how = verdict.engine if verdict.graph is None or verdict.seed is None else f"seed {verdict.seed}"
+    how = engine_name(verdict.engine) if verdict.graph is None or verdict.seed is None else f"seed {verdict.seed}"
     trusted = "what the proof relies on: `quorate explain trust`; " if verdict.assurance is Assurance.PROVED else ""
     return printable(f"  {trusted}{how}, {seconds(verdict.seconds)}")

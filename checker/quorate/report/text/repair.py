@@ -12,6 +12,7 @@ from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.support.plurals import count
 from quorate.verdict import Status, Verdict
 from quorate.verdict.repair import ProofRepair
+from quorate.verdict.words import Word, word_of_verdict
 
 _MOST_CANDIDATES = 12  # in a short report
 
@@ -53,26 +54,23 @@ def advice(found: ProofRepair) -> Iterator[str]:
 
 
 def answer(found: ProofRepair, written: str = "") -> Cell:
-    """The result on one line, and its tone."""
-    verdict = found.verdict
-    if found.repaired is not None and not found.proved:
-        open_ = [p.name for p in found.repaired.properties if p.status is not Status.HOLDS]
-        names = ", ".join([*open_, *found.repaired.open_ranges]) or "the spec"
-        done = f"{written} now has" if written else "even with"
-        return printable(f"partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
-    if found.repaired is not None:
-        proved, tone = proof.how_proved(found.repaired)
-        if written:
-            return printable(f"repaired: {written} now has {changes(found)}; it is {proved}"), tone
-        return printable(f"repair found: with {changes(found)}, the spec is {proved}"), "warn"
-    if found.proved and (verdict.size_limit or verdict.qualified):
+    """The result on one line, and its tone. Its word is about the file as it is, with a repair only if `written`."""
+    verdict = found.repaired if written and found.repaired else found.verdict
+    if (word := word_of_verdict(verdict)) is Word.PROVED and found.proved:
         proved, tone = proof.how_proved(verdict)
-        return f"nothing to add: the spec is {proved}", tone
+        done = f"{written} now has {changes(found)}" if written else "nothing to add"
+        return printable(f"{proved}{';' if verdict.size_limit or verdict.qualified else ':'} {done}"), tone
+    if found.repaired is None and (wrong := [p.name for p in verdict.violations if p.kind != "lemma"]):
+        return printable(f"{word}: not repaired: a run violates {', '.join(wrong)}, so no lemma can help"), "bad"
+    if found.repaired is None:
+        return printable(f"{word}: not repaired: {_obstacle(found)}"), "warn"
     if found.proved:
-        return "nothing to add: the spec is proved for every size as it is", "good"
-    if wrong := [p.name for p in verdict.violations if p.kind != "lemma"]:
-        return printable(f"not repaired: a run violates {', '.join(wrong)}, so no lemma can help"), "bad"
-    return printable(f"not repaired: {_obstacle(found)}"), "warn"
+        proved, _ = proof.how_proved(found.repaired)
+        return printable(f"{word}: repair found: with {changes(found)}, the spec is {proved}"), "warn"
+    open_ = [p.name for p in found.repaired.properties if p.status is not Status.HOLDS]
+    names = ", ".join([*open_, *found.repaired.open_ranges]) or "the spec"
+    done = f"{written} now has" if written else "even with"
+    return printable(f"{word}: partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
 
 
 def changes(found: ProofRepair) -> str:

@@ -168,10 +168,9 @@ def table(rows: Iterable[Sequence[Cell]], style: Style, *, indent: int = 2, righ
 def sentence(cell: Cell, style: Style) -> str:
     """A sentence of the form `answer: details` in lines that fit, with the answer in its tone."""
     text, tone = cell
-    head, _, rest = text.partition(":")
-    pieces = wrap(f"{head}:{rest}", style.width, indent=2)
-    pieces[0] = style.paint(pieces[0][: len(head) + 1], tone) + pieces[0][len(head) + 1 :]
-    return "\n".join(pieces)
+    first, *others = wrap(text, style.width, indent=2)
+    head, colon, rest = first.partition(":")
+    return "\n".join([style.paint(head + colon, tone) + rest, *others])
 
 
 def named_sentence(name: str, cell: Cell, style: Style) -> str:

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections import Counter
 
 from quorate.report.results import Report, Result
-from quorate.report.text import exploration, proof
+from quorate.report.text import conform, exploration, proof
 from quorate.report.text.style import Cell, Style, Tone, count_or_no, printable, seconds, table
 from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome, PropertyResult
+from quorate.verdict.words import Word, word_of_failure, word_of_verdict
 
 _TONES: dict[Outcome, Tone] = {
     Outcome.PASSED: "good",
@@ -72,14 +73,20 @@ def result_line(result: Result) -> str:
 
 
 def result_answer(result: Result) -> Cell:
-    """The answer; if it is missing or too weak, also the reason."""
+    """The word of a result with its scope or reason. If the settings reject a verdict, their reason comes first."""
     outcome, verdict = result.outcome, result.verdict
-    if verdict is not None and outcome is not Outcome.KNOWN and not result.message:
-        what, tone = answer(verdict)
-        return what, _TONES.get(outcome, tone)
-    found = answer(verdict)[0] if verdict is not None else ""
-    parts = [result.label, *(part for part in (result.message, found) if part)]
-    return printable(": ".join(parts)), _TONES.get(outcome, "warn")
+    if result.log is not None:
+        return conform.answer(result.log)
+    if verdict is not None and outcome in (Outcome.KNOWN, verdict.outcome):
+        found, tone = answer(verdict)
+        parts = [found, result.label if outcome is Outcome.KNOWN else "", result.message]
+    else:
+        word, tone = word_of_failure(outcome), "warn"
+        reasons = dict.fromkeys(filter(None, (word.value, result.label, result.message)))
+        parts = [": ".join(reasons)]
+        if verdict is not None and word_of_verdict(verdict) is not Word.UNKNOWN:
+            parts.append(answer(verdict)[0])
+    return printable("; ".join(filter(None, parts))), _TONES.get(outcome, tone)
 
 
 def duration(result: Result) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from quorate.report.text import exploration, proof
 from quorate.report.text.style import Cell, Style, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View
-from quorate.verdict import Verdict
+from quorate.verdict import PropertyResult, Verdict
 
 
 def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
@@ -20,6 +20,11 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope, on one line, and its tone."""
     return proof.answer(verdict) if is_proof(verdict) else exploration.answer(verdict)
+
+
+def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
+    """The word for one property with its scope or reason, and its tone."""
+    return proof.status_cell(result, verdict) if is_proof(verdict) else exploration.status_cell(result, verdict)
 
 
 def recap(verdicts: Iterable[Verdict], style: Style) -> str:
