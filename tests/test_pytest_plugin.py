@@ -224,7 +224,7 @@ def test_errors_of_a_spec_are_reported_with_their_places(project: Path) -> None:
 def test_settings_of_the_project_apply(project: Path) -> None:
     (project / "quorate.toml").write_text('baseline = ["light.spec:broken:NotBothGreen"]\nskip = ["*:expected"]\n')
     ran = run(project, "-q", "-rs")
-    assert ran.returncode == 0 and "known violation: NotBothGreen is violated after 2 steps" in ran.stdout
+    assert ran.returncode == 0 and "violated after 2 steps; known violation" in ran.stdout
     assert "excluded by `skip` in the settings of Quorate" in ran.stdout
     assert run(project, "--spec-timeout", "soon").returncode == 4
 

@@ -39,8 +39,8 @@ def _verdict(found: Conformance) -> str:
     if found.answer is Conforms.YES:
         return f"all {found.events} events conform"
     if found.answer is Conforms.NO and found.fault is not None:
-        return f"does not conform at {Path(found.fault.file).name}:{found.fault.line}, {found.fault.action}"
-    return f"inconclusive: {found.reason}"
+        return f"deviates at {Path(found.fault.file).name}:{found.fault.line}, {found.fault.action}"
+    return f"unknown: {found.reason}"
 
 
 def main() -> None:

@@ -161,7 +161,7 @@ function showJobProgress(event, about) {
 
 function showFailure({ kind, message }, about) {
   const [line, tone, advice] = {
-    stopped: ["stopped: there is no result", "warn", `The command line is much faster. ${ELSEWHERE}`],
+    stopped: ["unknown: stopped before the result", "warn", `The command line is much faster. ${ELSEWHERE}`],
     memory: [`unknown: out of memory: ${message}`, "warn", TOO_LARGE],
     load: [`error[Q0737]: the playground cannot load its files (${message})`, "bad", "Try again, or run:"],
     internal: [`error[Q0720]: internal error (${message})`, "bad", `Please report it, with the link. ${ELSEWHERE}`],

@@ -152,7 +152,7 @@ def test_a_known_violation_is_reported_and_does_not_fail(project: Project) -> No
     project.write("quorate.toml", 'baseline = ["a.spec:two:Alone"]\n')
     ran = project.quorate("ci", "--junit", "o.xml")
     assert ran.code == 0
-    assert "a.spec  two  " in ran.out and "known violation: violated: Alone after 2 steps" in ran.out
+    assert "a.spec  two  " in ran.out and "violated: Alone after 2 steps; known violation" in ran.out
     assert "1 spec, 1 instance, no proofs: 1 known violation" in ran.out
     project.write("a.spec", replaced(BROKEN, ("p.inside and q.inside => p == q", "p.inside => p.inside")))
     ran = project.quorate("ci")
@@ -225,7 +225,7 @@ def test_a_failed_proof_is_not_a_success(project: Project) -> None:
     project.write("a.spec", PROVED + more + "lemma Unseen\n    forall n in Node: n in seen => n != token\n")
     ran = project.quorate("ci", "--json", "o.json")
     outcomes = {r["name"]: r["outcome"] for r in json.loads((project.root / "o.json").read_text())["results"]}
-    assert ran.code == 4 and outcomes["proof"] == "unknown" and "not proved:" in ran.out
+    assert ran.code == 4 and outcomes["proof"] == "unknown" and "unknown: not proved:" in ran.out
     assert "Unseen is not preserved by see" in ran.out
     counting = replaced(PROVED, ("token == n\n\nlemma", "(sum g in {{n}}: size(g)) < 2\n\nlemma"))
     project.write("a.spec", counting)

@@ -110,8 +110,8 @@ def test_exit_codes_of_check(quorate: Run, toggle: str, arguments: tuple[str, ..
 
 def test_a_requested_depth_is_not_inconclusive(quorate: Run, toggle: str) -> None:
     code, out, _ = quorate("check", toggle, "-i", "plain", "--depth", "1")
-    assert (code, "holds" in out) == (0, False)
-    assert "no violation to depth 1: " in out
+    assert code == 0 and "holds up to depth 1: " in out
+    assert all("depth 1" in line for line in out.splitlines() if "holds" in line)
     assert quorate("check", toggle, "-i", "plain", "--depth", "0")[0] == 4, "Lit is not decided"
     assert quorate("check", toggle, "-i", "good", "--depth", "1")[0] == 4, "the states are not counted"
 
@@ -150,7 +150,7 @@ def test_exit_codes_are_explained(quorate: Run) -> None:
 
     code, out, _ = quorate("explain", "exit-codes")
     assert code == 0
-    assert {int(n) for n in re.findall(r"^\| (\d+) \|", out, re.MULTILINE)} == {int(e) for e in Exit}
+    assert {int(n) for n in re.findall(r"\| (\d+) \|$", out, re.MULTILINE)} == {int(e) for e in Exit}
 
 
 def test_a_traceback_on_request_does_not_look_like_a_violation() -> None:
@@ -718,8 +718,8 @@ def test_sigterm_prints_the_results_so_far(endless: str, place: str, arguments: 
     if arguments.startswith("generate"):
         assert json.loads(ran.stdout)["instances"][0]["scenarios"]
     else:
-        assert "interrupted" in ran.stdout and "holds" not in ran.stdout
-        assert ran.stdout.count("inconclusive") <= 1  # no other instance was started
+        assert "interrupted" in ran.stdout and not re.search("holds|proved for", ran.stdout)
+        assert len(re.findall(r"^unknown\b", ran.stdout, re.MULTILINE)) <= 1  # no other instance was started
 
 
 @pytest.mark.slow

@@ -206,7 +206,7 @@ def test_the_next_command_keeps_the_expressions(capsys):
 def test_a_wrong_option_is_reported_before_the_search(options, message, capsys):
     assert command(f"check {options}") == 2
     output = capsys.readouterr()
-    assert message in output.err and "holds" not in output.out
+    assert message in output.err and "holds" not in output.out and "proved" not in output.out
 
 
 @pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])

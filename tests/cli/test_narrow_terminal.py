@@ -32,7 +32,7 @@ def test_no_line_is_wider_than_the_terminal(
     Path(FILE).write_text(SPEC)
     assert run([*command.split(), FILE, "--color", "never"]) == 0
     out = capsys.readouterr().out
-    assert "holds" in out and max(map(len, out.splitlines())) <= 80
+    assert ("proved" if "prove" in command else "holds") in out and max(map(len, out.splitlines())) <= 80
 
 
 @pytest.mark.parametrize("text", ["{}", "try {}", "for all of them, run {}, which is slow"])

@@ -43,7 +43,7 @@ def quorate(tmp_path, monkeypatch, capsys):
 @pytest.mark.parametrize(("limit", "cut"), [("--time-limit 0.000001", "time"), ("--memory 1M", "memory")])
 def test_a_proof_beyond_a_limit_is_not_proved(quorate, command, limit, cut):
     code, out, err = quorate(f"{command} {limit} --no-cache")
-    assert code == 4 and f"out of {cut}" in out + err and "holds" not in out
+    assert code == 4 and f"out of {cut}" in out + err and "holds" not in out and "\nproved" not in out
     assert err.endswith(f": quorate {command} --no-cache\n")
     assert quorate(command)[0] == 0
 

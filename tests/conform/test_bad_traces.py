@@ -190,7 +190,7 @@ def test_too_large_a_gap_is_inconclusive(tmp_path: Path) -> None:
 def test_an_empty_trace_is_not_a_success(tmp_path: Path) -> None:
     from quorate.report.text.conform import sentence
 
-    assert sentence(check(tmp_path, HEAD)) == "nothing to check: the trace has no events"
+    assert sentence(check(tmp_path, HEAD)) == "unknown: nothing to check, because the trace has no events"
 
 
 # --- random damage --------------------------------------------------------------------------------

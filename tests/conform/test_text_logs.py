@@ -177,7 +177,7 @@ RESTARTS = MAP + '[[lines]]\npattern = "started"\naction = "restart"\n'
 
 @pytest.mark.parametrize(
     ("checks", "answer", "name"),
-    [("", "conforms in part", "the guards and values of `restart`"), ("checks.x = ['restart']", "inconclusive", "x")],
+    [("", "conforms in part", "the guards and values of `restart`"), ("checks.x = ['restart']", "unknown", "x")],
 )
 def test_the_answer_names_a_check_without_lines(checks: str, answer: str, name: str) -> None:
     found = check({"a.log": b"voted in 1"}, checks + RESTARTS)

@@ -209,7 +209,7 @@ SAMPLED = 'hunt = 2\nassurance = "sampled"'
 def test_ci_hunts_in_an_instance_that_should_be_correct(command, tmp_path, text, settings, code, said):  # noqa: F811
     (tmp_path / "quorate.toml").write_text(settings)
     found, out = command(text, "ci", "--jobs=1")
-    assert found == code and said in out and "holds" not in out
+    assert found == code and said in out and "holds" not in out and "\nproved" not in out
 
 
 @pytest.mark.slow

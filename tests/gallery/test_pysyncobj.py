@@ -34,10 +34,10 @@ def test_the_corrections_repair_all_fixed_schedules(
     main()
     assert capsys.readouterr().out.splitlines() == [
         "repeated_entries",
-        "  released: does not conform at b.ndjson:7, on AppendEntries; acknowledged and lost: w5",
+        "  released: deviates at b.ndjson:7, on AppendEntries; acknowledged and lost: w5",
         "  corrected: all 65 events conform; acknowledged and lost: nothing",
         "late_reply",
-        "  released: does not conform at a.ndjson:47, on AppendReply; acknowledged and lost: w4",
+        "  released: deviates at a.ndjson:47, on AppendReply; acknowledged and lost: w4",
         "  corrected: all 118 events conform; acknowledged and lost: nothing",
         "lagging_follower",
         "  released: all 222 events conform; after 20 heartbeats, the follower has 0 of 3 writes",

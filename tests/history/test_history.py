@@ -350,4 +350,4 @@ def test_timelines_are_fitted_or_truncated() -> None:
 def test_nothing_to_check(tmp_path: Path) -> None:
     result = CliRunner().invoke(quorate, ["history", history(tmp_path, [])], standalone_mode=False)
     assert result.return_value is Exit.NOTHING
-    assert "nothing to check: the history has no operations" in result.output
+    assert "unknown: nothing to check, because the history has no operations" in result.output

@@ -112,13 +112,13 @@ def test_a_history_without_a_success_has_nothing_to_check(
     history: Command, model: str, operation: str, end: str
 ) -> None:
     code, output = history(model, f"0 :invoke {operation}\n{end.format(operation)}")
-    assert code == 5 and output.startswith("nothing to check: no operation succeeded")
+    assert code == 5 and output.startswith("unknown: nothing to check, because no operation succeeded")
 
 
 def test_a_bank_that_was_never_read_has_nothing_to_check(history: Command) -> None:
     transfer = ":transfer {:from 0, :to 1, :amount 2}"
     code, output = history("bank", f"0 :invoke {transfer}\n0 :ok {transfer}\n0 :invoke :read nil\n0 :fail :read nil")
-    assert code == 5 and output.startswith("nothing to check: no read succeeded")
+    assert code == 5 and output.startswith("unknown: nothing to check, because no read succeeded")
 
 
 @pytest.mark.parametrize(("begin", "code"), [(19, 0), (20, 0), (21, 1)])
@@ -292,7 +292,7 @@ def test_a_read_after_a_write_suggests_no_start_value(history: Command) -> None:
         (in_turn("drain [1 3 2]"), 1, "dequeued before one that was enqueued earlier"),
         (in_turn("drain [1 2 3 3]"), 1, "dequeued twice"),
         (in_turn("drain []", "dequeue nil"), 1, "the queue is not empty"),
-        ("9 :invoke :drain nil\n" + in_turn("dequeue nil"), 0, "holds"),
+        ("9 :invoke :drain nil\n" + in_turn("dequeue nil"), 0, "consistent: "),
     ],
 )
 def test_a_drain_is_a_sequence_of_dequeues(history: Command, rest: str, code: int, expected: str) -> None:
@@ -308,9 +308,9 @@ def test_a_drain_is_a_sequence_of_dequeues(history: Command, rest: str, code: in
         ("--initial 12", "{0 7, 1 3}", 1, "add up to 10 instead of 12"),
         ("", "{0 10, 1 nil}", 1, "account 1 has no balance"),
         ("", "{0 -1, 1 11}", 1, "account 0 has -1"),
-        ("--negative-balances", "{0 -1, 1 11}", 0, "holds"),
-        ("--consistency linearizable", '{"0" 7, "1" 3}', 0, "holds"),
-        ("--consistency linearizable --initial [10]", "[7 3]", 0, "holds"),
+        ("--negative-balances", "{0 -1, 1 11}", 0, "consistent: "),
+        ("--consistency linearizable", '{"0" 7, "1" 3}', 0, "consistent: "),
+        ("--consistency linearizable --initial [10]", "[7 3]", 0, "consistent: "),
         ("--consistency linearizable --initial [5,5]", "[7 3]", 1, "read gives {0: 10, 1: 0}"),
         ("--consistency linearizable", "{0 10, 1 0}", 1, "transfer 3 from 0 to 1"),
     ],

@@ -78,7 +78,7 @@ def shell(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captur
 def test_lemmas_are_printed_and_then_written_without_a_second_search(shell: Shell) -> None:
     shell.path.write_bytes(before := replaced(LIGHTS, ("\n", "\r\n")).encode("utf-8-sig"))
     assert shell("infer", "--junit=out.xml") == 4
-    printed = shell.out.partition("\nrepair found: ")[0]
+    printed = shell.out.partition("\nunknown: repair found: ")[0]
     assert printed.startswith("lemma ") and shell.path.read_bytes() == before
     assert "<error" in Path("out.xml").read_text()
 

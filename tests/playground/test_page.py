@@ -171,7 +171,7 @@ def test_paxos_is_proved(page: Visitor) -> None:
 
 def test_a_false_property_is_not_proved(page: Visitor) -> None:
     page.open(COUNTER)
-    assert page.result("#prove").startswith(("violated", "not proved"))  # the search for a violation has a time limit
+    assert page.result("#prove").startswith(("violated", "unknown: not proved"))  # its hunt has a time limit
     with page.in_trace():
         assert "Small" in page.text("h1")
 
@@ -256,7 +256,7 @@ def test_a_large_instance_names_its_command_and_can_be_stopped(page: Visitor) ->
     page.wait("progress.textContent.includes('depth')")
     assert "too large" in page.text("#advice")
     assert page.text("#command") == "quorate check mine.spec --instance small"
-    assert page.result("#stop") == "stopped: there is no result"
+    assert page.result("#stop") == "unknown: stopped before the result"
     page.open(COUNTER)
     assert page.result("#check") == "violated: Small after 2 steps"
 

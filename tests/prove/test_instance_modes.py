@@ -567,7 +567,7 @@ def test_obligations_not_tried_before_an_interrupt_are_only_counted() -> None:
 
     found = prove(spec(SLOW), ProofOptions(cache=False, explore=0.0, jobs=1), interrupt)
     text = report(found, Style(200))
-    assert "not proved: interrupted:" in text and "unknown:" not in text
+    assert "\nunknown: not proved: interrupted:" in text and "\n  unknown:" not in text
 
 
 def test_interrupted_induction_keeps_violations_and_proves_nothing() -> None:

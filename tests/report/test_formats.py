@@ -98,8 +98,10 @@ def test_gitlab_and_annotations_have_an_error_for_each_unsuccessful_result(outco
 
 @pytest.mark.parametrize("outcome", BAD)
 def test_the_page_never_says_that_an_unsuccessful_result_holds(outcome: Outcome) -> None:
-    text = re.sub(r"<[^>]*>", " ", html(report(outcome)))
-    assert "holds: " not in text
+    page = html(report(outcome))
+    (word,) = re.findall(r'class="line \w+">(\w+)', page)
+    assert word == ("violated" if outcome is Outcome.VIOLATED else "unknown")
+    text = re.sub(r"<[^>]*>", " ", page)
     given = result(outcome)
     if given.verdict is None:
         assert f"unknown: {outcome.value}: {given.message}" in " ".join(text.split())
@@ -115,7 +117,7 @@ def test_all_outcomes_are_different_in_every_format() -> None:
     sums = {tally(report(outcome), Style()) for outcome in ALL}
     assert len(rows) == len(sums) == len(ALL)
     for outcome in BAD:
-        assert "holds" not in overview(report(outcome), Style()).replace("no violation", "")
+        assert "holds" not in overview(report(outcome), Style())
         assert ":white_check_mark:" not in summary(report(outcome))
         assert "as they should be" not in summary(report(outcome)) or "not as expected" in summary(report(outcome))
 

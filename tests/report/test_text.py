@@ -42,9 +42,9 @@ def verdict_of(
         ),
         (
             verdict_of(Assurance.BOUNDED, census=Census(100, 250, 7, 30)),
-            "no violation to depth 7: 100 states, 30 of them not explored further",
+            "holds up to depth 7: 100 states, 30 of them not explored further",
         ),
-        (verdict_of(Assurance.SAMPLED), "no violation in the sample: 100 states seen on random walks"),
+        (verdict_of(Assurance.SAMPLED), "unknown: no violation in the sample: 100 states seen on random walks"),
         (
             verdict_of(Assurance.INCONCLUSIVE, reason="out of memory"),
             "unknown: out of memory; no violation among 100 states to depth 7",
@@ -58,10 +58,16 @@ def test_verdict_lines(verdict: Verdict, line: str) -> None:
     assert verdict_line(verdict, LOOK) == line
 
 
-@pytest.mark.parametrize("assurance", [Assurance.BOUNDED, Assurance.SAMPLED, Assurance.INCONCLUSIVE])
-def test_an_interrupted_search_never_says_holds(assurance: Assurance) -> None:
+def test_a_sample_never_says_holds() -> None:
+    assert "holds" not in report(replace(holding(), assurance=Assurance.SAMPLED), LOOK)
+
+
+@pytest.mark.parametrize("assurance", [Assurance.BOUNDED, Assurance.INCONCLUSIVE])
+def test_a_search_to_a_depth_says_holds_only_with_that_depth(assurance: Assurance) -> None:
     verdict = replace(holding(), assurance=assurance, depth_bound=3, reason="time")
-    assert "holds" not in report(verdict, LOOK)
+    lines = [line for line in report(verdict, LOOK).splitlines() if "holds" in line]
+    assert lines and all("depth 3" in line for line in lines)
+    assert verdict_line(verdict, LOOK).startswith("holds") == (assurance is Assurance.BOUNDED)
 
 
 def test_a_search_that_ended_with_a_violation_never_says_holds() -> None:
@@ -73,7 +79,7 @@ def test_a_search_that_ended_with_a_violation_never_says_holds() -> None:
 def test_an_unmet_expectation_is_not_a_success() -> None:
     expectation = Expectation("states 3921", False, "3,920")
     verdict = replace(holding(), expectations=(expectation,))
-    assert verdict_line(verdict, LOOK) == "not as expected: expect states 3921: not met (found: 3,920)"
+    assert verdict_line(verdict, LOOK) == "violated expectation: expect states 3921: not met (found: 3,920)"
     assert "  expect states 3921: not met (found: 3,920)" in report(verdict, LOOK)
 
 

@@ -284,7 +284,7 @@ def test_the_verdict_line_shows_a_vacuous_property() -> None:
 
 def test_a_vacuous_property_is_not_proved() -> None:
     found = proving.verdict(f"spec Vacuous{VACUOUS}")
-    assert answer(found)[0] == "not proved: no proof of L"
+    assert answer(found)[0] == "unknown: not proved: no proof of L"
     assert ["no fair run satisfies" in p.message for p in found.properties if p.vacuous] == [True]
 
 

@@ -91,7 +91,7 @@ class Refusing(AtOnce):
 def test_the_plain_search_is_not_compiled_if_the_head_start_decides_everything(checked, claim, outcome):
     verdict, ran = checked(claim, 13)
     assert (verdict.outcome, ran) == (outcome, ["reduced"])
-    assert "engine native" not in report(verdict, Style())
+    assert "engine plain" not in report(verdict, Style())
 
 
 def test_a_small_instance_has_no_head_start(checked):

@@ -31,18 +31,15 @@ def undecided(plan: ProofPlan, work: ObligationWork, session: QuerySession, time
     if work.misguided:
         reason = "the hints of its `proof` hide too much"
         why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).for_hints())
+    elif work.is_satisfiable:
+        reason = "the solver stopped early, because it does not follow from its premises"
+        advice = "more work cannot help: look for a violation in a larger instance, or add a lemma"
+        why = Diagnosis(timeout, work.core is not None, "instances", (), (), advice)
     else:
-        reason = _why_stopped(work, timeout)
+        when = "within" if work.spent >= steps(timeout) else "and the attempts ended before the limit of"
+        reason = f"no strategy decided it {when} {timeout:g} s of work"
         why = _from_instances(plan, work, session, timeout)
     return Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
-
-
-def _why_stopped(work: ObligationWork, timeout: float) -> str:
-    if work.is_satisfiable:
-        return "the solver stopped early, because it does not follow from its premises"
-    if work.spent < steps(timeout):
-        return f"no strategy decided it, and the attempts ended before the limit of {timeout:g} s of work"
-    return f"no strategy decided it within {timeout:g} s of work"
 
 
 def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Diagnosis:

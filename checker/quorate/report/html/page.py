@@ -28,8 +28,9 @@ from quorate.report.text.guarantees import covered
 from quorate.report.text.state_changes import brief
 from quorate.report.text.state_table import Table, tables
 from quorate.report.text.style import TIED, Style, printable
+from quorate.report.text.summary import result_answer
 from quorate.report.text.trace import View, changed, event, forever, sends
-from quorate.report.text.verdicts import status_cell, verdict_line
+from quorate.report.text.verdicts import status_cell
 from quorate.report.text.watches import watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
@@ -312,23 +313,23 @@ def _about(verdict: Verdict) -> str:
 
 
 def _summary(verdict: Verdict, result: Result) -> Summary:
-    line, tone = verdict_line(verdict, _WIDE), _tone(verdict)
+    line, tone = result_answer(result)[0], _tone(verdict, result)
     rows = []
     for p in verdict.properties:
         words, shade = conform.status_cell(p, result.log) if result.log else status_cell(p, verdict)
         if p.name in result.known:
             words, shade = f"{words} ({KNOWN_GAP if p.status is Status.UNKNOWN else 'known violation'})", "plain"
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
-    if result.outcome is Outcome.KNOWN:
-        line, tone = f"{line}; {result.label}", "expected"
-    if result.log is not None:
-        line, tone = conform.answer(result.log)
     coverage = covered(verdict, Style(100)) or "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
     return Summary(_about(verdict), printable(line), tone, tuple(rows), coverage)
 
 
-def _tone(verdict: Verdict) -> str:
+def _tone(verdict: Verdict, result: Result) -> str:
     """The tone of the first words of an answer. Unlike in a terminal, the remarks after them do not change it."""
+    if result.log is not None:
+        return conform.answer(result.log)[1]
+    if result.outcome is Outcome.KNOWN:
+        return "expected"
     match word_of_verdict(verdict):
         case Word.VIOLATED:
             return "expected" if verdict.outcome is Outcome.PASSED else "bad"

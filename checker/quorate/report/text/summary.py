@@ -10,7 +10,7 @@ from quorate.report.text.style import Cell, Style, Tone, count_or_no, printable,
 from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome, PropertyResult
-from quorate.verdict.words import Word, word_of_failure, word_of_verdict
+from quorate.verdict.words import word_of_failure
 
 _TONES: dict[Outcome, Tone] = {
     Outcome.PASSED: "good",
@@ -84,7 +84,7 @@ def result_answer(result: Result) -> Cell:
         word, tone = word_of_failure(outcome), "warn"
         reasons = dict.fromkeys(filter(None, (word.value, result.label, result.message)))
         parts = [": ".join(reasons)]
-        if verdict is not None and word_of_verdict(verdict) is not Word.UNKNOWN:
+        if verdict is not None and verdict.failures:
             parts.append(answer(verdict)[0])
     return printable("; ".join(filter(None, parts))), _TONES.get(outcome, tone)
 
