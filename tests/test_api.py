@@ -84,7 +84,7 @@ def test_the_api_takes_each_engine_of_the_command(engine):
     text += "invariant Off\n    forall n in N: not n.on\ninstance i\n    N = 2\n"
     verdict = quorate.loads(text).check(engine=engine)
     assert [each.name for each in verdict.violations] == ["Off"]
-    assert verdict.engine == ("interpreter" if engine == "auto" else engine)
+    assert verdict.engine == {"auto": "interpreter", "plain": "native"}.get(engine, engine)
 
 
 def test_bounded_model_checking_cannot_be_steered():

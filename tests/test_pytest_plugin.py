@@ -146,7 +146,8 @@ def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) ->
     )
     assert "  fails:   left == red or right == red" in ran.stdout
     assert "pytest_plugin.py" not in ran.stdout and "Traceback" not in ran.stdout
-    assert "FAILED light.spec::broken::NotBothGreen - Failed: NotBothGreen is violated after 2 steps" in ran.stdout
+    assert "FAILED light.spec::broken::NotBothGreen - Failed: violated after 2 steps" in ran.stdout
+    assert "NotBothGreen is violated after 2 steps" in ran.stdout
     (suite,) = JUnitXml.fromroot(ET.parse(project / "o.xml").getroot())
     assert (suite.tests, suite.failures, suite.errors) == (18, 2, 0)
     (case,) = [c for c in suite if c.name == "expect states 4"]

@@ -43,7 +43,7 @@ STALE = """\
 """
 
 TIMELINE = """\
-violated: stale is not linearizable: no order of these operations explains the reads of key x
+inconsistent: stale is not linearizable: no order of these operations explains the reads of key x
 
   process 0  write x 1       |─────|
   process 1  write x 2                   |───────────────────────────────?

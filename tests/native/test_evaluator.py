@@ -110,7 +110,7 @@ def test_the_count_does_not_depend_on_the_work_of_the_first_attempt(nodes: int, 
 def test_it_does_the_whole_search_if_no_code_can_be_generated(impatient: None) -> None:
     found = answer(GRID + RECURSION + "invariant Half\n    half(x) == x / 2\n", engine("auto"))
     assert (found.end, found.states, found.is_evaluated) == (End.COMPLETE, 40_000, True)
-    assert found.notes[0].startswith("explored by the evaluator")
+    assert found.notes[0].startswith("explored by the plain search without compiled code")
 
 
 @pytest.mark.slow

@@ -187,7 +187,7 @@ def test_errors_are_marked_and_shown_as_text(page: Visitor) -> None:
     page.open(replaced(COUNTER, ("n < 2", "wrong < 2  # <img src=x>")))
     page.wait(lambda: page.count(".cm-lintRange-error"))
     assert page.text(".cm-lintRange-error") == "wrong"
-    assert page.result("#check") == "not checked: the spec has 1 error"
+    assert page.result("#check") == "unknown: the spec has 1 error"
     assert "<img src=x>" in page.text("#text")
 
 

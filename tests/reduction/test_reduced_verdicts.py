@@ -237,7 +237,7 @@ def test_the_headline_names_an_expectation_that_is_not_decided(tmp_path, capsys)
     code, text = printed(
         ONCE + "    expect violated Deadlock\n", tmp_path, capsys, "check", "--engine", "reduced", "-q"
     )
-    assert code == 4 and "except for deadlocks; expect violated Deadlock: not decided" in text
+    assert code == 4 and "unknown: not decided: deadlocks, expect violated Deadlock; " in text
 
 
 VOTERS = """spec Voters

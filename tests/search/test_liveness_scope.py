@@ -126,7 +126,7 @@ def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypat
 def test_each_format_shows_the_scope() -> None:
     verdict = verdict_of(WITHIN["again and again"])
     whole, said = Report((of_verdict(verdict, "a.spec"),)), "only within the bounds of Time"
-    assert answer(verdict)[0].endswith(f"; L: {said}") and f"liveness  {said}" in report(verdict, PLAIN)
+    assert answer(verdict)[0].endswith(f"; L: {said}") and f"liveness  holds {said}" in report(verdict, PLAIN)
     for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
         assert said in text
     assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes

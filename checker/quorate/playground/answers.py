@@ -72,7 +72,7 @@ def answer(request: Request, notify: Notify) -> dict[str, Any]:
     except SpecError as error:
         return {
             "marks": _marks(error.diagnostics, request),
-            "line": f"not checked: the spec has {count(len(error.diagnostics), 'error')}",
+            "line": f"unknown: the spec has {count(len(error.diagnostics), 'error')}",
             "tone": "bad",
             "report": "\n\n".join(d.render() for d in error.diagnostics),
         }
