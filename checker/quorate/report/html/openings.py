@@ -93,7 +93,11 @@ def _of_repair(result: Result, found: ProofRepair) -> Opening:
     is_written = found.repaired is not None and result.verdict is found.repaired
     answer, tone = repair.answer(found, result.file if is_written else "")
     head, _, rest = answer.partition(": ")
-    sentences = [rest, *repair.advice(found), *(found.repaired.notes if found.repaired is not None else ())]
+    sentences = [
+        *filter(None, [rest]),
+        *repair.advice(found),
+        *(found.repaired.notes if found.repaired is not None else ()),
+    ]
     if found.repaired is not None and not is_written:
         how = "declare the invariant in it, and replace `--invariant` by" if found.invariants else "add"
         sentences.append(f"{result.file} is unchanged: {how} `--write` to put this into the file")
