@@ -150,7 +150,7 @@ def test_exit_codes_are_explained(quorate: Run) -> None:
 
     code, out, _ = quorate("explain", "exit-codes")
     assert code == 0
-    assert {int(n) for n in re.findall(r"\| (\d+) \|$", out, re.MULTILINE)} == {int(e) for e in Exit}
+    assert {int(n) for n in re.findall(r"^\| (\d+) \|", out, re.MULTILINE)} == {int(e) for e in Exit}
 
 
 def test_a_traceback_on_request_does_not_look_like_a_violation() -> None:

@@ -90,10 +90,10 @@ def test_each_outcome_of_a_project_has_its_word_in_ci_and_in_pytest(outcome: Out
 def test_the_manual_has_each_word_and_each_exit_code() -> None:
     page = manual.find("results")
     assert page is not None and page == manual.find("exit-codes")
-    rows = re.findall(r"^\| `(\w+).* \| (\d+) \|$", page.text, re.MULTILINE)
-    assert {word for word, _ in rows} == {word.value for word in Word}
-    assert {int(code) for _, code in rows} == set(Exit)
-    assert {code for word, code in rows if word in ("proved", "holds")} == {"0"}
+    rows = re.findall(r"^\| (\d+) \| `(\w+)", page.text, re.MULTILINE)
+    assert {word for _, word in rows} == {word.value for word in Word}
+    assert {int(code) for code, _ in rows} == set(Exit)
+    assert {code for code, word in rows if word in ("proved", "holds")} == {"0"}
 
 
 MORE_FILES = {

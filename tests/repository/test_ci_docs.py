@@ -134,7 +134,7 @@ def test_the_page_has_the_codes_of_the_program() -> None:
 
     (link,) = re.findall(r"\[the exit codes\]\((.*?)\)", TEXT)
     text = (ROOT / "docs" / link).read_text(encoding="utf-8")
-    assert {int(code) for code in re.findall(r"\| (\d+) \|$", text, re.MULTILINE)} == {int(code) for code in Exit}
+    assert {int(code) for code in re.findall(r"^\| (\d+) \|", text, re.MULTILINE)} == {int(code) for code in Exit}
 
 
 def test_the_page_has_all_formats() -> None:
