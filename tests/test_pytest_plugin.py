@@ -207,7 +207,7 @@ def test_an_inconclusive_result_is_an_error(project: Path, arguments: tuple[str,
         "work.perform = cut\n"
     )
     ran = run(project, "-q", *arguments)
-    assert ran.returncode == 1 and "out of budget: " in ran.stdout
+    assert ran.returncode == 1 and "Failed: unknown: out of " in ran.stdout
     last = ran.stdout.splitlines()[-1]
     assert "error" in last and "failed" not in last
     assert "light.spec::slow::verdict" in ran.stdout or arguments == ("-k", "NotBothGreen")
