@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from random import Random
 
+import pytest
+import quorate
 from quorate.report.arrivals import MOST_MARKS, marks
 from quorate.report.html.page import page
 from quorate.report.text.style import Style
@@ -31,14 +33,50 @@ def run(*steps):
 
 
 def test_a_second_arrival_at_the_same_node_is_marked_in_text_and_html():
-    trace = run(sends("a", A), gets("b", A), gets("c", A), sends("a", A), gets("b", A))
-    mark = "again: sent in steps 1 and 4, already received in step 2"
-    assert marks(trace) == {5: mark}
+    trace = run(sends("a", A), gets("b", A), gets("c", A), gets("b", A))
+    mark = "again: sent in step 1, already received in step 2"
+    assert marks(trace) == {4: mark}
     assert f"! {mark}" in render_trace(trace, Style(80)) and mark in page(trace)
 
 
-def test_a_heartbeat_that_changes_nothing_is_not_marked():
-    assert not marks(Trace((), ((),) * 5, (sends("a", A), gets("b", A)) * 2))
+def test_each_copy_that_was_sent_can_arrive_once_without_a_mark():
+    assert not marks(run(*(sends("a", A), gets("b", A)) * 2))
+    assert list(marks(run(sends("a", A, A), *[gets("b", A)] * 3))) == [4]
+
+
+def test_a_lost_copy_does_not_excuse_a_duplicate():
+    lost = Step("Node.lose A", "lose", (), "b", A)
+    assert list(marks(run(sends("a", A), lost, sends("a", A), gets("b", A), gets("b", A)))) == [5]
+    assert not marks(run(sends("a", A), gets("b", A), lost, sends("a", A), gets("b", A)))
+
+
+TILL = """spec Till
+message Coin from Buyer to Shop
+network {network}
+single role Buyer
+    durable coins: 0..2 = 2
+    action pay
+        require coins > 0
+        coins := coins - 1
+        send Coin to Shop
+single role Shop
+    durable takings: 0..2 = 0
+    on Coin
+        takings := min(takings + 1, 2)
+{start}
+invariant Poor
+    Shop.takings < 2
+instance one
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("start", ["", "initially forall n in 1..2: send Coin from Buyer to Shop"])
+@pytest.mark.parametrize("network", ["fifo", "lossy, fifo", "reordering", "lossy, duplicating, reordering"])
+def test_only_a_network_that_duplicates_delivers_again(network, start):
+    (result,) = quorate.loads(TILL.format(network=network, start=start)).check(engine="interpreter").violations
+    kinds = [mark.partition(":")[0] for mark in marks(result.trace).values()]
+    assert kinds == ["again"] * ("duplicating" in network)
 
 
 def test_a_loss_is_not_an_arrival_and_ordered_roles_have_different_nodes():
@@ -97,12 +135,14 @@ def test_a_message_of_the_first_state_is_the_earliest_copy():
     def marked(network, *steps):
         return marks(Trace((Variable("net", network=True),), ((network,),) * (len(steps) + 1), steps))
 
-    for network in (SetValue((A,)), BagValue(((A, 2),)), MapValue((("a", SeqValue((A,))),))):
+    for network in (SetValue((A,)), BagValue(((A, 1),)), MapValue((("a", SeqValue((A,))),))):
         assert not marked(network, sends("a", B), sends("a", A), gets("b", A), gets("b", B))
         late = marked(network, sends("a", A), has("b", "timeout"), gets("b", A))
         assert late == {3: "late: sent at the start and in step 1, before the timeout of b in step 2"}
         again = marked(network, gets("b", A), gets("b", A))
         assert again == {2: "again: sent at the start, already received in step 1"}
+    for network in (BagValue(((A, 2),)), MapValue((("a", SeqValue((A, A))),))):
+        assert list(marked(network, *[gets("b", A)] * 3)) == [3]
 
 
 def test_actions_outside_of_roles_do_not_cause_each_other():

@@ -1,13 +1,14 @@
 """Marks for the messages of a run that arrive again or late. They follow from the trace alone.
 
-A message arrives *again* if its node has received an equal one before. It is *late* if, since it was sent,
+A message arrives *again* if its node has received it before, and no copy that was sent is left for this arrival. An
+equal message that was sent a second time is a new one. A message is *late* if, since it was sent,
 
 * its sender or its receiver has crashed, or
 * its receiver has got a message whose sending happened after its own, in Lamport's sense, or
 * its receiver has had a timeout, or an action outside of the roles was applied to its sender.
 
 Equal messages cannot be distinguished, so a message is late only if its latest copy is. A network that is a set does
-not record a second copy. So no mark says that a message was sent only once, or that the network has duplicated it.
+not record a second copy, so no mark says that a message was sent only once.
 The messages of the first state count as sent in step 0. An action outside of the roles has no place in Lamport's order,
 so its messages neither overtake nor are overtaken.
 """
@@ -15,8 +16,8 @@ so its messages neither overtake nor are overtaken.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections import Counter, defaultdict
+from collections.abc import Iterable
 
 from quorate.report.stored_names import role_of
 from quorate.source import printable
@@ -32,7 +33,7 @@ def marks(trace: Trace) -> dict[int, str]:
     alike: dict[tuple[str, str], list[tuple[int, str]]] = defaultdict(list)
     for n, step in enumerate(trace.steps, start=1):
         if step.received is not None and (node := _node(step)) is not None and step.kind != "lose":
-            if again := past.again(step.received, node, n):
+            if again := past.again(step.received, node):
                 alike["again", step.received.name].append((n, again))
             elif late := past.late(step.received, node):
                 alike["late", step.received.name].append((n, late))
@@ -51,8 +52,9 @@ class _Past:
         self._trace = trace
         self._sent: dict[RecordValue, list[int]] = defaultdict(list)
         start = zip(trace.variables, trace.states[0], strict=True)
-        for message in _messages(value for variable, value in start if variable.network):
-            self._sent[message] = [0]
+        for message, copies in _copies(value for variable, value in start if variable.network).items():
+            self._sent[message] = [0] * copies
+        self._spent: Counter[tuple[RecordValue, str | None]] = Counter()  # the copies that have arrived or are lost
         self._received: dict[tuple[RecordValue, str], list[int]] = defaultdict(list)
         self._crashes: dict[str | None, list[int]] = defaultdict(list)
         self._timeouts: dict[str, list[int]] = defaultdict(list)
@@ -66,9 +68,12 @@ class _Past:
     def add(self, n: int) -> None:
         """Record step `n`."""
         step = self._trace.steps[n - 1]
+        node = _node(step)
+        if step.received is not None:
+            way = _way(step.received, node)
+            self._spent[way] = min(self._spent[way] + 1, len(self._sent[step.received]))
         if step.kind == "lose":
             return
-        node = _node(step)
         self._clocks[n] = {} if node is None else {**self._clocks[self._latest.get(node, 0)], node: n}
         self._latest[node] = n
         if node is not None and step.received is not None:
@@ -92,10 +97,10 @@ class _Past:
             if not news or news[-1][:2] < heard:
                 news.append((*heard, n))
 
-    def again(self, message: RecordValue, node: str, n: int) -> str:
-        """When the message of step `n` was sent and received. Empty at first, and for a new copy without effect."""
+    def again(self, message: RecordValue, node: str) -> str:
+        """When the message was sent and received. Empty if this arrival can be the first of a copy."""
         sent, received = self._sent[message], self._received[message, node]
-        if not received or (len(sent) > len(received) and not _has_effect(self._trace, n)):
+        if not received or self._spent[_way(message, node)] < len(sent):
             return ""
         return (f"{_when(sent)}, " if sent else "") + f"already received in {_steps(received)}"
 
@@ -121,17 +126,23 @@ class _Past:
         return ""
 
 
-def _messages(networks: Iterable[ShownValue]) -> Iterator[RecordValue]:
+def _copies(networks: Iterable[ShownValue]) -> Counter[RecordValue]:
+    """The copies of each message. Several variables or links can hold the same copy, so they do not add up."""
+    found: Counter[RecordValue] = Counter()
     for value in networks:
         match value:
-            case RecordValue():
-                yield value
             case SetValue(items) | SeqValue(items):
-                yield from _messages(items)
+                found |= Counter(each for each in items if isinstance(each, RecordValue))
             case BagValue(copies):
-                yield from _messages(message for message, _ in copies)
+                found |= Counter({each: n for each, n in copies if isinstance(each, RecordValue)})
             case MapValue(entries):
-                yield from _messages(part for entry in entries for part in entry)
+                found |= _copies(link for _, link in entries)
+    return found
+
+
+def _way(message: RecordValue, node: str | None) -> tuple[RecordValue, str | None]:
+    """A message without a receiver has its own copies for each node."""
+    return message, None if "to" in dict(message.fields) else node
 
 
 def _node(step: Step) -> str | None:
@@ -141,11 +152,6 @@ def _node(step: Step) -> str | None:
 def _name(role: str, node: str) -> str:
     """A unique name of a node. The nodes of all ordered roles are numbers."""
     return f"{role} {node}" if node.isdigit() else node
-
-
-def _has_effect(trace: Trace, n: int) -> bool:
-    values = zip(trace.variables, trace.states[n - 1], trace.states[n], strict=True)
-    return bool(trace.steps[n - 1].sent) or any(old != new for variable, old, new in values if not variable.network)
 
 
 def _changed_nodes(trace: Trace, n: int) -> set[str]:
@@ -168,7 +174,8 @@ def _first_after(steps: list[int], start: int) -> int | None:
 def _when(sent: list[int]) -> str:
     if sent[0]:
         return f"sent in {_steps(sent)}"
-    return "sent at the start" + (f" and in {_steps(sent[1:])}" if sent[1:] else "")
+    later = [n for n in sent if n]
+    return "sent at the start" + (f" and in {_steps(later)}" if later else "")
 
 
 def _steps(numbers: list[int]) -> str:
