@@ -16,9 +16,10 @@ from quorate.report.text.trace import View
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source
-from quorate.verdict import Clause, MapValue, Step, Trace, Variable
+from quorate.verdict import Clause, MapValue, RecordValue, Step, Trace, Variable
 from quorate.verdict.trace import ReadPart
 
+from tests.edits import replaced
 from tests.report.page_reading import Reading
 
 SHOP = """spec Shop
@@ -159,3 +160,97 @@ def test_the_story_of_a_huge_run_is_short_and_stays_text(work):
     assert len(story(trace, clauses).steps) == MOST_KEY_STEPS
     assert len(top.splitlines()) < 70 and "\x1b" not in top and "(7 of 20)" in top
     assert "<img" not in page([verdict])
+
+
+# Seven round trips make the run long. The last one locks the door, which then drops the request to open.
+DOOR = """spec Door
+message Ping(n: 1..7) from Guest to Door
+message Pong(n: 1..7) from Door to Guest
+message Open from Guest to Door
+message Opened from Door to Guest
+network fifo
+single role Guest
+    durable here: Bool = false
+    durable inside: Bool = false
+    action arrive
+        fair
+        require not here
+        here := true
+        send Ping(1) to Door
+    on Pong(m)
+        fair
+        if m.n < 7
+            send Ping(m.n + 1) to Door
+        else
+            send Open to Door
+    on Opened
+        fair
+        inside := true
+single role Door
+    durable locked: Bool = false
+    durable ajar: Bool = false
+    durable asked: Bool = false
+    action rest
+        fair
+        require locked and not asked
+        asked := true
+    on Ping(m)
+        fair
+        locked := m.n == 7
+        send Pong(m.n) to Guest
+    on Open
+        fair
+        if not locked
+            ajar := true
+        send Opened to Guest
+liveness Opens
+    eventually Door.ajar
+instance one
+    allow deadlock
+"""
+SILENT = ("        send Opened", "            send Opened")
+
+
+def key_steps(*edits):
+    (result,) = verdict_of(replaced(DOOR, *edits)).violations
+    return {step.event: step.effects for step in story(result.trace, result.clauses).steps}
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        [],
+        [SILENT],
+        [SILENT, ("eventually Door.ajar", "eventually Guest.inside")],
+        [("liveness Opens\n    eventually", "invariant Opens\n    Guest.inside =>")],
+    ],
+    ids=["confirmed", "silent", "at another node", "safety"],
+)
+def test_an_ignored_message_is_a_key_step_and_so_is_its_cause(edits):
+    steps = key_steps(*edits)
+    assert steps["Door on Open from Guest"][0] == "changes no variable"
+    assert {("locked: false → true",), ("asked: false → true",)} & set(steps.values())
+
+
+def test_the_key_steps_leave_out_routine_messages():
+    steps = key_steps(("require locked and not asked", "require sent Opened and not asked"))
+    assert not [event for event in steps if "Ping" in event and "7" not in event]
+
+
+def test_a_message_that_is_only_noted_is_a_key_step():
+    assert "Door on Open from Guest" in key_steps(
+        ("        if not locked", "        asked := true\n        if not locked")
+    )
+
+
+def test_a_message_that_is_never_taken_is_sent_in_a_key_step():
+    steps = key_steps(("if not locked\n            ajar", "require not locked\n        ajar"))
+    assert "sends Open to Door" in steps["Guest on Pong(n: 7) from Door"]
+
+
+def test_the_page_has_whole_key_steps_and_the_text_shortens_them_between_words(work):
+    long = RecordValue("Append", tuple((f"field_number_{n}", n) for n in range(12)))
+    trace = Trace((), ((),) * 17, (Step("tell", "action", sent=(long,)),) * 16)
+    html = page([replace(work, properties=(replace(work.violations[0], trace=trace, clauses=()),))])
+    assert html.partition('class="key-steps"')[2].partition("</ol>")[0].count("field_number_11: 11)") == MOST_KEY_STEPS
+    assert story(trace, ()).steps[0].effects[0].endswith(" ...")

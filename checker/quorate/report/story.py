@@ -1,17 +1,23 @@
 """The story of a run: the values that decide its clause, the key steps that led to them, and the nodes at the end.
 
 It follows from the trace and from the parts of the state that the clause reads. Text and HTML only lay it out.
+
+The key steps are those of the greatest weight. The last step and those that wrote a value of the clause come first.
+The others are guesses: faults, rare actions, other changes of the same variables, marked and ignored messages, and the
+steps that led to them. A trace does not say what a handler could have done, so any handler that changes nothing counts
+as ignoring its message.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 from heapq import nlargest
 
 from quorate.report.arrivals import marks
-from quorate.report.html.diagram import actors
+from quorate.report.html.diagram import actors, end
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import printable
 from quorate.report.text.trace import DEFAULT_VIEW, View, changed, event, message, sends
@@ -56,19 +62,23 @@ class Story:
 
 
 def story(
-    trace: Trace, clauses: Sequence[Clause], view: View = DEFAULT_VIEW, arrow: str = "→", width: int = _WIDEST
+    trace: Trace, clauses: Sequence[Clause], view: View = DEFAULT_VIEW, arrow: str = "→", width: int | None = _WIDEST
 ) -> Story:
-    """The story of clauses about the end of a run. That of a short run has only values."""
-    teller = _Teller(trace, clauses, view)
+    """The story of clauses about the end of a run. That of a short run has only values.
+
+    Without a `width`, no text is shortened.
+    """
+    teller = _Teller(trace, clauses, view, clips=width is not None)
     if len(trace.steps) < LONG_RUN:
         return Story(teller.values)
     steps = tuple(teller.key_steps(arrow))
     others = tuple(each for each in teller.values if all(each.since != step.number for step in steps))
-    return Story(others, steps, tuple(teller.tables(width)))
+    return Story(others, steps, tuple(teller.tables(_WIDEST if width is None else width)))
 
 
 class _Teller:
-    def __init__(self, trace: Trace, clauses: Sequence[Clause], view: View) -> None:
+    def __init__(self, trace: Trace, clauses: Sequence[Clause], view: View, *, clips: bool) -> None:
+        self._clips = clips
         self._trace, self._view, self._last = trace, view, len(trace.steps)
         self._numbers = {v.name: i for i, v in enumerate(trace.variables) if not view.hides(v)}
         parts = dict.fromkeys(p for clause in clauses for p in clause.reads if p.variable in self._numbers)
@@ -80,6 +90,13 @@ class _Teller:
         values = [each for each in map(self._end_value, self._parts) if each and each.since not in trace.loop]
         latest = nlargest(_MOST_VALUES, values, key=lambda each: each.since)
         self.values = tuple(each for each in values if each in latest)
+
+    def _clipped(self, text: str, most: int = _LONGEST) -> str:
+        """The text, or its beginning up to a space, so that no name or number looks like another one."""
+        if self._clips and len(text) > most:
+            words, space, rest = text[: most - 3].rpartition(" ")
+            text = (words + space or rest) + "..."
+        return printable(text)
 
     # --- values -------------------------------------------------------------------------------------
 
@@ -98,13 +115,13 @@ class _Teller:
         variable, keys, value = self._trace.variables[i], part.keys, self._at(since, part)
         if variable.network:
             if keys and isinstance(keys[0], RecordValue):
-                return EndValue(_clipped(f"sent {message(keys[0])}"), since)
+                return EndValue(self._clipped(f"sent {message(keys[0])}"), since)
             return None
         name = variable.full_name
         if variable.role is not None and keys:
             name, keys = f"{show(keys[0])}.{variable.short_name}", keys[1:]
         name += "".join(f"[{brief(key)}]" for key in keys)
-        return EndValue(_clipped(f"{f'old({name})' if part.old else name} = {brief(value)}"), since)
+        return EndValue(self._clipped(f"{f'old({name})' if part.old else name} = {brief(value)}"), since)
 
     # --- steps --------------------------------------------------------------------------------------
 
@@ -112,17 +129,26 @@ class _Teller:
         trace, marked, owners = self._trace, marks(self._trace), actors(self._trace)
         weights = self._weights(marked)
         chosen = sorted(nlargest(MOST_KEY_STEPS, weights, key=lambda n: (weights[n], n)))
+        excuses = {self._ignored.get(n) for n in chosen}
         for n in chosen:
             step = trace.steps[n - 1]
-            effects = self._changed(n, list(self._changes), arrow) or [text for _, text in sends(step)]
-            effects = effects or self._changed(n, self._visible(), arrow)
-            if len(effects) > _MOST_EFFECTS:
+            sent, changes = [text for _, text in sends(step)], self._changed(n, self._visible(), arrow)
+            if n in self._ignored:
+                effects = ["changes no variable", *sent]
+            else:
+                read = self._changed(n, list(self._changes), arrow)
+                effects = changes if n in excuses and changes else read or sent or changes
+            if self._clips and len(effects) > _MOST_EFFECTS:
                 effects[_MOST_EFFECTS - 1 :] = [f"and {len(effects) - _MOST_EFFECTS + 1:,} more"]
             if context := ", ".join(self._context(n, owners[n - 1], chosen)):
                 effects.append(f"with {context}")
             decides = any(each.since == n for each in self.values)
             yield KeyStep(
-                n, _clipped(event(step), 2 * _WIDEST), tuple(map(_clipped, effects)), marked.get(n, ""), decides
+                n,
+                self._clipped(event(step), 2 * _WIDEST),
+                tuple(map(self._clipped, effects)),
+                marked.get(n, ""),
+                decides,
             )
 
     def _weights(self, marked: dict[int, str]) -> dict[int, float]:
@@ -142,6 +168,17 @@ class _Teller:
         for similar in initiatives.values():
             for n in similar:
                 weights[n] += 1 if len(similar) == 1 else 0.25
+        read = {show(part.keys[0]) for part in self._parts if part.keys}
+        for n, excuse in self._ignored.items():
+            weight = 1 if not steps[n].sent or steps[n].node in read else 0.2
+            for cause, share in ((n, 1), (excuse, 0.5), (senders.get(n), 0.2)):
+                if cause:
+                    weights[cause] += weight * share
+        receipts = {step.node: n for n, step in steps.items() if step.kind == "on" and step.node in read}
+        for n in receipts.values():  # the last chance of a node to change its values
+            weights[n] += 0.2
+        for n in self._unanswered():
+            weights[n] += 0.5
         for n in self._trace.loop:
             weights[n] += 0.5
         for n in sorted({self._last, *(each.since for each in self.values)} - {0}):
@@ -150,6 +187,37 @@ class _Teller:
                 n = senders[n]
                 weights[n] += 1 if n in marked else 0.1 if n in senders else 0.5
         return weights
+
+    @cached_property
+    def _ignored(self) -> dict[int, int]:
+        """The last step in which each handler changed nothing, with the step that last changed its node (0: none).
+
+        A handler is left out if this is usual for it and it has an effect later, as when it waits for a last message.
+        """
+        trace = self._trace
+        fields = [i for i, v in enumerate(trace.variables) if not v.network and (not v.ghost or i in self._changes)]
+        handlers: dict[str, list[tuple[int, int] | None]] = defaultdict(list)
+        latest: dict[str | None, int] = {}
+        for n, step in enumerate(trace.steps, start=1):
+            is_idle = not any(_differ(trace.states[n - 1][i], trace.states[n][i]) for i in fields)
+            if step.kind == "on":
+                handlers[step.action].append((n, latest.get(step.node, 0)) if is_idle else None)
+            if not is_idle:
+                latest[step.node] = n
+        found = {}
+        for calls in handlers.values():
+            idle = [each for each in calls if each]
+            if idle and (calls[-1] or 2 * len(idle) <= len(calls)):
+                found.update(idle[-1:])
+        return found
+
+    def _unanswered(self) -> Iterable[int]:
+        """In a run without end, the last step that sent each type of message that its receiver never takes."""
+        steps, found = self._trace.steps if self._trace.goes_on else (), {}
+        taken = {step.received for step in steps}
+        for n, step in enumerate(steps, start=1):
+            found |= {each.name: n for each in step.sent if each not in taken and end(each, "to") is not None}
+        return found.values()
 
     def _senders(self) -> dict[int, int]:
         """For each step that receives a message, the latest step before it that sent this message."""
@@ -193,12 +261,12 @@ class _Teller:
             everyone = list(_nodes(last[numbers[0]]).values())
             nodes = sorted(nlargest(_MOST_NODES, everyone, key=read.__contains__), key=everyone.index)
             title = role if nodes == everyone else f"{role} ({len(nodes)} of {len(everyone)})"
-            columns = [[_clipped(text) for text in (title, *map(show, nodes))]]
+            columns = [[self._clipped(text) for text in (title, *map(show, nodes))]]
             for i in numbers:
                 room = width - sum(2 + max(map(len, each)) for each in columns)
                 column = [variables[i].short_name, *(brief(_entry(last[i], (node,))) for node in nodes)]
                 if max(map(len, column)) <= room or (i in self._changes and room > width // 2):
-                    columns.append([_clipped(text, room) for text in column])
+                    columns.append([self._clipped(text, room) for text in column])
             if len(columns) > 1:
                 yield tuple(zip(*columns, strict=True))
 
@@ -224,7 +292,3 @@ def _entry(value: ShownValue, keys: Sequence[ShownValue]) -> ShownValue:
             case _:
                 return "(default)"
     return value
-
-
-def _clipped(text: str, most: int = _LONGEST) -> str:
-    return printable(text if len(text) <= most else text[: most - 3] + "...")

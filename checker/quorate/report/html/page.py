@@ -42,6 +42,7 @@ from quorate.verdict import (
     Place,
     PropertyResult,
     Status,
+    Step,
     Trace,
     Variable,
     Verdict,
@@ -55,6 +56,7 @@ if TYPE_CHECKING:
 
 _WIDE = Style(width=1_000_000)  # the browser wraps lines
 _OVERVIEW = 60  # the most steps in the compact diagram of a long run
+_SHORT_EVENT = 36  # the most characters of an event with arguments in that diagram
 _PROOF_TONES = {Assurance.PROVED: "good", Assurance.INDUCTIVE: "good", Assurance.VIOLATED: "bad"}
 
 
@@ -216,12 +218,22 @@ def _environment() -> Environment:
         keep_trailing_newline=True,
     )
     environment.filters["watch_lines"] = watch_lines
+    environment.filters["short_event"] = _short_event
     environment.filters["plain"] = printable
     environment.filters["value"] = lambda value: printable(brief(value))
     environment.filters["at"] = exploration.location
     environment.filters["words"] = re.compile(r"(?<=[a-z_])(?=[A-Z])").split  # where a name can wrap
     environment.filters["with_code"] = _with_code
     return environment
+
+
+def _short_event(step: Step) -> str:
+    """The event of a step, without its arguments and the fields of its message if these make it long."""
+    if len(whole := event(step)) <= _SHORT_EVENT or step.kind in ("partition", "heal"):
+        return whole
+    if (received := step.received) is not None:
+        received = replace(received, fields=tuple(each for each in received.fields if each[0] in ("from", "to")))
+    return event(replace(step, arguments=(), received=received))
 
 
 def _with_code(text: str) -> Markup:
@@ -345,7 +357,7 @@ def _section(key: str, run: _Run) -> RunSection:
     mentioned = " ".join(exploration.texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
     return RunSection(
-        key, run, story(run.trace, run.why), variables, drawn, tuple(_rows(run, drawn)), tables(run.trace)
+        key, run, story(run.trace, run.why, width=None), variables, drawn, tuple(_rows(run, drawn)), tables(run.trace)
     )
 
 
