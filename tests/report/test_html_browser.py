@@ -153,8 +153,62 @@ def test_the_headings_of_lanes_do_not_overlap(browser: Any, tmp_path: Path, size
     for heading in ("role", "name"):
         boxes = reader.ask(f"[...document.querySelectorAll('.{heading}')].map(h => h.getBoundingClientRect())")
         assert all(left["right"] <= right["left"] for left, right in pairwise(boxes))
-    inside = "h.scrollWidth <= h.clientWidth || getComputedStyle(h).overflow === 'hidden'"
+    inside = "h.scrollWidth <= h.clientWidth"
     assert reader.ask(f"[...document.querySelectorAll('.heads span')].every(h => {inside})")
+
+
+LOGS = """spec Logs
+sort Replica
+order Index from zero
+record Entry(term: 0..9, size: 0..9)
+message Copy(first_entry: Entry, last_entry: Entry, leader_commit: 0..9) from Coordinator to Replica
+network fifo
+single role Coordinator
+    durable term: 0..3 = 0
+    action replicate_to_everyone
+        require term < 3
+        term := term + 1
+        send Copy(Entry(term, 1), Entry(term, 2), term) to each r in Replica
+role Replica
+    durable log: Seq[Index, Entry] = []
+    durable is_rested: Bool = true
+    on Copy(m)
+        require is_rested
+        log := append(append(log, m.first_entry), m.last_entry)
+        is_rested := false
+    action rest
+        is_rested := true
+invariant Short
+    exists r in Replica: length(r.log) <= zero.next.next.next.next
+instance three
+    Replica = 3
+    Index = 7
+    allow deadlock
+"""
+
+# The texts `Entry(1, 2)` whose ends are on different lines.
+BROKEN_ENTRIES = """(() => {
+  const broken = [], texts = document.createTreeWalker(document.querySelector('#r1'), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) for (const match of texts.currentNode.data.matchAll(/Entry\\(.*?\\)/g)) {
+    const range = new Range();
+    range.setStart(texts.currentNode, match.index);
+    range.setEnd(texts.currentNode, match.index + match[0].length);
+    if (range.getClientRects().length > 1) broken.push(match.input);
+  }
+  return broken;
+})()"""
+
+
+@pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
+def test_no_text_is_cut_off_and_logs_wrap_between_entries(browser: Any, tmp_path: Path, size: tuple[int, int]) -> None:
+    (spec := tmp_path / "logs.spec").write_text(LOGS)
+    assert run(["check", "-q", str(spec), "--html", str(tmp_path / "logs.html")]) == 1
+    reader = Reader(browser, tmp_path / "logs.html", size)
+    assert reader.count(".overview a") >= 16 and reader.text(".stacked td").count("Entry") == 6
+    parts = "[...document.querySelectorAll('#r1 :is(.scroll, .overview code, .names span, .key-steps code)')]"
+    assert reader.ask(f"{parts}.filter(e => e.scrollWidth > e.clientWidth).map(e => e.textContent)") == []
+    assert reader.ask(BROKEN_ENTRIES) == []
+    assert reader.complaints() == []
 
 
 def test_light_and_dark(browser: Any, raft: Path) -> None:

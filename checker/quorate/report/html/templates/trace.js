@@ -12,6 +12,34 @@
   let run = runs[0];
   const slider = one("#slider"), search = one("#search"), pick = one("#pick"), opening = one(".opening");
 
+  // A line breaks between values, and not within `2 -> Entry(1, v0)` or `term: 1`.
+  const VALUE = /((?:\([^()]{0,24}\)|\{[^{}]{0,24}\}| -> |: (?=\S)|\S)+)/;
+  const keepValuesWhole = element => {
+    for (const node of [...element.childNodes].filter(each => each.nodeType === Node.TEXT_NODE)) {
+      const pieces = node.data.split(VALUE), parts = document.createDocumentFragment();
+      pieces.forEach((text, i) => parts.append(i % 2 && text.includes(" ") ? Object.assign(document.createElement("span"), { className: "whole", textContent: text }) : text));
+      node.replaceWith(parts);
+    }
+  };
+  all(".event, .change, .sent, .witness, .facts code, .key-steps b, .key-steps code > span:not(.arrival), .long td").forEach(keepValuesWhole);
+
+  // A row is stacked if its values do not fit side by side in some state, so the table keeps its form in all steps.
+  const ROW = 36; // characters
+  runs.forEach(({ element, data, cells }) => {
+    const longest = new Map(cells.map(cell => [cell, 0]));
+    for (const [i, text] of [...data.start.entries(), ...data.steps.flat()]) {
+      if (text.includes(" ")) longest.set(cells[i], Math.max(longest.get(cells[i]), text.length));
+    }
+    for (const row of all("table.state tr[data-var]:has(td + td)", element)) {
+      const table = row.closest("table"), nodes = all("thead th + th", table).map(head => head.textContent), own = all("td", row);
+      if (own.every(cell => longest.get(cell) * own.length <= ROW)) continue;
+      own.forEach((cell, i) => { cell.dataset.node = nodes[i]; });
+      row.classList.add("stacked");
+      table.classList.add("stacks");
+      table.style.cssText = `--nodes: ${nodes.length}; --label: ${Math.max(...nodes.map(name => name.length))}ch`;
+    }
+  });
+
   // The texts of all cells in state n, and in the one before it.
   const texts = n => {
     const now = [...run.data.start];
@@ -28,11 +56,13 @@
     run.cells.forEach((cell, i) => {
       const isNew = before[i] !== now[i];
       cell.textContent = now[i];
+      keepValuesWhole(cell);
       cell.classList.toggle("changed", isNew);
       cell.title = isNew ? `before: ${before[i]}` : "";
     });
     one(".at", run.element).textContent = run.now;
     one(".happened", run.element).textContent = one(".event", run.rows[run.now]).textContent;
+    keepValuesWhole(one(".happened", run.element));
   };
 
   const drawWays = () => {
