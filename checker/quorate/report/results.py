@@ -12,7 +12,7 @@ from typing import Literal
 from quorate.report.text.style import Style
 from quorate.source import Diagnostic, is_option
 from quorate.support.frozen import frozen
-from quorate.verdict import Assurance, Outcome, Place, PropertyResult, Verdict
+from quorate.verdict import Assurance, Conformance, Outcome, Place, PropertyResult, Verdict
 from quorate.verdict.check import COMPLETE, Entry, checklist, unchecked
 from quorate.verdict.repair import ProofRepair
 
@@ -30,7 +30,8 @@ class Result:
     `file` is the path of the spec as the user gave it. `name` is the name of the instance, `proof`, or empty for a
     file. `place` is the declaration of the instance. `message` gives the reason if there is no verdict or it is too
     weak. `known` has the failures that the configuration lists as known. `cached` results come from an earlier run.
-    `digest` is the digest of the spec, and `repair` what a search for lemmas has found.
+    `digest` is the digest of the spec, and `repair` what a search for lemmas has found. The verdict about a `log` is
+    made from that result.
     """
 
     file: str
@@ -45,6 +46,7 @@ class Result:
     known: tuple[str, ...] = ()
     digest: str = ""
     repair: ProofRepair | None = None
+    log: Conformance | None = None
     accepted: frozenset[Assurance] = COMPLETE | {Assurance.BOUNDED}
     """The assurances that the user is content with."""
 

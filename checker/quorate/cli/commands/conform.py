@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import click
 
 from quorate.cli.exit_codes import Exit
@@ -113,7 +115,8 @@ def command(
     if not formats.fill_stdout:
         console.out(quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full)))
     code = _code(answer)
-    formats.write(console, report_of([of_verdict(as_verdict(answer), task.path)], exit_code=code), to_json(answer))
+    result = replace(of_verdict(as_verdict(answer), task.path), log=answer)
+    formats.write(console, report_of([result], exit_code=code), to_json(answer))
     if not formats.fill_stdout:
         recommend_manual(console, code)
     return code

@@ -14,7 +14,7 @@ from quorate.cli.options import console_options, memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document, save_report
 from quorate.cli.output.progress import ProgressLine
-from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option, target
+from quorate.cli.output.report_files import STDOUT, JsonCommand, brief_option, check_brief, json_option, target
 from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
@@ -52,6 +52,7 @@ from quorate.verdict import Consistency
 @time_limit_option("Time limit for each check: 90, 5m.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G; default: 80% of all.")
 @json_option
+@brief_option
 @click.option("--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each level.")
 @console_options
 def command(
@@ -65,6 +66,7 @@ def command(
     timeout: float | None,
     memory: int | None,
     json_target: str | None,
+    brief: bool,
     junit: str | None,
     console: Console,
 ) -> Exit:
@@ -75,6 +77,7 @@ def command(
     """
     from quorate.report.text.history import report, to_json
 
+    check_brief(brief, json_target)
     if merge and concatenate:
         raise usage("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
     if json_target == junit == STDOUT:
@@ -98,7 +101,12 @@ def command(
     console.diagnose(errors)
     if answers and STDOUT not in (json_target, junit):
         console.out("\n\n".join(report(answer, console.style) for answer in answers))
-    if json_target is not None:
+    code = Exit.USAGE if errors else worst(map(_code, answers))
+    if json_target is not None and brief:
+        from quorate.report.formats.brief import brief_of_histories
+
+        save_report(brief_of_histories(answers, errors, code), json_target, console)
+    elif json_target is not None:
         save_document(to_json(answers, errors), json_target, console)
     if junit is not None:
         from quorate.report.formats.junit import junit_of_histories
@@ -109,9 +117,7 @@ def command(
         console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
     if errors:
         recommend_after_errors(errors, command_line.given())
-        return Exit.USAGE
-    code = worst(map(_code, answers))
-    if STDOUT not in (json_target, junit):
+    elif STDOUT not in (json_target, junit):
         recommend_manual(console, code)
     return code
 

@@ -20,8 +20,8 @@ _GROUPS = {
     "--seed --cache",
     "Steering": "--from --run --via --waypoints",
     "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
-    "Output": "--json --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 --list "
-    "--profile --color --quiet --help",
+    "Output": "--json --brief --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 "
+    "--list --profile --color --quiet --help",
 }
 """A name has one meaning in all commands, and so it has one place in their help."""
 

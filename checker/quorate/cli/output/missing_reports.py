@@ -25,7 +25,7 @@ from quorate.support.version import __version__
 from quorate.verdict import Outcome
 
 _BEGINNINGS = {
-    "json": rb'\{\s*"format": "quorate[.-](verdicts|outline|obligations|conformance|history)"',
+    "json": rb'\{\s*"format": "quorate[.-](verdicts|brief|outline|obligations|conformance|history)"',
     "junit": rb"(<\?xml.*)?<testsuite",
     "sarif": rb'\{\s*"\$schema": "[^"]*sarif',
     "gitlab": rb'\[(\s*\]|.*"check_name")',
@@ -44,10 +44,11 @@ def write_missing_reports(arguments: Sequence[str], code: Exit, diagnostics: Seq
         report = report_of([result], exit_code=code)
     except FileNotFoundError:  # the working directory was deleted
         report = Report((result,), exit_code=code, version=__version__)
+    is_brief = "--brief" in takewhile("--".__ne__, arguments)
     for name, target in _requested(arguments):
         with suppress(SpecError, OSError):  # the first error is the one to report
             if target not in reported and _may_write(name, target):
-                Formats(((name, target),)).write(Console(), report)
+                Formats(((name, target),), brief=is_brief).write(Console(), report)
 
 
 def _requested(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:

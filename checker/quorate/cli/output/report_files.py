@@ -47,12 +47,14 @@ _ANY_FILE = ("itf",)
 class Formats:
     """The requested formats, each with its target: `-` for stdout, or a file. The target of `itf` can be a directory.
 
-    `witnesses` names the `reachable` properties whose witnesses are written as traces too.
+    `witnesses` names the `reachable` properties whose witnesses are written as traces too. `brief` selects the
+    brief form of JSON.
     """
 
     targets: tuple[tuple[str, str], ...] = ()
     witnesses: frozenset[str] = frozenset()
     stdout_taken: bool = False
+    brief: bool = False
 
     def beside(self, target: str | None) -> Formats:
         """The formats beside other output to this target. Raises SpecError (Q0714) if they have the same one."""
@@ -73,6 +75,10 @@ class Formats:
         for name, target in self.targets:
             if name == "itf":
                 self._write_traces(console, report, Path(target))
+            elif name == "json" and self.brief:
+                from quorate.report.formats.brief import brief
+
+                save_report(brief(report, self.witnesses), target, console)
             elif name == "json":
                 from quorate.report.formats import json
 
@@ -194,9 +200,20 @@ def with_json_values(arguments: Iterable[str]) -> list[str]:
 json_option = click.option(
     "--json", "json_target", callback=target, metavar="[=FILE]", help="Print JSON, or write it to a file."
 )
+brief_option = click.option(
+    "--brief", is_flag=True, help="With --json: only the verdict, the failed clause and the changes of each step."
+)
+
+
+def check_brief(brief: bool, json_target: str | None) -> None:
+    """Raises SpecError (Q0713) if there is no JSON to shorten."""
+    if brief and json_target is None:
+        raise usage("Q0713", "`--brief` needs `--json`", "add `--json`; for a short text, use `--quiet` instead")
+
 
 _OPTIONS = together(
     json_option,
+    brief_option,
     click.option(
         "--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each property."
     ),
@@ -221,6 +238,7 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
         requested = tuple((name, target) for name, target in where.items() if target is not None)
         if sum(target == STDOUT for _, target in requested) > 1:
             raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
-        return body(formats=Formats(requested, frozenset(given.get("witness", ()))), **given)
+        check_brief(brief := given.pop("brief"), where["json"])
+        return body(formats=Formats(requested, frozenset(given.get("witness", ())), brief=brief), **given)
 
     return _OPTIONS(command)

@@ -32,6 +32,7 @@ from quorate.verdict import (
 
 FORMAT = "quorate.verdicts"
 VERSION = 1
+BRIEF_FORMAT = "quorate.brief"
 
 JsonObject = dict[str, Any]
 _T = TypeVar("_T")
@@ -47,7 +48,6 @@ class NotAVerdict(ValueError):
 def document(report: Report) -> JsonObject:
     """A report as one JSON value: its results, their verdicts in order, and all diagnostics."""
     verdicts = [r.verdict for r in report.results if r.verdict is not None]
-    diagnostics = [d for r in report.results for d in r.diagnostics] + list(report.warnings)
     numbers = iter(range(len(verdicts)))
     return {
         "format": FORMAT,
@@ -56,8 +56,14 @@ def document(report: Report) -> JsonObject:
         "exit_code": report.exit_code,
         "results": [_result_to_json(r, None if r.verdict is None else next(numbers)) for r in report.results],
         "verdicts": [verdict_to_json(v) for v in verdicts],
-        "diagnostics": [diagnostic_to_json(d) for d in dict.fromkeys(diagnostics)],
+        "diagnostics": diagnostics_to_json(report),
     }
+
+
+def diagnostics_to_json(report: Report) -> list[JsonObject]:
+    """The errors and warnings of a report, each once."""
+    diagnostics = [d for r in report.results for d in r.diagnostics] + list(report.warnings)
+    return [diagnostic_to_json(d) for d in dict.fromkeys(diagnostics)]
 
 
 def _result_to_json(result: Result, number: int | None) -> JsonObject:

@@ -6,7 +6,7 @@ import json
 
 from quorate.files import read_text
 from quorate.report.formats.itf_reader import is_itf, read_itf
-from quorate.report.formats.json import NotAVerdict, read_document
+from quorate.report.formats.json import BRIEF_FORMAT, NotAVerdict, read_document
 from quorate.source import Diagnostic, SpecError
 from quorate.support.nesting import stack_limit
 from quorate.verdict import Trace, Verdict
@@ -27,6 +27,9 @@ def read_json(file: str) -> object:
 
 def saved_results(file: str, data: object) -> tuple[Verdict, ...] | Trace:
     """The verdicts or the trace in the JSON of a file. Raises SpecError (Q0717) if there are none."""
+    if isinstance(data, dict) and data.get("format") == BRIEF_FORMAT:
+        hint = "repeat the command that wrote it, with `--json=FILE` and without `--brief`"
+        raise SpecError([Diagnostic("Q0717", f"`{file}` was written with `--brief`, so it has no states", hint=hint)])
     try:
         return read_itf(data) if is_itf(data) else read_document(data)
     except NotAVerdict as error:

@@ -99,7 +99,7 @@ def counterexamples(verdict: Verdict, style: Style, view: View, option: str = "-
     broken = [o for o in verdict.obligations if o.failure is not None]
     if view.full or len(broken) < 2:
         return [render_failure(o, style, view) for o in broken]
-    first, *rest = sorted(broken, key=_clearest_first)
+    first, *rest = sorted(broken, key=clearest_first)
     others = [headline(o) for o in distinct([first, *rest])[1:]]
     return [render_failure(first, style, view), *filter(None, ["\n".join(_others("also:", others, style, option))])]
 
@@ -123,7 +123,7 @@ def _error_in_step(o: ObligationResult) -> Clause | None:
     return o.failure.clause if is_about_statement(o) and o.failure else None
 
 
-def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
+def clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
     """The shortest run from an initial state explains most, and an undefined operation least."""
     run = o.failure and (o.failure.spurious.trace if o.failure.spurious else o.failure.run)
     return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import click
 
 from quorate.cli.exit_codes import Exit
@@ -32,6 +34,7 @@ def command(files: tuple[str, ...], outline: bool, formats: Formats, console: Co
     code = Exit.USAGE if found.errors else Exit.OK
     console.diagnose((*found.errors, *remarks))
     document = outline_document(found, (*found.errors, *remarks), code) if outline else None
+    formats = replace(formats, brief=False) if outline else formats  # an outline has only one form
     formats.write(console, report_of(found.results, remarks, code), document)
     for _, loaded in found.loaded if outline and not formats.fill_stdout else ():
         console.out(outline_text(loaded.written, console.style) + "\n")

@@ -1,0 +1,277 @@
+"""The brief form of JSON, for scripts and assistants: each answer with its scope, and the changes of each step.
+
+It has the words of the text reports and no states, so it cannot be read back. `outcome` and `exit_code` are those of
+the full form. Empty members are left out. docs/runs.md lists the members.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from quorate.report.arrivals import marks
+from quorate.report.formats.json import BRIEF_FORMAT, JsonObject, diagnostics_to_json, encode
+from quorate.report.results import Report, Result
+from quorate.report.shared_runs import SharedRun, length, shared_runs
+from quorate.report.stored_names import is_about_start
+from quorate.report.text import conform, exploration, proof, repair
+from quorate.report.text.state_changes import brief as value_text
+from quorate.report.text.summary import result_answer
+from quorate.report.text.trace import DEFAULT_VIEW, changed, event, forever, sends
+from quorate.report.text.verdicts import is_proof
+from quorate.report.text.watches import watch_lines
+from quorate.source import Diagnostic
+from quorate.verdict import (
+    Clause,
+    Conformance,
+    Conforms,
+    Consistency,
+    InductionFailure,
+    ObligationResult,
+    Outcome,
+    PropertyResult,
+    Status,
+    Trace,
+    Verdict,
+)
+from quorate.verdict.repair import ProofRepair
+from quorate.verdict.values import readable_sizes
+
+_VERSION = 1
+_MOST_OBLIGATIONS = 5
+_ARROW = "->"
+_SPREAD = ("results", "runs", "steps", "diagnostics")
+"""The lists with a line for each item."""
+
+_RUN_KINDS = {Status.REACHED: "witness", Status.UNKNOWN: "possible"}
+
+
+def brief(report: Report, witnesses: Collection[str] = ()) -> str:
+    """A report as text. It has the runs of the `reachable` properties in `witnesses` too."""
+    results = [_result(each, witnesses, is_row=report.is_project) for each in report.results]
+    return _document(report.exit_code, results, diagnostics_to_json(report))
+
+
+def brief_of_histories(found: Sequence[Consistency], errors: Iterable[Diagnostic], exit_code: int) -> str:
+    """The results of `quorate history` as text."""
+    return _document(exit_code, list(map(_history, found)), diagnostics_to_json(Report((), tuple(errors))))
+
+
+def _document(exit_code: int, results: list[JsonObject], diagnostics: list[JsonObject]) -> str:
+    head = {"format": BRIEF_FORMAT, "version": _VERSION, "exit_code": int(exit_code), "results": results}
+    return _text(head | _filled(diagnostics=diagnostics)) + "\n"
+
+
+def _text(data: JsonObject, indent: str = "") -> str:
+    """An object on one line, or with a line for each member if it has a long list."""
+    if data.keys().isdisjoint(_SPREAD):
+        return json.dumps(data)
+    lines = []
+    for name, value in data.items():
+        if name in _SPREAD and value:
+            items = ",\n".join(f"{indent}  {_text(each, indent + '  ')}" for each in value)
+            lines.append(f'"{name}": [\n{items}]')
+        else:
+            lines.append(f'"{name}": {json.dumps(value)}')
+    return "{" + f",\n{indent} ".join(lines) + "}"
+
+
+def _filled(**members: object) -> JsonObject:
+    return {name: value for name, value in members.items() if value}
+
+
+# --- results ----------------------------------------------------------------------------------------
+
+
+def _result(result: Result, witnesses: Collection[str], *, is_row: bool) -> JsonObject:
+    """A result that passes has no list of properties if it `is_row` of a project."""
+    found = _filled(file=result.file, name=result.name, outcome=encode(result.outcome), answer=result_answer(result)[0])
+    if (verdict := result.verdict) is None:
+        return found
+    if result.log is not None:
+        return found | _log(result.log, verdict)
+    has_lemmas = result.repair is not None and result.repair.repaired is not None
+    return found | _filled(
+        scope=_scope(verdict),
+        violated=[each.name for each in verdict.failures],
+        known=result.known,
+        unchecked=[each.item.name for each in result.unchecked],
+        properties=not (is_row and result.outcome is Outcome.PASSED) and _properties(verdict),
+        obligations=_obligations(verdict),
+        repair=result.repair and _repair(result.repair, result),
+        notes=verdict.notes,
+        runs=not (is_row and result.outcome in (Outcome.PASSED, Outcome.KNOWN))
+        and [*_runs(verdict, witnesses), *(() if has_lemmas else _failed_proof(verdict))],
+    )
+
+
+def _scope(verdict: Verdict) -> JsonObject:
+    """What the verdict covers and assumes. A proof has phrases for its sizes, and an instance has values."""
+    covers = verdict.scope
+    return _filled(
+        assurance=encode(verdict.assurance),
+        instance=[f"{name} {size}" for name, size in readable_sizes(verdict.sizes)],
+        bounds_reached=[name for name, states in verdict.census.bounds if states],
+        vacuous=[clause.text for clause in verdict.census.vacuous],
+        not_taken=not verdict.violations and [each.name for each in verdict.census.actions if not each.taken],
+        sizes=covers and covers.sizes,
+        networks=covers and covers.networks,
+        faults=covers and covers.faults,
+        assumptions=list(
+            filter(None, (*(covers.assumptions if covers else ()), verdict.size_limit, verdict.assumption))
+        ),
+        left_out=[each.name for each in verdict.left_out],
+    )
+
+
+def _properties(verdict: Verdict) -> dict[str, str]:
+    """The answer for each property. A spec can have hundreds of lemmas, so only violated ones are listed."""
+    cell = proof.status_cell if is_proof(verdict) else exploration.status_cell
+    listed = (p for p in verdict.properties if not p.is_error and (p.kind != "lemma" or p.status is Status.VIOLATED))
+    return {p.name: cell(p, verdict)[0] for p in listed}
+
+
+def _obligations(verdict: Verdict) -> JsonObject:
+    unproved = [o for o in verdict.obligations if o.status is not Status.HOLDS]
+    first = proof.distinct(sorted(unproved, key=lambda o: (o.failure is None, not o.tried)))[:_MOST_OBLIGATIONS]
+    return _filled(unproved=len(unproved), first=list(map(proof.in_brief, first)))
+
+
+def _repair(found: ProofRepair, result: Result) -> JsonObject:
+    is_written = found.repaired is not None and result.verdict is found.repaired
+    return {
+        "answer": repair.answer(found, result.file if is_written else "")[0],
+        "written": is_written,
+        **_filled(
+            lemmas=[lemma.text for lemma in found.lemmas],
+            proofs=found.proofs,
+            dropped=found.dropped,
+            false_lemmas=[lemma.name for lemma in found.false_lemmas],
+        ),
+    }
+
+
+def _log(found: Conformance, verdict: Verdict) -> JsonObject:
+    """The members for a log. Its run has only the last steps that were accepted."""
+    is_empty = found.answer is Conforms.YES and not found.events
+    return _filled(
+        outcome=is_empty and encode(Outcome.NOTHING),
+        answer=conform.sentence(found),
+        scope=_filled(instance=[" ".join(pair) for pair in found.sizes]),
+        event=found.fault and found.fault.text,
+        failed=[each for p in verdict.properties if p.status is not Status.HOLDS for each in _reasons(p)],
+        notes=verdict.notes,
+        runs=found.trace and [{"kind": "accepted", **_filled(earlier=found.earlier), **_trace(found.trace)}],
+    )
+
+
+def _history(found: Consistency) -> JsonObject:
+    return _filled(
+        file=found.file,
+        model=found.model,
+        level=found.level,
+        answer=found.answer,
+        reason=found.reason or found.message,
+        cut=found.cut,
+        operations=found.operations,
+        key=found.key,
+        part=[
+            _filled(process=o.name or str(o.process), text=o.text, interval=(o.begin, o.end), at_fault=o.at_fault)
+            for o in found.part
+        ],
+        anomalies=encode(found.anomalies),
+        notes=found.notes,
+    )
+
+
+# --- runs -------------------------------------------------------------------------------------------
+
+
+def _runs(verdict: Verdict, witnesses: Collection[str]) -> Iterator[JsonObject]:
+    """The runs of properties. In a proof, the obligations have them."""
+    against = () if verdict.obligations else (*verdict.violations, *verdict.doubts)
+    for run in shared_runs([p for p in verdict.properties if p in against or p.name in witnesses]):
+        if run.trace is not None:
+            yield _shared_run(run, run.trace)
+
+
+def _shared_run(run: SharedRun, trace: Trace) -> JsonObject:
+    kind = _RUN_KINDS.get(run.results[0].status, "counterexample")
+    reasons = [each for result in run.results for each in _reasons(result)]
+    clauses = tuple(clause for result in run.results for clause in result.clauses)
+    found = {"kind": kind, "reached" if kind == "witness" else "failed": reasons, **_trace(trace, clauses)}
+    if not any(clause.witnesses or clause.because for clause in clauses):
+        state = zip(trace.variables, trace.states[-1], strict=True)
+        found["last_state"] = {v.full_name: value_text(value) for v, value in state if DEFAULT_VIEW.shows(v)}
+    return found
+
+
+def _reasons(result: PropertyResult) -> list[JsonObject]:
+    """An item for each clause of a result, or one for a result without clauses, such as a deadlock."""
+    about = _filled(property=result.name, step=length(result), message=result.message, code=result.code)
+    place = _filled(at=exploration.location(result.place))
+    return [about | _clause(each) for each in result.clauses] or [about | place]
+
+
+def _clause(clause: Clause) -> JsonObject:
+    return _filled(
+        clause=clause.text,
+        at=exploration.location(clause.place),
+        values={name: value_text(value) for name, value in clause.witnesses},
+        because=[_clause(each) for each in clause.because],
+    )
+
+
+def _failed_proof(verdict: Verdict) -> Iterator[JsonObject]:
+    """The run that the text report shows for a failed proof."""
+    broken = [o for o in verdict.obligations if o.failure is not None]
+    if (first := min(broken, key=proof.clearest_first, default=None)) is not None and first.failure is not None:
+        yield _failure(first, first.failure)
+
+
+def _failure(o: ObligationResult, failure: InductionFailure) -> JsonObject:
+    clauses, sizes, given = (
+        (failure.clause,) if failure.clause else tuple[Clause, ...](),
+        failure.sizes,
+        failure.relevant,
+    )
+    kind, trace = "counterexample" if failure.reachable and is_about_start(o) else "induction", failure.trace
+    if (spurious := failure.spurious) is not None:
+        kind, trace, clauses, sizes, given = "spurious", spurious.trace, (spurious.clause,), spurious.sizes, ()
+    elif failure.run is not None and failure.run.steps:
+        kind, trace, sizes, given = "counterexample", failure.run, failure.larger or sizes, ()
+        clauses = failure.run_clauses or tuple(Clause(each.text, (), each.place) for each in clauses)
+    return _filled(
+        kind=kind,
+        obligation=proof.headline(o),
+        means=proof.meaning(o, failure),
+        suggestions=failure.suggestions,
+        instance=[f"{name} {size}" for name, size in readable_sizes(sizes)],
+        failed=[{"property": o.property, **_clause(each)} for each in clauses] or [{"property": o.property}],
+        given=given,
+    ) | _trace(trace, clauses)
+
+
+def _trace(trace: Trace, clauses: tuple[Clause, ...] = ()) -> JsonObject:
+    """The steps of a run, with the variables that the text report shows for these clauses."""
+    mentioned, marked = " ".join(exploration.texts(clauses)), marks(trace)
+    shown = [i for i, v in enumerate(trace.variables) if DEFAULT_VIEW.shows(v, mentioned)]
+    chosen = [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
+    start = [f"{name} = {value_text(value)}" for name, value in (*trace.constants, *chosen)]
+    steps = [
+        _filled(
+            step=n,
+            event=event(step),
+            changes=[text for i in shown for text in changed(trace, n, i, _ARROW)],
+            messages=[text for _, text in sends(step)],
+            mark=marked.get(n),
+            watched=_watched(trace, n),
+        )
+        for n, step in enumerate(trace.steps, start=1)
+    ]
+    opening = _filled(start=start, watched=_watched(trace, 0))
+    return opening | {"steps": steps} | _filled(then=trace.goes_on and forever(trace))
+
+
+def _watched(trace: Trace, n: int) -> list[str]:
+    return [line.text for line in watch_lines(trace, n) if line.changed]
