@@ -54,9 +54,9 @@ if TYPE_CHECKING:
     from jinja2 import Environment
     from markupsafe import Markup
 
+_SHORT_EVENT = 36  # the most characters of an event with arguments in a compact diagram
 _WIDE = Style(width=1_000_000)  # the browser wraps lines
 _OVERVIEW = 60  # the most steps in the compact diagram of a long run
-_SHORT_EVENT = 36  # the most characters of an event with arguments in that diagram
 _PROOF_TONES = {Assurance.PROVED: "good", Assurance.INDUCTIVE: "good", Assurance.VIOLATED: "bad"}
 
 
