@@ -204,7 +204,7 @@ class _Teller:
                 handlers[step.action].append((n, latest.get(step.node, 0)) if is_idle else None)
             if not is_idle:
                 latest[step.node] = n
-        found = {}
+        found: dict[int, int] = {}
         for calls in handlers.values():
             idle = [each for each in calls if each]
             if idle and (calls[-1] or 2 * len(idle) <= len(calls)):
@@ -213,7 +213,8 @@ class _Teller:
 
     def _unanswered(self) -> Iterable[int]:
         """In a run without end, the last step that sent each type of message that its receiver never takes."""
-        steps, found = self._trace.steps if self._trace.goes_on else (), {}
+        steps = self._trace.steps if self._trace.goes_on else ()
+        found: dict[str, int] = {}
         taken = {step.received for step in steps}
         for n, step in enumerate(steps, start=1):
             found |= {each.name: n for each in step.sent if each not in taken and end(each, "to") is not None}
