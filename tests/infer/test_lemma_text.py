@@ -171,6 +171,29 @@ def test_a_name_has_the_number_that_its_lemma_compares_with(body: str, name: str
     assert patched(spec, read(spec, body)).names == (name,)
 
 
+CACHE = """spec Cache
+order Version from zero
+record Entry(version: Version)
+state cached: Entry? = none
+state floor: Version = zero
+state busy: Bool = false
+"""
+
+
+@pytest.mark.parametrize(
+    ("body", "name"),
+    [
+        ("cached != none => floor <= cached.version", "CachedVersionIsAtLeastFloor"),
+        ("cached != none => floor < cached.version", "CachedVersionIsAboveFloor"),
+        ("cached != none => cached.version <= floor", "CachedVersionIsAtMostFloor"),
+        ("busy and cached != none => cached.version < floor", "BusyMeansCachedVersionBelowFloor"),
+    ],
+)
+def test_a_name_does_not_repeat_the_optional_value_that_its_lemma_is_about(body: str, name: str) -> None:
+    spec = load_source(Source("cache.spec", CACHE)).spec
+    assert patched(spec, read(spec, body)).names == (name,)
+
+
 ANY_STATE = """
 spec AnyState
 sort Node

@@ -56,6 +56,8 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
     effect, alone = "And".join(effects[:2]), len(effects) == len(clause.conclusions) == 1
     if not causes:
         yield _fact(spec, first) if alone else effect or "Lemma"
+    if alone and len(causes) == 1 and (bound := _bound_of_optional(clause.premises, first)):
+        yield bound
     is_absence = isinstance(first, ir.Binary) and first.operator == "==" and is_blank(plain(first.right))
     least = max(1, len(causes)) if is_absence else 1  # with fewer, "no entries" would seem to be always true
     for number in range(least, len(causes) + 1):
@@ -76,6 +78,21 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
                 yield f"{cause}Excludes{_word(spec, operand)}"
             case _:
                 yield f"{cause}Means{effect}"
+
+
+def _bound_of_optional(premises: Sequence[ir.Expr], literal: ir.Expr) -> str:
+    """A name such as `CachedVersionIsAtLeastFloor`, if the only premise is that the record on one side exists."""
+    match premises, literal:
+        case [ir.Binary("!=", optional, none)], ir.Binary("<" | "<=" as operator, low, high) if is_blank(plain(none)):
+            sides = ((low, "Below" if operator == "<" else "AtMost", high), (high, _MIRRORED[operator], low))
+            for side, relation, other in sides:
+                match plain(side):
+                    case ir.FieldOf(ir.Unwrap(record)) if record == optional and _subject(other):
+                        name = f"{_subject(side)}Is{relation}{_subject(other)}{_offset(other)}"
+                        return name if _subject(other) != _subject(side) else ""
+                    case _:
+                        pass
+    return ""
 
 
 def _starts_a_range(premise: ir.Expr) -> bool:
