@@ -128,15 +128,26 @@ class Edit:
     text: str
 
 
+UNSAFE = "this may change the meaning"
+
+
+class Risky(str):
+    """A hint that may change the meaning of the spec, such as a deletion or a guess, and that has no fix to say so."""
+
+
 @frozen
 class Fix:
-    """A correction that an editor can apply. Its edits are in one source, and do not overlap."""
+    """A correction that an editor can apply. Its edits are in one source, and do not overlap.
+
+    A `safe` fix only respells what was written, so a tool can apply it unseen. Any other may change the meaning.
+    """
 
     title: str
     edits: tuple[Edit, ...]
+    safe: bool = False
 
 
-def replacing(span: Span, text: str | None) -> tuple[Fix, ...]:
+def replacing(span: Span, text: str | None, *, safe: bool) -> tuple[Fix, ...]:
     """The fix that replaces a span by a text, or no fix for None. Blanks separate a word from adjacent words."""
     if text is None:
         return ()
@@ -144,7 +155,7 @@ def replacing(span: Span, text: str | None) -> tuple[Fix, ...]:
     before = span.source.line(span.line)[: span.column - 1][-1:]
     after = span.source.line(span.end_line)[span.end_column - 1 :][:1]
     left, right = (" " if re.fullmatch(r"\w\w", pair) else "" for pair in (before + text[:1], text[-1:] + after))
-    return (Fix(title, (Edit(span, left + text + right),)),)
+    return (Fix(title, (Edit(span, left + text + right),), safe),)
 
 
 def edited(source: Source, edits: Iterable[Edit]) -> Source:
@@ -174,6 +185,16 @@ class Diagnostic:
     fixes: tuple[Fix, ...] = ()
 
     @property
+    def may_change_meaning(self) -> bool:
+        """Whether the hint, or one of the fixes, can give the spec another meaning than the one that was written."""
+        return isinstance(self.hint, Risky) or not all(fix.safe for fix in self.fixes)
+
+    @property
+    def help(self) -> str | None:
+        """The hint as it is shown, with its warning."""
+        return f"{self.hint} ({UNSAFE})" if self.may_change_meaning else self.hint
+
+    @property
     def order(self) -> tuple[str, int, int, int, int, str, str]:
         """The sort key: the position, then the text, so that the order is deterministic."""
         span = self.span
@@ -188,8 +209,8 @@ class Diagnostic:
             parts.append(_excerpt(self.span))
         for text, span in self.notes:
             parts.append(f"note: {printable(text)}\n{_excerpt(span)}")
-        if self.hint:
-            parts.append(f"help: {printable(self.hint)}")
+        if self.help:
+            parts.append(f"help: {printable(self.help)}")
         return "\n".join(parts)
 
 

@@ -44,7 +44,7 @@ def the_error(text: str) -> str:
 FORMULAS = {
     "a and": "10 Q0101: the line ends too early: expected an expression after `and`; complete the expression",
     "a and and b": "11 and Q0101: unexpected `and`: expected an expression after `and`",
-    "a b": "7 b Q0101: unexpected `b`: expected the end of the line or an operator after `a`; delete `b`",
+    "a b": "7 b Q0101: unexpected `b`: expected the end of the line or an operator after `a`; start a new line before",
     "a = b": "7 = Q0104: `=` does not compare; write `==` to compare",
     "a := b": "7 := Q0104: `:=` is not allowed in a formula; write `==` to",
     "a && b": "7 && Q0103: `&&` is not a symbol of the language; write `and`",

@@ -142,5 +142,5 @@ def _mark(diagnostic: Diagnostic, name: str) -> dict[str, Any]:
         "to": (span.end_line, span.end_column) if span else (1, 1),
         "severity": diagnostic.severity.value,
         "source": diagnostic.code,
-        "message": diagnostic.message + (f"\nhelp: {diagnostic.hint}" if diagnostic.hint else ""),
+        "message": diagnostic.message + (f"\nhelp: {diagnostic.help}" if diagnostic.help else ""),
     }

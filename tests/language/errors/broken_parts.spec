@@ -70,7 +70,7 @@ action act(n in Node)
 invariant Truth
     true true
 #        ^^^^ Q0101: unexpected `true`: expected the end of the line or an operator after `true`
-#   help: delete `true`; to combine two formulas, write `and`
+#   help: start a new line before `true`, or put an operator such as `and` there
 
 proof Truth from Truth2
 #                ^^^^^^ Q0207: unknown invariant or lemma `Truth2`

@@ -83,6 +83,7 @@ state h: Set = {}
 #   help: write `Set[T]`
 state i: List[Node] = any
 #        ^^^^^^^^^^ Q0205: unknown type with parameters `List`
+#   help: write `Seq[0..3, T]`, with the range of its lengths
 state j: Node[Term] = any
 #        ^^^^^^^^^^ Q0205: `Node` does not take type arguments
 #   help: write `Node`

@@ -16,6 +16,7 @@ from quorate.language import types as t
 from quorate.language.analyses.expressions import Totality
 from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.habits import Habit, advised
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
 from quorate.language.syntax.visible_names import as_single
 from quorate.language.traverse import freshened, substitute, subterms
@@ -420,26 +421,45 @@ class Symbols:
         hint = "rename it, or write `replace` before it" if apart else "rename one of them"
         self.report.add("Q0202", f"`{word.text}` is declared twice", word.span, hint, note)
 
-    def unknown(self, word: s.Word, what: str, candidates: Iterable[str], code: str, otherwise: str = "") -> NoReturn:
+    def unknown(
+        self,
+        word: s.Word,
+        what: str,
+        candidates: Iterable[str],
+        code: str,
+        otherwise: str = "",
+        habits: Sequence[Habit] = (),
+    ) -> NoReturn:
         """Report an undeclared name, unless its declaration may be in a part of the file that could not be parsed.
 
-        The hint names a similar candidate, or is `otherwise`.
+        The hint is that of a habit, names a similar candidate, or is `otherwise`.
         """
         if word.text in self.broken:
             raise Failed
-        self.not_among(word, Alternatives(tuple(candidates), what), code, f"unknown {what} `{word.text}`", otherwise)
+        allowed, message = Alternatives(tuple(candidates), what), f"unknown {what} `{word.text}`"
+        self.not_among(word, allowed, code, message, otherwise, habits=habits)
 
     def not_among(
-        self, word: s.Word, allowed: Alternatives, code: str, message: str, otherwise: str, *notes: Note
+        self,
+        word: s.Word,
+        allowed: Alternatives,
+        code: str,
+        message: str,
+        otherwise: str,
+        *notes: Note,
+        habits: Sequence[Habit] = (),
     ) -> NoReturn:
         """Report a word that is not allowed. The hint and the fix name a similar one; else the hint is `otherwise`."""
         self._hints += 1
         span, near = word.span.of_word(word.text), None
         if self._hints <= MAX_HINTS:
             self.uses.alternatives[span] = allowed
-            near = most_similar(word.text, allowed.names)
+            twins = (name for name in allowed.names if name.lower() == word.text.lower())
+            near = next(twins, None) or most_similar(word.text, allowed.names)
         hint = f"did you mean `{near}`?" if near else otherwise or None
-        self.report.add(code, message, word.span, hint, *notes, fixes=replacing(span, near))
+        error = Diagnostic(code, message, word.span, hint, notes, fixes=replacing(span, near, safe=False))
+        misspelt = near is not None and near.lower() == word.text.lower() and near not in RESERVED
+        self.report.diagnostics.append(error if misspelt else advised(error, habits, span))
         raise Failed
 
     def lookup(self, word: s.Word | s.Name, role: Role | None = None) -> Symbol | None:

@@ -22,7 +22,7 @@ from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.elaborate.type_trees import check_storable, expanded, named_type, type_of, unbounded_type
 from quorate.language.elaborate.type_unions import enter_union
 from quorate.language.syntax import tree as s
-from quorate.source import Span
+from quorate.source import Risky, Span
 
 _I = TypeVar("_I")
 
@@ -141,7 +141,7 @@ class Declarations:
                     self.sorts = [replace(d, single=True) if d.name == name.text else d for d in self.sorts]
                 case TypeName(t.Order(), span):
                     message = f"the single role `{name.text}` cannot be an order"
-                    hint, note = f"delete `order {name.text}`", ("the order is here", span)
+                    hint, note = Risky(f"delete `order {name.text}`"), ("the order is here", span)
                     self.symbols.report.add("Q0440", message, name.span, hint, note)
                 case _:
                     if self.symbols.declare(name, TypeName(t.Sort(name.text), name.span, single=True)):

@@ -9,7 +9,7 @@ from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.elaborate.context import Reads, Scope, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
-from quorate.source import Span
+from quorate.source import Risky, Span
 from quorate.support.frozen import frozen
 
 
@@ -71,7 +71,7 @@ class StepFairness:
         if action.fairness is not None and action.is_fair_alone:
             note = ("it is declared here", action.fairness.span)
             message = f"the fairness of `{action.qualified}` is declared twice"
-            hint = f"delete one of them, or write the second as `fair any ({action.qualified} where …)`"
+            hint = Risky(f"delete one of them, or write the second as `fair any ({action.qualified} where …)`")
             self.symbols.report.error("Q0202", message, span, hint, note)
 
     def declared(self, tree: s.FairStatement | s.FairItem | s.FairChoiceItem, scope: Scope) -> ir.Fairness:

@@ -22,7 +22,7 @@ from quorate.language.element_names import position, prefixes
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import subterms
-from quorate.source import Span
+from quorate.source import Risky, Span
 
 Claims: TypeAlias = Sequence[ir.Property | ir.Liveness]
 LIMITS = ("crashes", "timeouts", "partitions", "messages")
@@ -173,7 +173,7 @@ class _Instance:
         """Report a second line for the same name. `said` describes the line in the message."""
         if (first := self.lines.places.get(word.text + said)) is not None:
             note = ("the first one is here", first)
-            self.report.error("Q0202", f"`{word.text}` {said} twice", word.span, "delete one of them", note)
+            self.report.error("Q0202", f"`{word.text}` {said} twice", word.span, Risky("delete one of them"), note)
         self.lines.places[word.text + said] = word.span
 
     # --- sizes, quorums and constants ---------------------------------------------------------------
@@ -189,7 +189,7 @@ class _Instance:
                     self.report.error("Q0212", message, value.span, f"write, for example, `{name.text} = 3`")
                 if symbol.single and value.value != 1:
                     message = f"`{name.text}` is a single role, so it cannot have {value.value} nodes"
-                    self.report.error("Q0440", message, value.span, "delete this line")
+                    self.report.error("Q0440", message, value.span, Risky("delete this line"))
                 self.lines.sizes[name.text] = value.value
             case TypeName(t.Quorum(family), alias=False):
                 self._quorum(name)
@@ -402,7 +402,7 @@ class _Instance:
                 self.report.add("Q0213", f"this instance does not check `{name}`", expected.span, hint)
             elif name == DEADLOCK and self.lines.allow_deadlock:
                 message = "this instance expects a deadlock, but does not check for deadlocks"
-                self.report.add("Q0213", message, expected.span, "delete `allow deadlock`")
+                self.report.add("Q0213", message, expected.span, Risky("delete `allow deadlock`"))
 
 
 def _as_written(word: s.Word) -> s.Name | s.Number:

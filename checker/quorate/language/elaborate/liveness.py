@@ -21,7 +21,7 @@ from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
-from quorate.source import Span
+from quorate.source import Risky, Span
 
 _Line = TypeVar("_Line", ir.LeadsTo, ir.Recurrence)
 
@@ -364,7 +364,7 @@ class LivenessProperties:
             raise Failed
         if not group:
             message = f"`{word.text}` has no action, timeout or handler" if is_role else "the spec has no handlers"
-            report.error("Q0423", message, word.span, "delete the line")
+            report.error("Q0423", message, word.span, Risky("delete the line"))
         if item.names or item.where is not None:
             message = f"`{word.text}` stands for many steps, so it cannot have parameters or `where`"
             hint = f"give such a step a line of its own, as in `fair {group[0]} where …`"

@@ -428,10 +428,8 @@ def _with_lines(first: Diagnostic, others: list[Diagnostic]) -> Diagnostic:
 def _everywhere(first: Diagnostic, others: list[Diagnostic]) -> tuple[Fix, ...]:
     """The fixes of the first use of an unknown name, extended to the other uses that have the same fix."""
     fixes = [fix for diagnostic in (first, *others) for fix in diagnostic.fixes]
-    return tuple(
-        Fix(own.title, tuple(dict.fromkeys(edit for fix in fixes if fix.title == own.title for edit in fix.edits)))
-        for own in first.fixes
-    )
+    alike = [[fix for fix in fixes if (fix.title, fix.safe) == (own.title, own.safe)] for own in first.fixes]
+    return tuple(replace(same[0], edits=tuple(dict.fromkeys(e for fix in same for e in fix.edits))) for same in alike)
 
 
 MOST_LINES = 5

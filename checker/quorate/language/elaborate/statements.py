@@ -38,6 +38,7 @@ from quorate.language.elaborate.role_hints import moving_out
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.ir import build
+from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -250,7 +251,8 @@ class Bodies:
                     hint = "to sync the disk, write `sync` or `sync field`, without parentheses"
                 elif owner is not None:
                     hint = f"the procedure of this name can be called only in `role {owner.name}`"
-                self.symbols.unknown(name, "procedure", procedures, "Q0201", hint)
+                foreign = () if owner or name.text in self.symbols.not_values else habits.STATEMENTS
+                self.symbols.unknown(name, "procedure", procedures, "Q0201", hint, foreign)
             case _:
                 hint = "only procedures can be called as statements"
                 if isinstance(symbol, Definition):

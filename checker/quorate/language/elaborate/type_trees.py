@@ -10,6 +10,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Diagnostics, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -55,7 +56,7 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
             symbols.report.error("Q0205", f"unknown type `{word.text}`", word.span, hint)
         case None:
             types = [name for name, known in symbols.names.items() if isinstance(known, TypeName)]
-            symbols.unknown(word, "type", [*types, *BUILTIN_TYPES, *_ARITY], "Q0205", any_type)
+            symbols.unknown(word, "type", [*types, *BUILTIN_TYPES, *_ARITY], "Q0205", any_type, habits.TYPES)
         case _:
             note = ("it is declared here", symbol.span)
             symbols.report.error("Q0205", f"`{word.text}` is not a type", word.span, any_type, note)
@@ -91,7 +92,7 @@ def _generic(ex: Expressions, span: Span, name: str, trees: tuple[s.TypeTree, ..
     if name not in _ARITY:
         if name in symbols.names:
             report.error("Q0205", f"`{name}` does not take type arguments", span, f"write `{name}`")
-        symbols.unknown(s.Word(span, name), "type with parameters", list(_ARITY), "Q0205")
+        symbols.unknown(s.Word(span, name), "type with parameters", list(_ARITY), "Q0205", habits=habits.TYPES)
     form, count = _ARITY[name]
     if len(trees) != count:
         queue = f"for any length, write `Seq[Length, {trees[-1].span.text}]`, {_declare('Length')}"

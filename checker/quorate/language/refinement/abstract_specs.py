@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language.analyses.expanded_size import require_expandable
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import Reader, base_file
-from quorate.source import Diagnostic, Severity, Source, SpecError
+from quorate.source import Diagnostic, Risky, Severity, Source, SpecError
 from quorate.support.nesting import stack_limit
 
 
@@ -37,7 +37,7 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
     name = base_file(word, word.span.source)
     if abspath(name) in (abspath(source.name) for source in refining):
         around = " refines ".join(f"`{Path(source.name).stem}`" for source in refining)
-        hint = f"{around} refines `{word.text}`: remove one of these refinements"
+        hint = Risky(f"{around} refines `{word.text}`: remove one of these refinements")
         raise SpecError([Diagnostic("Q0460", f"`{word.text}` refines itself", word.span, hint)])
     try:
         source = read(name)

@@ -8,6 +8,7 @@ spec must replace it again.
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -25,7 +26,7 @@ from quorate.language.syntax.extended_steps import extended, misfits
 from quorate.language.syntax.inherited_proofs import as_inherited
 from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
 from quorate.language.syntax.visible_names import VisibleNames
-from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
+from quorate.source import SUFFIXES, Diagnostic, Risky, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
 from quorate.support.nesting import stack_limit
 
@@ -89,12 +90,15 @@ def _base(word: s.Word, before: list[Source], read: Reader) -> Source:
     name = base_file(word, before[-1])
     if _identity(name) in (_identity(source.name) for source in before):
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
-        hint = f"{around} extends `{word.text}`: remove one of these `extends`"
+        hint = Risky(f"{around} extends `{word.text}`: remove one of these `extends`")
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
     try:
         return read(name)
     except SpecError as error:
         hint = f"the base must be the file `{name}`: its path starts at the directory of this spec"
+        if any(d.code == "Q0701" for d in error.diagnostics):
+            command = ["quorate", "examples", word.text, "--out", str(Path(before[-1].name).parent)]
+            hint += f"; if it is an example, `{shlex.join(command)}` copies it"
         found = [
             Diagnostic("Q0214", f"`{word.text}` cannot be extended: {d.message}", word.span, hint)
             for d in error.diagnostics
@@ -342,9 +346,10 @@ class _Merging:
         steps = {key(old)[-1]: old for old in self.items if isinstance(old, s.ActionItem | s.HandlerItem)}
         near = most_similar(item.name.text, steps) if item.name.text not in steps else item.name.text
         if near is None:
-            return "correct the name, or delete `extend` to declare a new step"
+            return Risky("correct the name, or delete `extend` to declare a new step")
         step = steps[near]
-        return f"write `extend {step.kind if isinstance(step, s.ActionItem) else 'on'} {near}`"
+        hint = f"write `extend {step.kind if isinstance(step, s.ActionItem) else 'on'} {near}`"
+        return hint if near == item.name.text else Risky(hint)
 
     def _report_twice(self, wanted: Key, span: Span) -> None:
         note = ("it is first changed here", self.taken[wanted])
@@ -372,7 +377,7 @@ class _Merging:
             bases = " or ".join(f"`{word.text}`" for word in self.extension.head.bases)
             message = f"`{shown}` replaces nothing: there is no such {_kind(new)} in {bases}"
             hint = f"it is declared as `{other}`: write `replace {other} {shown}`"
-            self._say("Q0216", message, span, hint if other else "delete `replace`, or correct the name")
+            self._say("Q0216", message, span, hint if other else Risky("delete `replace`, or correct the name"))
         elif wanted in self.taken:
             self._report_twice(wanted, span)
         else:
@@ -388,10 +393,10 @@ class _Merging:
             why = "a role that is replaced inherits nothing"
             if isinstance(member, s.ExtendItem):
                 message = f"`{_shown(key(member))}` cannot be extended: {why}"
-                self._say("Q0219", message, member.span, "delete `replace` before `role`")
+                self._say("Q0219", message, member.span, Risky("delete `replace` before `role`"))
             elif isinstance(member, s.ReplaceItem):
                 message = f"`{_shown(key(member))}` replaces nothing: {why}"
-                self._say("Q0218", message, member.span, "delete `replace` here, or before `role`")
+                self._say("Q0218", message, member.span, Risky("delete `replace` here, or before `role`"))
         members = (member.item if isinstance(member, s.ReplaceItem) else member for member in role.members)
         return replace(role, members=cast(tuple[s.RoleDeclaration, ...], tuple(members)))
 

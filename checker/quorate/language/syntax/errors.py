@@ -10,6 +10,7 @@ import re
 from collections.abc import Sequence
 from itertools import pairwise
 
+from quorate.language.syntax import habits
 from quorate.language.syntax.failure import Failure
 from quorate.language.syntax.idioms import translated
 from quorate.language.syntax.keywords import BINARY, PREFIX, words
@@ -19,8 +20,14 @@ from quorate.source import Diagnostic, did_you_mean, most_similar, replacing
 def explain(failure: Failure) -> Diagnostic:
     """The diagnostic for a failure: a known mistake if one matches, otherwise what was expected."""
     mistakes = (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved)
-    found = (known(failure) for known in (_choose, _option, translated, *mistakes))
-    return next(filter(None, found), None) or _expectation(failure)
+    if found := _choose(failure) or _option(failure) or translated(failure):
+        return found
+    found = next(filter(None, (known(failure) for known in mistakes)), None) or _expectation(failure)
+    if failure.index <= 1 and found.code in ("Q0102", "Q0106", "Q0111"):
+        table = {"statement": habits.STATEMENTS, "item": habits.DECLARATIONS, "member": habits.DECLARATIONS}
+        return habits.advised(found, (*table.get(failure.start, ()), *habits.LINES), failure.line[0].span)
+    near = (lexeme.span for lexeme in failure.line[max(failure.index - 1, 0) : failure.index + 1])
+    return habits.advised(found, habits.PHRASES, *near) if found.code == "Q0101" else found
 
 
 # --- known mistakes of layout and lines -------------------------------------------------------------
@@ -57,40 +64,13 @@ _ELSEWHERE = {
     "instance_line": "move `{}` into an `instance`",
     "premise_line": "move `{}` into a `proof`",
 }
-# Keywords of other languages, and the equivalent here.
-_FOREIGN = {
-    "import": "to build on another spec, write `spec Name extends base`",
-    "include": "to build on another spec, write `spec Name extends base`",
-    "extends": "write it after the name of the spec: `spec Name extends base`",
-    "module": "start the file with `spec` and a name",
-    "while": "there are no loops: compute with `sum` or `fold`, or assign with `forall n in Node: m[n] := …`",
-    "for": "there are no loops: compute with `sum` or `fold`, or assign with `forall n in Node: m[n] := …`",
-    "match": "test the case of a value with `if x is name`, and read its fields with `x.field`",
-    "return": "the value of a `define` is its expression; a procedure returns nothing",
-    "assert": "use `invariant` for a condition on all states, `require` for the guard of a step",
-    "var": "declare variables with `state`, and fields of a role with `durable` or `volatile`",
-    "variable": "declare variables with `state`, and fields of a role with `durable` or `volatile`",
-    "variables": "declare variables with `state`, and fields of a role with `durable` or `volatile`",
-    "const": "declare constants with `constant`",
-    "init": "write the initial value in the declaration, `state x: T = value`, or a formula after `initially`",
-    "process": "describe the behaviour of nodes in a `role`",
-    "struct": "declare a record: `record Vote(ballot: Ballot, value: Value)`",
-    "function": "declare functions with `define`",
-    "def": "declare functions with `define`",
-    "property": "declare properties with `invariant`, `step`, `reachable` or `liveness`",
-    "theorem": "declare what is to be proved as an `invariant` or a `lemma`",
-    "temporal": "declare what eventually happens with `liveness`, and what every step does with `step`",
-    "eventually": "declare a property `liveness Name`, with this line indented below it",
-    "always": "declare what is always true as an `invariant`",
-    "fairness": "write `fair` as the first line of a step, or declare `fair step_name`",
-}  # fmt: skip
 
 
 def _block(failure: Failure) -> Diagnostic | None:
     """An unexpected or missing block."""
     head = failure.head
     if failure.found == "_INDENT":
-        hint = "remove the indentation; a line continues after an operator, a comma or an open bracket"
+        hint = "align it with the line above, or continue that line after an operator, a comma or an open bracket"
         return failure.diagnostic(f"unexpected indentation: `{head[0].text}` cannot have a block here", hint, "Q0102")
     if "_INDENT" in failure.expected and failure.found != "_NL":
         named = len(head) > 1 and head[0].text in _KEYWORDS["item"] | _KEYWORDS["member"]
@@ -107,7 +87,7 @@ def _else(failure: Failure) -> Diagnostic | None:
     if failure.index == 0 and failure.found in ("elif", "else"):
         return failure.diagnostic(f"`{failure.found}` without an `if` before it", "align it with its `if`")
     if failure.first == "else" and failure.found == "if":
-        fixes = replacing(failure.line[0].span.to(failure.span), "elif")
+        fixes = replacing(failure.line[0].span.to(failure.span), "elif", safe=True)
         return Diagnostic("Q0101", "`else if` is not a keyword", failure.span, "write `elif`", fixes=fixes)
     if failure.first in ("if", "elif") and failure.found == "then" and "_NL" in failure.expected:
         return failure.diagnostic(
@@ -179,21 +159,13 @@ def _beginning(failure: Failure) -> Diagnostic | None:
         hint = "declare fields of a role with `durable` or `volatile`"
     elif first.text in ("durable", "volatile") and start == "item":
         hint = f"move `{first.text}` into a `role`, or declare the variable with `state`"
-    elif first.text in _FOREIGN:
-        hint = _FOREIGN[first.text] + _parameters_with_in(failure)
     elif places:
         hint = _ELSEWHERE[places[0]].format(first.text)
     else:
         close = most_similar(first.text, _KEYWORDS[start])
         hint = did_you_mean(first.text, _KEYWORDS[start]) or _EXAMPLES[start]
     message = f"`{first.text}` does not start {_PLACES[start]}"
-    return Diagnostic("Q0106", message, first.span, hint, fixes=replacing(first.span, close))
-
-
-def _parameters_with_in(failure: Failure) -> str:
-    """An addition to the hint for `def f(k: Key)`, whose parameters would be the next error."""
-    head = re.match(r"(?:def|function) (\w+) ?\(([^()]*:[^()]*)\)", failure.line[0].span.to(failure.line[-1].span).text)
-    return f", and parameters with `in`: `define {head[1]}({re.sub(' ?: ?', ' in ', head[2])})`" if head else ""
+    return Diagnostic("Q0106", message, first.span, hint, fixes=replacing(first.span, close, safe=False))
 
 
 _NO_STATEMENT = "a formula is not a statement"
@@ -240,14 +212,15 @@ def _equals(failure: Failure) -> Diagnostic | None:
     first = failure.first
     match failure.found:
         case "=" if ":=" in failure.expected:
-            return failure.diagnostic(
-                "`=` does not assign", "write `:=` to assign, `==` to compare", "Q0104", write=":="
-            )
+            hint = "write `:=` to assign, `let` before a new name, or `require` and `==` for a guard"
+            return failure.diagnostic("`=` does not assign", hint, "Q0104", write=":=")
         case "=" if "==" in failure.expected:
-            return failure.diagnostic("`=` does not compare", "write `==` to compare", "Q0104", write="==")
+            chained = failure.bracket is None and any(x.text in (":=", "=") for x in failure.line[: failure.index])
+            safe = not (chained and failure.start == "statement")  # `a := b = c` can mean two assignments
+            return failure.diagnostic("`=` does not compare", "write `==` to compare", "Q0104", write="==", safe=safe)
         case ":=" | "==" if "=" in failure.expected:
             hint = "write `=`; `:=` assigns, and `==` compares"
-            return failure.diagnostic(f"`{first}` needs `=` before its value", hint, "Q0104", write="=")
+            return failure.diagnostic(f"`{first}` needs `=` before its value", hint, "Q0104", write="=", safe=True)
         case ":=" if "==" in failure.expected:
             hint = "write `==` to compare; assignments are separate statements"
             return failure.diagnostic("`:=` is not allowed in a formula", hint, "Q0104", write="==")
@@ -295,16 +268,17 @@ def _habit(failure: Failure) -> Diagnostic | None:
         case "not" if not in_formula and "forall" in failure.expected:
             return failure.diagnostic(f"`not` after `{previous}` needs parentheses", f"write `{previous} (not …)`")
         case "->" if in_formula:
-            return failure.diagnostic("`->` is not an operator", "write `=>` for implication", write="=>")
+            safe = failure.bracket is None  # in brackets, it can mean an entry of a map
+            return failure.diagnostic("`->` is not an operator", "write `=>` for implication", write="=>", safe=safe)
         case "|" if in_formula:
-            return failure.diagnostic("`|` is not an operator", "write `or`", write="or")
+            return failure.diagnostic("`|` is not an operator", "write `or`, or `union` for sets", write="or")
         case "?" if in_formula:
             return failure.diagnostic("`?` is not an operator", "write `if c then a else b`")
         case ".." if in_formula:
             return failure.diagnostic("a range needs parentheses here", "write `(low..high)`")
         case ":" if "in" in failure.expected and failure.first in words("action timeout procedure define"):
             return failure.diagnostic(
-                "parameters are declared with `in`, not `:`", f"write `{previous} in …`", write="in"
+                "parameters are declared with `in`, not `:`", f"write `{previous} in …`", write="in", safe=True
             )
         case found if previous == "." and found.isdigit():
             return failure.diagnostic("numbers must be integers", "scale the values to avoid fractions")
@@ -423,11 +397,11 @@ def _expectation(failure: Failure) -> Diagnostic:
 def _advice(failure: Failure) -> str:
     """A hint for a failure outside of all constructs in `_SHAPES`."""
     if "forall" in failure.expected and failure.previous is not None:
-        return f"complete the expression, or delete `{failure.previous.text}`"
+        last = failure.previous.text
+        return "complete the expression, or delete `,`" if last == "," else f"complete the expression after `{last}`"
     if "_NL" in failure.expected:
-        return f"delete `{failure.found}`" + (
-            "; to combine two formulas, write `and`" if "and" in failure.expected else ""
-        )
+        joined = ", or put an operator such as `and` there" if "and" in failure.expected else ""
+        return f"start a new line before `{failure.found}`{joined}"
     return "complete the line; see `quorate explain Q0101`"
 
 

@@ -40,8 +40,19 @@ class Failure:
     def at_end(self) -> bool:
         return self.index == len(self.line)
 
+    @property
+    def bracket(self) -> int | None:
+        """The index of the innermost bracket that is open at the failure."""
+        opened: list[int] = []
+        for index, lexeme in enumerate(self.line[: self.index]):
+            if lexeme.text in ("(", "[", "{"):
+                opened.append(index)
+            elif lexeme.text in (")", "]", "}"):
+                del opened[-1:]
+        return opened[-1] if opened else None
+
     def diagnostic(
-        self, message: str, hint: str | None = None, code: str = "Q0101", write: str | None = None
+        self, message: str, hint: str | None = None, code: str = "Q0101", write: str | None = None, safe: bool = False
     ) -> Diagnostic:
         """The diagnostic at the unexpected symbol. Its fix replaces the symbol by `write`."""
-        return Diagnostic(code, message, self.span, hint, fixes=replacing(self.span, write))
+        return Diagnostic(code, message, self.span, hint, fixes=replacing(self.span, write, safe=safe))

@@ -8,23 +8,26 @@ from itertools import accumulate, count, pairwise
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.failure import Failure
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme
-from quorate.source import Diagnostic, Source, Span, replacing
+from quorate.source import Diagnostic, Edit, Fix, Source, Span, replacing
 
 _BRACKETS = dict.fromkeys("([{", 1) | dict.fromkeys(")]}", -1)
 _OPERATORS = {"div": "/", "mod": "%"}
 _UPDATES = {sign: sign for sign in ("+", "-", "*", "/", "%", "union", "minus", "intersect")} | {"|": "union"}
+_BEFORE_GROUP = BINARY | CONDITIONAL | PREFIX | words("require assert assume assuming elif where eventually to")
 
 
 def translated(failure: Failure) -> Diagnostic | None:
     """The diagnostic for an idiom at the failure, if there is one."""
     idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
-    lines = (_update, _delete, _reply, _named_range, _unnamed_union, _least_element, _handler_name)
-    return next(filter(None, (idiom(failure) for idiom in (*lines, *idioms))), None)
+    lines = (_update, _delete, _reply, _unnamed_union, _least_element, _handler_name)
+    calls = (_named_argument, _generator)
+    return next(filter(None, (idiom(failure) for idiom in (*lines, *idioms, *calls))), None)
 
 
-def _rewrite(message: str, span: Span, text: str, code: str = "Q0101") -> Diagnostic:
-    return Diagnostic(code, message, span, f"write `{text}`", fixes=replacing(span, text))
+def _rewrite(message: str, span: Span, text: str, code: str = "Q0101", *, safe: bool) -> Diagnostic:
+    return Diagnostic(code, message, span, f"write `{text}`", fixes=replacing(span, text, safe=safe))
 
 
 def _span(lexemes: Sequence[Lexeme]) -> Span:
@@ -52,7 +55,7 @@ def _operator(failure: Failure) -> Diagnostic | None:
     """`x div 2`"""
     if failure.found not in _OPERATORS or "*" not in failure.expected:
         return None
-    return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found])
+    return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found], safe=True)
 
 
 def _update(failure: Failure) -> Diagnostic | None:
@@ -73,7 +76,7 @@ def _update(failure: Failure) -> Diagnostic | None:
     operator = (_UPDATES | {"+": "union", "-": "minus"} if operand.startswith("{") else _UPDATES)[sign]
     target = _span(line[start:at]).text
     text = f"{target} := {target} {operator} {operand}"
-    return _rewrite(f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111")
+    return _rewrite(f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111", safe=True)
 
 
 def _after_word(failure: Failure, *words: str) -> Sequence[Lexeme]:
@@ -90,10 +93,10 @@ def _delete(failure: Failure) -> Diagnostic | None:
     message, whole = f"`{failure.first}` does not start a statement", _span(failure.line)
     if "from" in _texts(rest[1:-1]) and (at := _texts(rest).index("from", 1)) and rest[at - 1].text != ".":
         item, items = _span(rest[:at]).text, _span(rest[at + 1 :]).text
-        return _rewrite(message, whole, f"{items} := {items} minus {{{item}}}", "Q0106")
+        return _rewrite(message, whole, f"{items} := {items} minus {{{item}}}", "Q0106", safe=True)
     text = f"{_span(rest).text} := none"
     hint = f"write `{text}`; if the value is not an option, assign its default, such as `0` or `{{}}`"
-    return Diagnostic("Q0106", message, whole, hint, fixes=replacing(whole, text))
+    return Diagnostic("Q0106", message, whole, hint, fixes=replacing(whole, text, safe=False))
 
 
 def _reply(failure: Failure) -> Diagnostic | None:
@@ -103,9 +106,9 @@ def _reply(failure: Failure) -> Diagnostic | None:
     message, whole = f"`{failure.first}` does not start a statement", _span(failure.line)
     send = f"send {_span(rest).text}"
     if any(after.text == "to" and before.text != "." for before, after in pairwise(rest)):
-        return _rewrite(message, whole, send, "Q0106")
+        return _rewrite(message, whole, send, "Q0106", safe=True)
     if name := _received(whole):
-        return _rewrite(message, whole, f"{send} to {name}.from", "Q0106")
+        return _rewrite(message, whole, f"{send} to {name}.from", "Q0106", safe=True)
     hint = f"write `{send} to m.from` in a handler that names its message, such as `on Request(m)`"
     return Diagnostic("Q0106", message, whole, hint)
 
@@ -136,8 +139,51 @@ def method_as_assignment(call: s.Method) -> Diagnostic | None:
         case _:
             return None
     hint = "; ".join(f"for a {kind}, write `{text}`" for kind, text in forms.items())
-    fixes = tuple(fix for text in forms.values() for fix in replacing(call.span, text))
+    safe = len(forms) == 1 and (call.name.text, len(call.arguments)) != ("insert", 2)  # which shifts a list's items
+    fixes = tuple(fix for text in forms.values() for fix in replacing(call.span, text, safe=safe))
     return Diagnostic("Q0111", f"`{call.span.text}` is not a statement", call.span, hint, fixes=fixes)
+
+
+def _call(failure: Failure) -> Sequence[Lexeme]:
+    """The name and the parenthesised arguments of the call in which the parser stopped, or else nothing."""
+    line, at = failure.line, failure.bracket
+    if not at or line[at].text != "(" or line[at - 1].kind != "word" or line[at - 1].text in _BEFORE_GROUP:
+        return ()
+    return [line[at - 1], *_bracketed(line, at)]
+
+
+def _named_argument(failure: Failure) -> Diagnostic | None:
+    """`Row(version = zero)`"""
+    if failure.found not in ("=", ":=") or "==" not in failure.expected or not (call := _call(failure)):
+        return None
+    depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in call)
+    named = {
+        sign.span: Edit(name.span.to(sign.span), f"{name.text}:")
+        for depth, before, name, sign in zip(depths, call, call[1:], call[2:], strict=False)
+        if depth == 1 and before.text in ("(", ",") and name.kind == "word" and sign.text == failure.found
+    }
+    if failure.span not in named:
+        return None
+    is_record = call[0].text[0].isupper()  # the argument of a definition can also be a comparison
+    fixes = (Fix("Name the arguments with `:`", tuple(named.values()), safe=is_record),)
+    hint = f"write `{named[failure.span].text} …`"
+    if not is_record:
+        fixes, hint = (*fixes, *replacing(failure.span, "==", safe=False)), f"{hint}, or `==` to compare"
+    return Diagnostic("Q0104", f"`{failure.found}` does not name an argument", failure.span, hint, fixes=fixes)
+
+
+def _generator(failure: Failure) -> Diagnostic | None:
+    """`all(e for x in S if c)`"""
+    binders = {"all": "forall", "any": "exists", "sum": "sum"}
+    if failure.found != "for" or not (call := _call(failure)) or call[0].text not in binders:
+        return None
+    at = [lexeme.span for lexeme in call].index(failure.span)
+    rest = call[at + 1 : -1]
+    if not rest or {"for", "then"} & {*_texts(rest)} or _texts(rest).count("if") > 1:
+        return None
+    bindings = re.sub(r"(?<![\w.])if\b", "where", _span(rest).text)
+    text = f"({binders[call[0].text]} {bindings}: {_span(call[2:at]).text})"
+    return _rewrite("an argument cannot have `for`", _span(call), text, safe=True)
 
 
 def _least_element(failure: Failure) -> Diagnostic | None:
@@ -145,7 +191,8 @@ def _least_element(failure: Failure) -> Diagnostic | None:
     if failure.expected != {"zero"} or failure.at_end:
         return None
     hint = "write `from zero`: `zero` is a fixed word, and names the least element of each such order"
-    return failure.diagnostic(f"the least element of an order cannot be named `{failure.found}`", hint, write="zero")
+    message = f"the least element of an order cannot be named `{failure.found}`"
+    return failure.diagnostic(message, hint, write="zero", safe=failure.found == "0")
 
 
 def _handler_name(failure: Failure) -> Diagnostic | None:
@@ -156,18 +203,10 @@ def _handler_name(failure: Failure) -> Diagnostic | None:
             case ["fair" | "after" | "no" | "taken" | "any", owner, "on", kind] if owner.isidentifier():
                 message = "the name of a handler needs its role and a dot"
                 if owner[0].isupper():
-                    return _rewrite(message, _span(name), f"{owner}.on {kind}")
+                    return _rewrite(message, _span(name), f"{owner}.on {kind}", safe=True)
                 hint = f"write `Role.on {kind}`, with the role of `{owner}` in place of `Role`"
                 return Diagnostic("Q0101", message, _span(name), hint)
     return None
-
-
-def _named_range(failure: Failure) -> Diagnostic | None:
-    """`define Proc = 1..N`"""
-    texts = _texts(failure.line)
-    if (failure.start, failure.found, failure.index) != ("item", "..", 4) or texts[:3:2] != ["define", "="]:
-        return None
-    return _rewrite("a range is a type, not a value", _span(failure.line), f"type {_span(failure.line[1:]).text}")
 
 
 def _unnamed_union(failure: Failure) -> Diagnostic | None:
@@ -203,7 +242,7 @@ def _nested_map(failure: Failure) -> Diagnostic | None:
     for name, _, own in reversed(keys):
         domain = own or domain
         text = f"[{name} in {domain} -> {text}]"
-    return _rewrite("a map has one key; for several, nest maps", _span(whole), text)
+    return _rewrite("a map has one key; for several, nest maps", _span(whole), text, safe=True)
 
 
 def _split(lexemes: Sequence[Lexeme]) -> list[str]:
@@ -226,7 +265,7 @@ def _big_union(failure: Failure) -> Diagnostic | None:
     else:
         each = next(names)
         text = f"{{{item} for {each} in {_span(sets).text}, {item} in {each}}}"
-    return _rewrite("`union` needs a set on each side", line[start].span.to(sets[-1].span), text)
+    return _rewrite("`union` needs a set on each side", line[start].span.to(sets[-1].span), text, safe=True)
 
 
 def _subsets(failure: Failure) -> Diagnostic | None:
@@ -239,7 +278,7 @@ def _subsets(failure: Failure) -> Diagnostic | None:
     whole = rest[: next(ends, len(rest))]
     if len(whole) < 2:
         return None
-    return _rewrite("a name is bound with `in`", _span(whole), f"in subsets({_span(whole[1:]).text})")
+    return _rewrite("a name is bound with `in`", _span(whole), f"in subsets({_span(whole[1:]).text})", safe=True)
 
 
 def _for_each(failure: Failure) -> Diagnostic | None:
@@ -251,7 +290,7 @@ def _for_each(failure: Failure) -> Diagnostic | None:
     if failure.first != "send" and ":=" not in _texts(before):
         return None
     text = f"forall {_span(after).text}: {_span(before).text}"
-    return _rewrite("a statement cannot end with `for`", _span(failure.line), text)
+    return _rewrite("a statement cannot end with `for`", _span(failure.line), text, safe=True)
 
 
 def _refines(failure: Failure) -> Diagnostic | None:
@@ -264,7 +303,7 @@ def _refines(failure: Failure) -> Diagnostic | None:
         return failure.diagnostic("a refinement is a declaration of its own", f"write `{text}` on another line")
     if failure.start != "item" or failure.index:
         return None
-    return _rewrite(f"`{failure.found}` does not start a declaration", _span(failure.line), text, "Q0106")
+    return _rewrite(f"`{failure.found}` does not start a declaration", _span(failure.line), text, "Q0106", safe=True)
 
 
 def _constraint(failure: Failure) -> Diagnostic | None:
@@ -281,4 +320,4 @@ def _fair_choice(failure: Failure) -> Diagnostic | None:
     if failure.start != "item" or failure.found != "or" or "fair" not in texts or "any" in texts:
         return None
     steps = _span(failure.line[texts.index("fair") :])
-    return _rewrite("a choice between steps needs `any`", steps, steps.text.replace("fair", "fair any", 1))
+    return _rewrite("a choice between steps needs `any`", steps, steps.text.replace("fair", "fair any", 1), safe=True)

@@ -12,7 +12,7 @@ from os.path import normpath
 from typing import Any, TypeAlias, TypeGuard
 
 from quorate.language.syntax import tree as s
-from quorate.source import Diagnostic, Severity, Source, did_you_mean
+from quorate.source import Diagnostic, Risky, Severity, Source, did_you_mean
 
 Line: TypeAlias = Callable[[s.Word, Source], frozenset[str]]
 """The paths of a base that a file names, and of all that this base extends."""
@@ -99,7 +99,7 @@ class _Inheriting:
         allowed = frozenset(filter(fits, known))
         for word in words:
             if word.text not in allowed:
-                hint = did_you_mean(word.text, allowed) or "correct the name, or delete it"
+                hint = Risky(did_you_mean(word.text, allowed) or "correct the name, or delete it")
                 if word.text in known:
                     hint = "delete it: a spec inherits the whole protocol, and all properties other than lemmas"
                 self.problems.append(Diagnostic("Q0220", f"no {what} `{word.text}` is inherited", word.span, hint))

@@ -14,9 +14,10 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Literal, cast
 
+from quorate.language.syntax.habits import EQUIVALENTS, SYMBOLS, advised
 from quorate.language.syntax.keywords import BINARY, words
 from quorate.language.syntax.look_alikes import look_alike_errors, plain
-from quorate.source import Diagnostic, Edit, Fix, Source, Span, replacing
+from quorate.source import Diagnostic, Edit, Fix, Risky, Source, Span, replacing
 from quorate.support.frozen import frozen
 
 MAX_NESTING = 100  # brackets within brackets, and blocks within blocks
@@ -85,33 +86,19 @@ _MARK = "\ufeff"  # byte order mark
 _LEXEME = re.compile(
     r"""(?P<word>[A-Za-z_][A-Za-z0-9_]*)
       | (?P<number>[0-9][A-Za-z0-9_]*)
-      | (?P<alias>===|!==|=<(?!=)|<>|/=|\|\|)
+      | (?P<alias><<>>|\[\]<>|~>|===|!==|=<(?!=)|<>|/=|\|\|)
       | (?P<symbol><=>|=>|==|!=|<=|>=|:=|->|\.\./?|/(?![/*\\])|[-+*%<>=:,.?|(){}\[\]])
       | (?P<blank>[ \t\r\f\v]+|\A\ufeff)
       | (?P<comment>\#.*)
       | (?P<foreign_comment>(?://|/\*|\\\*).*)
-      | (?P<alien>"[^"]*"?|(?<=[A-Za-z0-9_])'|'[^']*'?|&&?|/\\|\\/|[^\x00-\x7f]+|[\x00-\x1f\x7f]+|.)""",
+      | (?P<alien>"[^"]*"?|(?<=[A-Za-z0-9_)\]])'|'[^']*'?|&&?|/\\|\\/|\\[A-Za-z]+
+                 |[^\x00-\x7f]+|[\x00-\x1f\x7f]+|.)""",
     re.VERBOSE | re.DOTALL,
 )
 _DIRECTORY = r"(?<![\w./-])(?P<directory>(?:\.\./)*(?:(?!\.\./)[A-Za-z0-9_.-]+/)+|(?:\.\./)+)(?![/*])"
 _LEXEME_OR_DIRECTORY = re.compile(f"{_DIRECTORY}|{_LEXEME.pattern}", _LEXEME.flags)
 _NAMES_FILES = re.compile(r"\ufeff?(spec|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
 _LONGEST_HEAD = 50  # lines
-
-# Symbols of other languages, and the equivalent here.
-_HABITS = {
-    "&&": "and", "&": "and", "/\\": "and", "\u2227": "and", "\\/": "or", "\u2228": "or", "!": "not", "~": "not",
-    "¬": "not", "∈": "in", "∉": "not in", "\u222a": "union", "∩": "intersect", "⊆": "subset", "∀": "forall",
-    "∃": "exists", "≤": "<=", "≥": ">=", "≠": "!=", "⇒": "=>", "→": "->", "⇔": "<=>", "\u00d7": "*", "\u2212": "-",
-    "===": "==", "!==": "!=", "=<": "<=", "<>": "!=", "/=": "!=", "||": "or",
-}  # fmt: skip
-_HINTS = {
-    "^": "powers are not supported",
-    ";": "delete it: a statement ends with its line",
-    "@": "names consist of letters, digits and `_`",
-    "$": "names consist of letters, digits and `_`",
-    "\\": "write `minus` for the difference of sets; to continue a line, end it with an operator",
-}
 
 
 @dataclass(slots=True)
@@ -136,19 +123,18 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
         found, start = match.group(), match.start()
         span = Span(source, number, start + 1, number, start + 1 + len(found))
         if kind == "foreign_comment":
-            diagnostics.append(_foreign_comment(replace(span, end_column=span.column + 2)))
+            diagnostics.append(_alien(found[:2], replace(span, end_column=span.column + 2)))
             continue
         if not row.lexemes:
             row.column = len(text[:start].lstrip(_MARK).expandtabs(4)) + 1
         if kind in ("word", "symbol", "directory"):
             row.lexemes.append(Lexeme(cast(LexemeKind, kind), found, span))
             continue
-        problem = _problem(kind, found, span)
-        if problem is not None:
+        if found not in known and (problem := _problem(kind, found, span)) is not None:
             row.reported = True
-            diagnostics.extend([problem] if found not in known else [])
+            diagnostics.append(problem)
             known.add(found)
-        row.lexemes.append(Lexeme("number" if kind == "number" else "symbol", _HABITS.get(found, found), span))
+        row.lexemes.append(Lexeme("number" if kind == "number" else "symbol", EQUIVALENTS.get(found, found), span))
     return row
 
 
@@ -172,7 +158,9 @@ def _tabs(rows: list[_Row]) -> Diagnostic | None:
     also = {1: "", 2: " (and another line of this file)"}.get(len(tabs), f" (and {len(tabs) - 1} others of this file)")
     column = tabs[0].source.line(tabs[0].line).index("\t") + 1
     span = Span(tabs[0].source, tabs[0].line, column, tabs[0].line, column + 1)
-    hint, fix = "indent with spaces only, four for each level", Fix("Indent with spaces", tuple(map(_spaces, tabs)))
+    mixed = any(" " in span.source.line(span.line)[: span.column - 1] for span in firsts)  # the width of a tab matters
+    hint = "indent with spaces only, four for each level"
+    fix = Fix("Indent with spaces", tuple(map(_spaces, tabs)), safe=not mixed)
     return Diagnostic("Q0102", f"this line is indented with a tab{also}", span, hint, fixes=(fix,))
 
 
@@ -196,29 +184,15 @@ def _problem(kind: str | None, text: str, span: Span) -> Diagnostic | None:
             return None
 
 
-def _foreign_comment(span: Span) -> Diagnostic:
-    message = f"`{span.text}` is not a symbol of the language"
-    return Diagnostic("Q0103", message, span, "comments begin with `#`", fixes=replacing(span, "#"))
-
-
 def _alien(text: str, span: Span) -> Diagnostic:
     if any(character == "\ufffd" or "\udc80" <= character <= "\udcff" for character in text):
         return Diagnostic("Q0103", "there is a byte here that is not UTF-8", span, _ASCII)
     if text[0] in "\"'":
-        if text == "'":
-            return Diagnostic(
-                "Q0103",
-                "primed variables are not supported",
-                span,
-                "assign with `:=`; a `step` reads the old state with `old(x)`",
-            )
-        return Diagnostic("Q0103", "strings are not supported", span, "declare an `enum`, and use its values")
-    if text in _HABITS:
-        message, own = f"`{text}` is not a symbol of the language", _HABITS[text]
-        return Diagnostic("Q0103", message, span, f"write `{own}`", fixes=replacing(span, own))
+        message = "primed variables are not supported" if text == "'" else "strings are not supported"
+        return advised(Diagnostic("Q0103", message, span), SYMBOLS, span)
     if text.isprintable():
-        message, fixes = f"`{_shown(text)}` is not a symbol of the language", replacing(span, "") if text == ";" else ()
-        return Diagnostic("Q0103", message, span, _HINTS.get(text, _ASCII), fixes=fixes)
+        message = f"`{_shown(text)}` is not a symbol of the language"
+        return advised(Diagnostic("Q0103", message, span, _ASCII), SYMBOLS, span)
     odd = next(character for character in text if not character.isprintable())
     name = unicodedata.name(odd, f"control character {ord(odd)}").lower()
     return Diagnostic(
@@ -330,7 +304,7 @@ def _append(now: _Open, lexeme: Lexeme, diagnostics: list[Diagnostic]) -> None:
     elif lexeme.text in _PAIRS.values():
         opened = now.brackets.pop() if now.brackets else None
         if opened is None:
-            hint = "delete it, or add the opening bracket"
+            hint = Risky("delete it, or add the opening bracket")
             _report(now, Diagnostic("Q0109", f"`{lexeme.text}` has no opening bracket", lexeme.span, hint), diagnostics)
             return
         if _PAIRS[opened.text] != lexeme.text:
@@ -364,7 +338,8 @@ def _drop_colon(now: _Open, diagnostics: list[Diagnostic]) -> None:
     if not any(lexeme.text in ("forall", "exists") for lexeme in line):
         message = "a colon is not allowed before a block"
         colon = line.pop().span
-        diagnostics.append(Diagnostic("Q0110", message, colon, "delete the colon", fixes=replacing(colon, "")))
+        fixes = replacing(colon, "", safe=True)
+        diagnostics.append(Diagnostic("Q0110", message, colon, "delete the colon", fixes=fixes))
 
 
 def _finished(now: _Open, diagnostics: list[Diagnostic]) -> Iterator[LogicalLine]:

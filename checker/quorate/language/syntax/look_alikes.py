@@ -35,11 +35,11 @@ def look_alike_errors(source: Source) -> Iterator[Diagnostic]:
     """An error for each symbol, and one error for all spaces."""
     for span in _found(_SYMBOL, source):
         message, own = f"`{_written(span)[:30]}` is not a symbol of the language", plain(_written(span))
-        yield Diagnostic("Q0103", message, span, f"write `{own}`", fixes=replacing(span, own))
+        yield Diagnostic("Q0103", message, span, f"write `{own}`", fixes=replacing(span, own, safe=True))
     if spaces := list(_found(_SPACE, source)):
         also = f", and {len(spaces) - 1} more in this file" if len(spaces) > 1 else ""
         message = f"there is an invisible character here ({unicodedata.name(_written(spaces[0])).lower()}){also}"
-        fix = Fix("Use ordinary spaces", tuple(Edit(span, " ") for span in spaces))
+        fix = Fix("Use ordinary spaces", tuple(Edit(span, " ") for span in spaces), safe=True)
         yield Diagnostic("Q0103", message, spaces[0], "use ordinary spaces; `quorate fmt` does this", fixes=(fix,))
 
 

@@ -7,6 +7,7 @@ no keywords and no punctuation. A missing optional part is None. Methods check o
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, replace
 from typing import Any, TypeAlias, cast
@@ -14,6 +15,7 @@ from typing import Any, TypeAlias, cast
 from lark import Transformer, v_args
 
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.habits import STATEMENTS, advised
 from quorate.language.syntax.idioms import method_as_assignment
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
@@ -450,7 +452,12 @@ class Builder(Transformer[Any, Any]):
             hint += "for a condition, start the line with `require`"
         else:
             hint = "assign (`x := …`), or start the line with `require`, `let`, `pick` or `send`"
-        raise SpecError([Diagnostic("Q0111", f"`{called.span.text}` is not a statement", called.span, hint)])
+        error = Diagnostic("Q0111", f"`{called.span.text}` is not a statement", called.span, hint)
+        if not re.search(rf"\bprocedure +{re.escape(called.span.text)}\b", span.source.text):
+            error = advised(error, STATEMENTS, called.span)
+        if re.search(r"\bextends\b", span.source.text):  # a base may have a procedure with this name
+            error = replace(error, fixes=tuple(replace(fix, safe=False) for fix in error.fixes))
+        raise SpecError([error])
 
     def if_statement(self, span: Span, condition: s.ExprTree, body: Trees, *rest: Trees | None) -> s.IfStatement:
         *elifs, otherwise = rest

@@ -9,7 +9,7 @@ from quorate.language import types as t
 from quorate.language.elaborate.context import Note, Scope
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
-from quorate.source import Span
+from quorate.source import Risky, Span
 from quorate.support.frozen import frozen
 
 _Trees = tuple[s.ExprTree, ...]
@@ -71,6 +71,10 @@ class Arguments:
 
     def _position(self, label: s.Word, names: Sequence[str], what: str) -> int:
         if label.text not in names:
-            hint = f"its {what}s are {', '.join(f'`{name}`' for name in names)}" if names else "delete this argument"
+            hint = (
+                f"its {what}s are {', '.join(f'`{name}`' for name in names)}"
+                if names
+                else Risky("delete this argument")
+            )
             self.ex.report.error("Q0303", f"`{self.name}` has no {what} `{label.text}`", label.span, hint, *self.notes)
         return names.index(label.text)

@@ -15,6 +15,7 @@ from quorate.language.elaborate.formulas.copies import copied
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.type_trees import BUILTIN_TYPES, is_constant, named_type, type_of
 from quorate.language.ir import build
+from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import bottom_up, free, freshened, substitute
 from quorate.source import Span, replacing
@@ -193,7 +194,7 @@ def _domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, 
             type_ = named_type(ex.symbols, s.Word(span, text))
         case s.Name(span, text) if not _is_known(ex, text, scope):
             near = [*scope.names, *scope.members, *ex.symbols.names, *BUILTIN_TYPES]
-            ex.symbols.unknown(s.Word(span, text), "type or set", near, "Q0201")
+            ex.symbols.unknown(s.Word(span, text), "type or set", near, "Q0201", habits=habits.TYPES)
         case _:
             expr = members.as_kind(ex.symbols, ex.value(tree, scope), members.SETS | t.Seq)
             return item_type(ex, expr), expr
@@ -249,7 +250,8 @@ def item_type(ex: Expressions, expr: ir.Expr) -> t.Type:
         case t.Map(_, value) if has_default(value, ex.symbols.orders.values()):
             absent = "`none`" if isinstance(value, t.Option) else "the default"
             hint = f"write `keys({brief(expr.span)})` for the keys whose value is not {absent}"
-            fixes = replacing(expr.span, f"keys({expr.span.text})")
+            safe = isinstance(value, t.Option) and "keys" not in ex.symbols.varying
+            fixes = replacing(expr.span, f"keys({expr.span.text})", safe=safe)
             ex.report.add("Q0306", "a map is not a set", expr.span, hint, fixes=fixes)
             raise Failed
         case t.Map(key, value):

@@ -88,7 +88,8 @@ class Expressions:
             if missing.instead is not None:
                 message = f"`{missing.text}` is not {missing.instead.what}"
                 text = missing.instead.text
-                self.report.add("Q0302", message, missing.span, f"write `{text}`", fixes=replacing(missing.span, text))
+                fixes = replacing(missing.span, text, safe=True)
+                self.report.add("Q0302", message, missing.span, f"write `{text}`", fixes=fixes)
                 raise Failed from None
             if isinstance(case := self.symbols.names.get(missing.text), EnumValue):
                 forms = " or ".join(f"`{each.type.name}.{missing.text}`" for each in (case, *case.others))

@@ -20,7 +20,7 @@ from quorate.language.elaborate.context import (
     Scope,
     TypeName,
 )
-from quorate.language.elaborate.formulas import collections, members, unions
+from quorate.language.elaborate.formulas import collections, foreign_calls, members, unions
 from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import check_enumerable, local, self_binder, value_parameters
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, plain, value_of
@@ -35,6 +35,7 @@ from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import type_of
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
+from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import quantifier_hint
 from quorate.language.traverse import freshened, subterms
@@ -155,7 +156,9 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         called = symbols.names.items()
         near = [*collections.BUILTIN_FUNCTIONS, *collections.DEFAULT_FUNCTIONS]
         near += [n for n, known in called if isinstance(known, Definition | TypeName)]
-    symbols.unknown(word, what, () if otherwise else [*of_role, *near], "Q0201", otherwise)
+    symbols.unknown(
+        word, what, () if otherwise else [*of_role, *near], "Q0201", otherwise, () if otherwise else habits.VALUES
+    )
 
 
 # --- after a dot ------------------------------------------------------------------------------------
@@ -171,6 +174,9 @@ def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir
         return _case(ex, span, word, case, (), scope)
     neighbour = word.text in ("next", "prev")
     base = ex.infer(tree.operand, scope, plain(wanted)) if neighbour else before_dot(ex, tree.operand, word, scope)
+    if isinstance(base.type, t.Set | t.Seq | t.Map):
+        message = f"a value of type `{t.show(base.type)}` has no field `{word.text}`"
+        foreign_calls.report_if_known(ex, "Q0206", message, word, span, (tree.operand,), scope)
     return _after_dot(ex, span, unwrapped(base), word, scope)
 
 
@@ -400,6 +406,9 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
                 scope.recursive.synced.append(span)
             return Disks(ex.symbols).synced(operand, span)
         case None:
+            if word.text not in ex.symbols.broken | ex.symbols.varying:
+                message = f"unknown definition `{word.text}`"
+                foreign_calls.report_if_known(ex, "Q0201", message, word, span, arguments, scope)
             unknown(ex, word, "definition", scope)
         case _:
             note = ("it is declared here", symbol.span)
@@ -445,6 +454,7 @@ def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     role = ex.symbols.role_of(node.type)
     if role is None:
         message = f"a value of type `{t.show(node.type)}` does not have definitions"
+        foreign_calls.report_if_known(ex, "Q0304", message, word, tree.span, (tree.operand, *tree.arguments), scope)
         ex.report.error("Q0304", message, word.span, "only nodes of a role have definitions: `n.d(…)`")
     if word.text == "reaches" and word.text not in role.members:
         return reaches(ex, tree.span, node, tree.arguments, scope)

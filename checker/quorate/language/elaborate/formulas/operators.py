@@ -20,7 +20,7 @@ from quorate.language.elaborate.formulas.tested_options import assuming
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
-from quorate.source import Span
+from quorate.source import Risky, Span
 
 
 def unary(ex: Expressions, tree: s.Unary, scope: Scope) -> ir.Expr:
@@ -317,7 +317,7 @@ def _compared(ex: Expressions, left: s.ExprTree, right: s.ExprTree, scope: Scope
         if isinstance(one, ir.NoneValue) and isinstance(other, ir.Lift):
             type_ = t.show(other.operand.type)
             message = f"`{brief(other.span)}` is never none: its type is `{type_}`, not `{type_}?`"
-            ex.report.error("Q0301", message, left.span.to(right.span), "delete this comparison")
+            ex.report.error("Q0301", message, left.span.to(right.span), Risky("delete this comparison"))
     return first, second
 
 
@@ -345,7 +345,7 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
         isinstance(right, s.Name) and isinstance(known := ex.symbols.names.get(right.text), TypeName) and known.alias
     )
     if named and not (value or is_alias or isinstance(ex.value(left, scope).type, t.Option)):
-        hint = "delete this test: every value is in its type"
+        hint = Risky("delete this test: every value is in its type")
         message = f"`{brief(right.span)}` is a type, not a set"
         ex.report.error("Q0209", message, right.span, hint)
     try:

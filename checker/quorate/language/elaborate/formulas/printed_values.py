@@ -20,6 +20,7 @@ from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
+from quorate.source import Risky
 
 
 def listed_map(
@@ -54,7 +55,7 @@ def _require_distinct(ex: Expressions, tree: s.MapDisplay) -> None:
     seen: set[str] = set()
     for span in (entry.key.span for entry in tree.entries):
         if (text := "".join(span.text.split())) in seen:
-            ex.report.error("Q0101", f"the key `{span.text}` is listed twice", span, "delete one of the entries")
+            ex.report.error("Q0101", f"the key `{span.text}` is listed twice", span, Risky("delete one of the entries"))
         seen.add(text)
 
 

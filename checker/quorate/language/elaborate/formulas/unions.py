@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -15,9 +16,10 @@ from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.ir import build
 from quorate.language.name_uses import Alternatives
+from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
-from quorate.source import Span
+from quorate.source import Diagnostic, Span
 
 
 def declared(ex: Expressions, type_: t.Type) -> ir.UnionDecl | None:
@@ -91,8 +93,12 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
     union = declared(ex, type_)
     enum = type_ if union is None else union.fields[0][1]
     if not isinstance(enum, t.Enum):
-        ex.report.error("Q0301", f"`is` needs a value of an enum, got `{t.show(type_)}`", value.span, "write `==`")
+        message = f"`is` needs a value of an enum, got `{t.show(type_)}`"
+        _report_comparison(ex, Diagnostic("Q0301", message, value.span, "write `==`"), tree)
     cases = ex.symbols.enums[enum.name].values
+    if word.text in ("None", "none") and word.text not in cases and word.text not in ex.symbols.names:
+        message = f"`{word.text}` is not a case of `{t.show(type_)}`"
+        _report_comparison(ex, Diagnostic("Q0201", message, word.span, "write `== none`"), tree)
     if union is not None and union.untagged:
         if (case := member_named(ex, union, word)) is None:
             message, listed = f"`{word.text}` is not a member of `{union.name}`", ", ".join(f"`{n}`" for n in cases)
@@ -109,6 +115,14 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
     present = build.compare(value, "!=", ir.NoneValue(type=value.type, span=span))
     content = ir.Unwrap(freshened(value), type=type_, span=value.span)
     return ir.And((present, _is(content, union, cases.index(word.text), span, word)), type=t.Bool(), span=span)
+
+
+def _report_comparison(ex: Expressions, error: Diagnostic, tree: s.Is) -> NoReturn:
+    """Report an `is` that stands for `==`."""
+    forms = habits.IDENTITY if tree.case.text in ex.symbols.names else (*habits.IS_NONE, *habits.IDENTITY)
+    tests_type = isinstance(ex.symbols.names.get(tree.case.text), TypeName)
+    ex.report.diagnostics.append(error if tests_type else habits.advised(error, forms, tree.span.of_word("is")))
+    raise Failed
 
 
 def member_named(ex: Expressions, union: ir.UnionDecl, word: s.Word) -> str | None:

@@ -25,7 +25,7 @@ from quorate.language.passes.peeks import peeks_at_repeated_lies
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.idioms import unused_names
 from quorate.language.traverse import freshened, reached
-from quorate.source import Span, replacing
+from quorate.source import Risky, Span, replacing
 
 _USES = {
     "copies": ("counts", "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"),
@@ -278,7 +278,7 @@ def _receiver(
             span = tree.receiver.span
             text = f"each {next(unused_names(span.source))} in {t.show(type_)}"
             message = f"`{span.text}` is a type, not a receiver"
-            ex.report.add("Q0209", message, span, f"write `to {text}`", fixes=replacing(span, text))
+            ex.report.add("Q0209", message, span, f"write `to {text}`", fixes=replacing(span, text, safe=False))
             raise Failed
         return ex.check(tree.receiver, type_, scope)
     hint = f"add `to …`, or `to each p in {t.show(type_)}`"
@@ -308,7 +308,7 @@ def _sender(ex: Expressions, tree: s.SendStatement, decl: ir.MessageDecl, type_:
         sender = ex.check(tree.sender, type_, scope)
         if not (isinstance(sender, ir.Local) and sender.name == "self"):
             ex.report.error(
-                "Q0410", "a node cannot send messages for another node", tree.sender.span, "delete `from …`"
+                "Q0410", "a node cannot send messages for another node", tree.sender.span, Risky("delete `from …`")
             )
     return replace(scope.node, span=tree.span)
 
@@ -329,7 +329,7 @@ def _fields(
     """The argument for each field of a message."""
     for end in (each for each in given if isinstance(each, s.Labelled) and each.label.text in ("from", "to")):
         message = f"`{decl.name}` gets `{end.label.text}` twice"  # the parser has moved the first one
-        ex.report.error("Q0303", message, end.span, "delete one of the two")
+        ex.report.error("Q0303", message, end.span, Risky("delete one of the two"))
     return Arguments(ex, decl.name, given, span, scope, (_here(decl),)).for_fields(decl.fields)
 
 

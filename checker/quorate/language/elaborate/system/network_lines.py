@@ -12,6 +12,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system import messages
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
+from quorate.source import Risky
 
 FLAGS = ("lossy", "fair lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
 
@@ -24,7 +25,7 @@ def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proof
     defaults, others = [item for item in items if not item.messages], [item for item in items if item.messages]
     for extra in defaults[1:]:
         note = ("the first network is here", defaults[0].span)
-        report.add("Q0405", "the network is declared twice", extra.span, "delete one of them", note)
+        report.add("Q0405", "the network is declared twice", extra.span, Risky("delete one of them"), note)
     listed = _listed(ex, others)
     rest = [name for name in symbols.messages if name not in listed]
     for item in (*defaults[:1], *others):
@@ -74,7 +75,7 @@ def _of_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
         return ir.Network("bag", False, span, synchronous=True)
     if "fifo" in flags and flags & {"duplicating", "reordering"}:
         report.error(
-            "Q0405", "`fifo` cannot be combined with `duplicating` or `reordering`", span, "delete one of them"
+            "Q0405", "`fifo` cannot be combined with `duplicating` or `reordering`", span, Risky("delete one of them")
         )
     if "breaking" in flags and "fifo" not in flags:
         report.error(

@@ -17,7 +17,7 @@ from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.network import Each, Networking, messages_of
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.source import Span
+from quorate.source import Risky, Span
 
 
 class Outbox(Networking):
@@ -47,7 +47,7 @@ class Outbox(Networking):
             hint = "write `sync` before the `send`: a message must arrive in its round"
             report.error("Q0431", "a message cannot wait for a sync in a `synchronous` network", tree.span, hint)
         if not any(isinstance(member, s.BufferedItem) for member in role.item.members):
-            hint = "list the fields that need a sync in a line such as `buffered log`, or delete `after sync`"
+            hint = Risky("list the fields that need a sync in a line such as `buffered log`, or delete `after sync`")
             report.error(
                 "Q0431", f"`{name}` waits for a sync, but `{role.name}` has no buffered fields", tree.span, hint
             )

@@ -16,6 +16,7 @@ from quorate.language.elaborate.steps import Steps
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import freshened
+from quorate.source import Risky
 from quorate.support.frozen import frozen
 
 
@@ -80,7 +81,7 @@ class StepPatterns:
         action = self.steps.find(pattern.target, keyword, self.actions)
         if pattern.arguments is not None and action.kind == "lose":  # its parameters differ in proofs
             message = f"`{action.qualified}` takes no arguments here"
-            self.ex.report.error("Q0303", message, pattern.span, "delete the parentheses")
+            self.ex.report.error("Q0303", message, pattern.span, Risky("delete the parentheses"))
         if pattern.arguments is None:
             return pattern, action
         given = Arguments(self.ex, action.qualified, pattern.arguments, pattern.span)
