@@ -15,6 +15,7 @@ from typing import Any
 
 import pytest
 from quorate.cli import run
+from quorate.source import UNSAFE
 
 from tests.edits import replaced
 
@@ -154,6 +155,12 @@ def test_a_name_is_broken_and_fixed_and_an_instance_is_checked(editor: Editor) -
     assert editor.message() == "lock.quorate small: the spec has errors: unknown name `holdrs`"
 
     (fix,) = editor.ask("codeAction", range=error["range"], context={"diagnostics": [error]})
+    assert not fix["isPreferred"] and UNSAFE in fix["title"] and UNSAFE in error["message"]
+    assert editor.apply(fix["edit"]["changes"][editor.uri]) == [] and editor.text == LOCK
+
+    (error,) = editor.change(replaced(LOCK, ("require holders", "await holders")))
+    (fix,) = editor.ask("codeAction", range=error["range"], context={"diagnostics": [error]})
+    assert fix["isPreferred"] and UNSAFE not in fix["title"] + error["message"]
     assert editor.apply(fix["edit"]["changes"][editor.uri]) == [] and editor.text == LOCK
 
     editor.click("check")

@@ -111,7 +111,7 @@ class Converter:
         is_error = found.severity is Severity.ERROR
         return lsp.Diagnostic(
             range=self.range(span or Span(source, 1, 1, 1, 1)),
-            message=f"{message}\nhelp: {found.hint}" if found.hint else message,
+            message=f"{message}\nhelp: {found.help}" if found.help else message,
             severity=lsp.DiagnosticSeverity.Error if is_error else lsp.DiagnosticSeverity.Warning,
             code=found.code,
             source="quorate",

@@ -19,7 +19,7 @@ from quorate.lsp.references import references
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.runs import REPAIR, CommandRun, Lens, Target, lenses, proof_answer
 from quorate.lsp.workspace import Workspace
-from quorate.source import Edit, Source, Span, SpecError
+from quorate.source import UNSAFE, Edit, Source, Span, SpecError
 from quorate.support.frozen import frozen
 
 
@@ -154,11 +154,12 @@ def _fixes(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
     for diagnostic in document.index.diagnostics:
         for fix in diagnostic.fixes:
             if any(edit.span.source is source and _touches(edit.span, lines) for edit in fix.edits):
+                places = f" ({len(fix.edits)} places)" if len(fix.edits) > 1 else ""
                 yield lsp.CodeAction(
-                    title=fix.title + (f" ({len(fix.edits)} places)" if len(fix.edits) > 1 else ""),
+                    title=fix.title + places + ("" if fix.safe else f" ({UNSAFE})"),
                     kind=lsp.CodeActionKind.QuickFix,
                     diagnostics=[convert.diagnostic(diagnostic, source)],
-                    is_preferred=True,
+                    is_preferred=fix.safe,  # editors apply a preferred fix without showing it
                     edit=convert.workspace_edit(fix.edits),
                 )
 
