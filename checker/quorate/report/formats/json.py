@@ -15,7 +15,7 @@ from functools import cache
 from typing import Any, TypeVar
 
 from quorate.report.results import Report, Result, of_verdict
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, Span
 from quorate.verdict import (
     BagValue,
     MapValue,
@@ -102,22 +102,32 @@ def trace_to_json(trace: Trace) -> JsonObject:
 
 def diagnostic_to_json(diagnostic: Diagnostic) -> JsonObject:
     """A diagnostic with its place in numbers, for editors and CI systems."""
-    span = diagnostic.span
-    place = None
-    if span is not None:
-        place = {
-            "file": span.source.name,
-            "line": span.line,
-            "column": span.column,
-            "end_line": span.end_line,
-            "end_column": span.end_column,
+    fixes = [
+        {
+            "title": fix.title,
+            "safe": fix.safe,
+            "edits": [{"place": _span_to_json(edit.span), "text": edit.text} for edit in fix.edits],
         }
+        for fix in diagnostic.fixes
+    ]
     return {
         "code": diagnostic.code,
         "severity": diagnostic.severity.value,
         "message": diagnostic.message,
-        "hint": diagnostic.hint,
-        "place": place,
+        "hint": diagnostic.help,
+        "place": None if diagnostic.span is None else _span_to_json(diagnostic.span),
+        **({"may_change_meaning": True} if diagnostic.may_change_meaning else {}),
+        **({"fixes": fixes} if fixes else {}),
+    }
+
+
+def _span_to_json(span: Span) -> JsonObject:
+    return {
+        "file": span.source.name,
+        "line": span.line,
+        "column": span.column,
+        "end_line": span.end_line,
+        "end_column": span.end_column,
     }
 
 
