@@ -155,6 +155,7 @@ SAFE = {
     HANDLER + "skip\nfair Node on Ask": HANDLER + "skip\nfair Node.on Ask",
     "def g(i: 0..3) = i": "define g(i in 0..3) = i",
     "pure def g(i: int): bool = i > 0": "define g(i in Int): Bool = i > 0",
+    "define g(i: 0..3) = i": "define g(i in 0..3) = i",
     "val g = x > 0": "define g = x > 0",
     "const N: int": "constant N: Int",
     "state y: dict[Node, set[Node]] = []": "state y: Map[Node, Set[Node]] = []",

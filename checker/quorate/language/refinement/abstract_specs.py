@@ -37,7 +37,7 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
     name = base_file(word, word.span.source)
     if abspath(name) in (abspath(source.name) for source in refining):
         around = " refines ".join(f"`{Path(source.name).stem}`" for source in refining)
-        hint = Risky(f"{around} refines `{word.text}`: remove one of these refinements")
+        hint: str = Risky(f"{around} refines `{word.text}`: remove one of these refinements")
         raise SpecError([Diagnostic("Q0460", f"`{word.text}` refines itself", word.span, hint)])
     try:
         source = read(name)

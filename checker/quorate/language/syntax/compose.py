@@ -90,7 +90,7 @@ def _base(word: s.Word, before: list[Source], read: Reader) -> Source:
     name = base_file(word, before[-1])
     if _identity(name) in (_identity(source.name) for source in before):
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
-        hint = Risky(f"{around} extends `{word.text}`: remove one of these `extends`")
+        hint: str = Risky(f"{around} extends `{word.text}`: remove one of these `extends`")
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
     try:
         return read(name)

@@ -22,7 +22,7 @@ def translated(failure: Failure) -> Diagnostic | None:
     """The diagnostic for an idiom at the failure, if there is one."""
     idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
     lines = (_update, _delete, _reply, _unnamed_union, _least_element, _handler_name)
-    calls = (_named_argument, _generator)
+    calls = (_named_argument, _generator, _typed_function)
     return next(filter(None, (idiom(failure) for idiom in (*lines, *idioms, *calls))), None)
 
 
@@ -165,7 +165,7 @@ def _named_argument(failure: Failure) -> Diagnostic | None:
     if failure.span not in named:
         return None
     is_record = call[0].text[0].isupper()  # the argument of a definition can also be a comparison
-    fixes = (Fix("Name the arguments with `:`", tuple(named.values()), safe=is_record),)
+    fixes: tuple[Fix, ...] = (Fix("Name the arguments with `:`", tuple(named.values()), safe=is_record),)
     hint = f"write `{named[failure.span].text} …`"
     if not is_record:
         fixes, hint = (*fixes, *replacing(failure.span, "==", safe=False)), f"{hint}, or `==` to compare"
@@ -184,6 +184,19 @@ def _generator(failure: Failure) -> Diagnostic | None:
     bindings = re.sub(r"(?<![\w.])if\b", "where", _span(rest).text)
     text = f"({binders[call[0].text]} {bindings}: {_span(call[2:at]).text})"
     return _rewrite("an argument cannot have `for`", _span(call), text, safe=True)
+
+
+def _typed_function(failure: Failure) -> Diagnostic | None:
+    """`def f(k: Key) = e`, whose parameters would be the next error"""
+    line, at = failure.line, 1 if failure.first == "pure" else 0
+    if failure.start == "statement" or _texts(line[at : at + 3 : 2]) not in (["def", "("], ["function", "("]):
+        return None
+    parameters = _bracketed(line, at + 2)
+    if failure.index or ":" not in _texts(parameters) or "=" not in _texts(line):
+        return None
+    text = f"define {line[at + 1].text}{re.sub(' ?: ?', ' in ', _span(parameters).text)}"
+    message = f"`{failure.first}` does not start a declaration"
+    return _rewrite(message, line[0].span.to(parameters[-1].span), text, "Q0106", safe=True)
 
 
 def _least_element(failure: Failure) -> Diagnostic | None:

@@ -99,7 +99,7 @@ class _Inheriting:
         allowed = frozenset(filter(fits, known))
         for word in words:
             if word.text not in allowed:
-                hint = Risky(did_you_mean(word.text, allowed) or "correct the name, or delete it")
+                hint: str = Risky(did_you_mean(word.text, allowed) or "correct the name, or delete it")
                 if word.text in known:
                     hint = "delete it: a spec inherits the whole protocol, and all properties other than lemmas"
                 self.problems.append(Diagnostic("Q0220", f"no {what} `{word.text}` is inherited", word.span, hint))

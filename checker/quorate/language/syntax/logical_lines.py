@@ -304,7 +304,7 @@ def _append(now: _Open, lexeme: Lexeme, diagnostics: list[Diagnostic]) -> None:
     elif lexeme.text in _PAIRS.values():
         opened = now.brackets.pop() if now.brackets else None
         if opened is None:
-            hint = Risky("delete it, or add the opening bracket")
+            hint: str = Risky("delete it, or add the opening bracket")
             _report(now, Diagnostic("Q0109", f"`{lexeme.text}` has no opening bracket", lexeme.span, hint), diagnostics)
             return
         if _PAIRS[opened.text] != lexeme.text:
