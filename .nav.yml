@@ -20,6 +20,8 @@ nav:
       - docs/language/properties.md
       - docs/language/liveness.md
       - docs/language/instances.md
+      - docs/language/extending.md
+      - docs/language/traps.md
   - Use:
       - docs/checking.md
       - docs/runs.md

@@ -22,7 +22,9 @@ def links(page: str, kind: str) -> list[str]:
     return re.findall(rf'href="there/#{kind}=(.*?)"', with_links(text, "there/", parent))
 
 
-@pytest.mark.parametrize("page", ["docs/tutorial.md", "docs/language.md", "docs/language/liveness.md"])
+@pytest.mark.parametrize(
+    "page", ["docs/tutorial.md", "docs/language.md", "docs/language/extending.md", "docs/language/liveness.md"]
+)
 def test_additions_and_extensions_come_with_the_earlier_blocks(page: str) -> None:
     shown = [block for block in blocks(ROOT / page) if block.language == "spec" or block.mark.endswith(".spec")]
     assert shown

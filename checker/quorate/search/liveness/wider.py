@@ -58,7 +58,8 @@ class WiderSystem:
     def has_room(self, name: str, states: int) -> bool:
         """Whether each goal that is due within the bounds is reached within larger ones, before a run ends there.
 
-        A clock that always ticks ends each run at its bound, some of them just after the premise.
+        A clock that always ticks ends each run at its bound, some of them just after the premise. So the goals get
+        `_ROOM` times the bounds, and the result is unknown if that is not enough.
         """
         endless = endless_orders(self.spec)
         sizes = {order: size for order, size in self.decl.sizes if order in endless}
