@@ -96,6 +96,7 @@ jobs:
           python-version: "3.13"
       - run: pip install -q -c .ci/constraints.txt -e '.[dev]'
       - run: zensical build --strict && python -m playground
+      - run: quorate explain reference > build/site/llms.txt
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: site

@@ -136,7 +136,7 @@ def test_each_listed_name_leads_to_its_page(quorate):
     listed = re.findall(r"^\S+", quorate("explain")[1], re.MULTILINE)
     index = sorted(name for page in manual.pages() for name in page.other_names)
     verbs = [verb for verb in VERBS if verb != "ci"]
-    assert listed == [*explain.names(), *index, *verbs, "Keywords:", *(p.name for p in manual.pages())]
+    assert listed == [*explain.names(), *index, *verbs, "Keywords:", *(p.name for p in manual.pages()), "reference"]
     assert len(set(listed)) == len(listed)
     assert [manual.find(page.name) for page in manual.pages()] == list(manual.pages())
 

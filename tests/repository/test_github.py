@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from quorate.bundle import reference
 from ruamel.yaml import YAML
 
 from tests.repository.checkouts import commit, git
@@ -101,6 +102,15 @@ def runner(tmp_path: Path) -> Runner:
         (tmp_path / name).mkdir(parents=True)
     (tmp_path / "checkout" / "specs" / "flip.spec").write_text(FLIP)
     return Runner(tmp_path / "checkout", tmp_path / "temp")
+
+
+def test_the_site_serves_the_reference_as_llms_txt(runner: Runner) -> None:
+    (step,) = (step for step in shell_steps(".github/workflows/test.yml", "site") if "llms.txt" in step["run"])
+    site = runner.workspace / "build" / "site"
+    site.mkdir(parents=True)
+    runner.variables["PATH"] = f"{SCRIPTS}{os.pathsep}{os.environ['PATH']}"
+    assert runner.run(step).returncode == 0
+    assert (site / "llms.txt").read_text(encoding="utf-8") == reference.text()
 
 
 def assert_violation_is_reported(runner: Runner, ran: subprocess.CompletedProcess[str]) -> None:

@@ -11,7 +11,7 @@ import venv
 from pathlib import Path
 
 import pytest
-from quorate.bundle import gallery, manual
+from quorate.bundle import gallery, manual, reference
 
 ROOT = Path(__file__).parents[2]
 
@@ -62,6 +62,7 @@ def test_the_wheel_alone_finds_a_bug_and_proves_raft(environment, tmp_path, monk
     checked = subprocess.run([quorate, "check"], cwd=empty, capture_output=True, text=True, timeout=900)
     assert checked.returncode == 1 and checked.stdout.startswith("OneHolder is violated after 5 steps")
     assert succeeds(empty, quorate, "explain", "tutorial").startswith("# Tutorial")
+    assert succeeds(empty, quorate, "explain", "reference") == reference.text()
     assert "quorum Read of Replica" in succeeds(empty, quorate, "explain", "quorum")
     succeeds(empty, quorate, "examples", "raft")
     assert "holds: proved for every size" in succeeds(empty, quorate, "prove", "specs/raft.spec")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 import re
+from collections.abc import Container
 from functools import cache
 
 from quorate import explain
@@ -17,7 +18,7 @@ _MERGED = {
     "docs/conformance.md": ("real-systems", "scenarios"),
     "docs/editors.md": ("playground",),
     "docs/finding-bugs.md": ("hunting", "steering"),
-    "docs/language.md": ("language/errors", "language/extending", "language/layout"),
+    "docs/language.md": ("language/errors", "language/layout"),
     "docs/language/faults.md": ("language/disks", "language/failure-models"),
     "docs/language/steps.md": ("language/initial-states", "language/roles"),
     "docs/language/types.md": ("language/maps",),
@@ -81,10 +82,11 @@ def find(name: str) -> ManualPage | None:
     return next(iter(named), None)
 
 
-def for_terminal(text: str, directory: str = "") -> str:
+def for_terminal(text: str, directory: str = "", included: Container[ManualPage] = ()) -> str:
     """Markdown without comments and pictures, in which each reference to a page is the command that prints it.
 
-    Links are relative to `directory`. Fenced blocks are not changed.
+    Links are relative to `directory`. Fenced blocks are not changed. A link to one of the `included` pages, which
+    the reader already has, becomes its label.
     """
 
     def reference(match: re.Match[str]) -> str:
@@ -93,7 +95,7 @@ def for_terminal(text: str, directory: str = "") -> str:
         if not match["link"]:  # a heading of this page
             return match["label"]
         path = posixpath.normpath(posixpath.join(directory, match["link"]))
-        return f"{match['label']} ({_command(path) or path})"
+        return match["label"] if ManualPage(path) in included else f"{match['label']} ({_command(path) or path})"
 
     parts = _FENCED.split(text)
     parts[::2] = [_REFERENCE.sub(reference, _MARKUP.sub("", prose)) for prose in parts[::2]]

@@ -7,7 +7,7 @@ from textwrap import indent
 
 import click
 
-from quorate.bundle import constructs, manual
+from quorate.bundle import constructs, manual, reference
 from quorate.cli.app import VERBS
 from quorate.cli.commands.help import help_text
 from quorate.cli.errors import usage
@@ -26,7 +26,7 @@ def _commands() -> list[str]:
 
 def _names() -> list[str]:
     pages = (name for page in manual.pages() for name in (page.name, *page.other_names))
-    return list(dict.fromkeys([*names(), *_commands(), *pages, *constructs.words()]))
+    return list(dict.fromkeys([*names(), *_commands(), *pages, reference.NAME, *constructs.words()]))
 
 
 def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
@@ -38,7 +38,8 @@ def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[st
 def command(name: str) -> Exit:
     """Explain an error code such as Q0201, a keyword such as quorum, a command, or a page such as cheat-sheet.
 
-    `list` shows all of them, and topics such as exit-codes.
+    `list` shows all of them, and topics such as exit-codes. `reference` prints the whole language and its traps in one
+    text, for a coding assistant.
     """
     console = Console()
     console.out(_contents(console.style) if name == "list" else _text(name, console.style).rstrip())
@@ -51,7 +52,7 @@ def _contents(style: Style) -> str:
         [(p.code, p.title) for p in map(page, names())],
         sorted((name, f"see `{p.name}`") for p in manual.pages() for name in p.other_names),
         [(name, VERBS[name].summary) for name in _commands()],
-        [(p.name, p.title) for p in manual.pages()],
+        [*((p.name, p.title) for p in manual.pages()), (reference.NAME, reference.TITLE)],
     )
     *others, last = (table([[(name, "name"), (title, "plain")] for name, title in p], style, indent=0) for p in parts)
     keywords = indent("\n".join(wrap(" ".join(constructs.words()), style.width - 2)), "  ")
@@ -60,6 +61,8 @@ def _contents(style: Style) -> str:
 
 def _text(name: str, style: Style) -> str:
     """The page of a name, and then its meaning as a keyword, which stays on the screen."""
+    if name.lower() == reference.NAME:
+        return reference.text()
     found = [] if name.lower() in VERBS else constructs.named(name)
     if found and name.lower() not in names() and manual.find(name) is None:
         return _construct(found[0], style) if len(found) == 1 else _forms(name, found, style)
