@@ -76,6 +76,11 @@ def test_a_habit_from_another_language_is_an_error(right: str, wrong: str) -> No
         load_source(Source("habits.spec", replaced(TRAPS["Habits"], (right, wrong))))
 
 
+def test_the_fix_of_the_option_loads() -> None:
+    fixed = replaced(TRAPS["Optional"], (":= rows[k]", ":= the rows[k]"))
+    assert load_source(Source("optional.spec", fixed)).spec.name == "Optional"
+
+
 @pytest.mark.parametrize(
     ("name", "edits"),
     [
