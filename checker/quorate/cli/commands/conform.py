@@ -33,7 +33,7 @@ _ABOUT_CHECKS = ("Q0802", "Q0803", "Q0804")
 @spec_task(
     overrides="Set a size, quorum or constant that the trace does not determine; repeatable.",
     states=10_000,
-    most="Stop if more than N states are possible after an event.",
+    most="Try at most N alternative states, besides one for each event.",
     timeout="Time limit: 90, 5m.",
 )
 @click.argument("more_traces", nargs=-1, type=click.Path(), metavar="[TRACE]...")
