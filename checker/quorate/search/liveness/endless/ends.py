@@ -32,7 +32,9 @@ def _differs(run: RepeatedRun, short: ClauseView) -> bool:
         if number >= run.rounds[0]:
             fair = [each.taken for each in enabled if each.group is not None]
             pairs = zip(fair, longer.of_steps(fair, run.states[number]), strict=True)
-            if short.violation.goal(state) or not all(other and longer.agree(s.state, other) for s, other in pairs):
+            settles = run.view.violation.again(run.states[number]) and not short.violation.again(state)
+            is_reached = settles or short.violation.goal(state)
+            if is_reached or not all(other and longer.agree(s.state, other) for s, other in pairs):
                 return True
         if (same := next((each.taken for each in enabled if label_of(each.taken) == label_of(step)), None)) is None:
             return False
