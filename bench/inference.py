@@ -18,7 +18,7 @@ from quorate.infer.text.patch import Premises, patched
 from quorate.language import ir
 from quorate.language.load import load
 
-from bench.measure import Failed, python, run, time_limit
+from bench.measure import Failed, baseline_option, python, run, time_limit
 from bench.proofs import from_empty_cache
 
 ROOT = Path(__file__).parent.parent
@@ -189,12 +189,7 @@ def protocols(names: Sequence[str], seeds: int, limit: float) -> None:
 
 @main.command()
 @click.argument("names", nargs=-1, type=_stems(DESIGNS), metavar="[NAMES]...")
-@click.option(
-    "--baseline",
-    type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path),
-    default=ROOT,
-    help="Another checkout of Quorate for the proof of Raft.",
-)
+@baseline_option("Another checkout of Quorate for the proof of Raft.", ROOT)
 def designs(names: Sequence[str], baseline: Path) -> None:
     """Prove the designs NAMES of bench/designs (default: all), each in five times as long as Raft's proof takes."""
     raft = from_empty_cache(baseline, "raft")[0].seconds

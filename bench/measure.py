@@ -74,6 +74,14 @@ def package(checkout: Path) -> Path:
     return current if current.is_dir() else current.parent
 
 
+def baseline_option(
+    text: str = "Another checkout of Quorate to compare with.", default: Path | None = None
+) -> Callable[[_F], _F]:
+    """The option `--baseline`, which names a checkout."""
+    checkout = click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path)
+    return click.option("--baseline", type=checkout, default=default, help=text)
+
+
 def time_limit(default: float) -> Callable[[_F], _F]:
     """The option for the time after which a case counts as failed. Its parameter is `limit`."""
     positive, text = click.FloatRange(0, min_open=True), "Seconds for each case."

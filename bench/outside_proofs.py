@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 
 import click
 
-from bench.measure import Failed, python, run
+from bench.measure import Failed, baseline_option, python, run
 from bench.proofs import from_empty_cache
 
 ROOT = Path(__file__).parent.parent
@@ -74,12 +74,7 @@ def first_answer(path: Path) -> float:
 
 @click.command()
 @click.argument("paths", nargs=-1, required=True, type=click.Path(exists=True, path_type=Path))
-@click.option(
-    "--baseline",
-    type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path),
-    default=ROOT,
-    help="Another checkout of Quorate for the proof of Raft.",
-)
+@baseline_option("Another checkout of Quorate for the proof of Raft.", ROOT)
 def main(paths: Sequence[Path], baseline: Path) -> None:
     """Prove the specs in PATHS, which are files or directories."""
     raft, results = from_empty_cache(baseline, "raft")[0].seconds, Counter[Result]()

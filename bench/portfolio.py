@@ -21,7 +21,7 @@ from statistics import geometric_mean
 import click
 import quorate
 
-from bench.measure import Failed, Finished, python, run, time_limit
+from bench.measure import Failed, Finished, baseline_option, python, run, time_limit
 from bench.reach import KINDS, ROOT, WARM_UP
 from bench.reach_instances import INSTANCES
 
@@ -74,7 +74,7 @@ class Checkout:
 @click.command(help=__doc__)
 @click.argument("names", nargs=-1, type=click.Choice([*INSTANCES, *BUGS]))
 @click.option("--cache", type=click.Choice(["runtimes", "empty", "all"]), default="runtimes", show_default=True)
-@click.option("--baseline", type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path))
+@baseline_option()
 @time_limit(60)
 def main(names: tuple[str, ...], cache: str, baseline: Path | None, limit: float) -> None:
     ratios: dict[str, list[float]] = {}

@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 import click
 
-from bench.measure import Failed, package, python, run
+from bench.measure import Failed, baseline_option, package, python, run
 
 ROOT = Path(__file__).parent.parent
 RELATIONAL = ROOT / "bench" / "relational"
@@ -171,11 +171,7 @@ def _with_proofs(checkout: Path) -> Iterator[str]:
 @click.command()
 @click.argument("names", nargs=-1)
 @click.option("--all", "everything", is_flag=True, help="Prove all specs with lemmas (of the baseline, if given).")
-@click.option(
-    "--baseline",
-    type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path),
-    help="Another checkout of Quorate to compare with.",
-)
+@baseline_option()
 @click.option("--runs", type=click.IntRange(1), default=3, help="Print the medians of this many runs.")
 @click.option("--seeds", type=click.IntRange(1), help="Compare this many seeds of the solver instead.")
 @click.option("--relative", is_flag=True, help="Compare with the proof of raft instead (default: the largest proofs).")

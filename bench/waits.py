@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from bench.measure import Failed, python, run, time_limit
+from bench.measure import Failed, baseline_option, python, run, time_limit
 from bench.ours import peak_memory
 from bench.reach import ROOT, WARM_UP
 
@@ -93,11 +93,7 @@ def print_rows(name: str, rounds: Sequence[Sequence[Figures]]) -> None:
 @click.option("-i", "--instance", default="small", show_default=True, help="The instance of each spec.")
 @click.option("--measure", type=click.Choice(["answer", "start", "search"]), default="answer", show_default=True)
 @click.option("--states", type=click.IntRange(1), default=2_000_000, show_default=True, help="For `search`.")
-@click.option(
-    "--baseline",
-    type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path),
-    help="Another checkout of Quorate to compare with.",
-)
+@baseline_option()
 @click.option("--runs", type=click.IntRange(1), default=3, help="Print the medians of this many runs.")
 @time_limit(600)
 def main(
