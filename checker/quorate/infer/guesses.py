@@ -166,7 +166,7 @@ def _entries(file: Source) -> Iterator[_Entry]:
 
 
 def _blocks(lines: Sequence[_Line]) -> list[list[_Line]]:
-    """The lines in groups. One goes on with the lines that are indented further, and around an operator."""
+    """The lines in groups. A group includes lines that are indented further, or are joined by an operator."""
     found: list[list[_Line]] = []
     for number, line in lines:
         if found and (_depth(line) > _depth(found[-1][0][1]) or _CONTINUES.match(line)):

@@ -1,4 +1,4 @@
-"""What can still be said if only the declared ranges of some variables are not proved.
+"""Proofs of the properties when only the declared ranges of some variables are not proved.
 
 The properties are proved again by a plan that neither assumes nor demands the failed ends of these ranges. Its steps
 include those of the spec, so what the kernel accepts of it holds in each state that the spec reaches.

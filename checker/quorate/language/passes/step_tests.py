@@ -49,7 +49,7 @@ class StepTests:
         return changes(self._spec, written(self._spec, action), action.span)
 
     def _matches(self, action: ir.ActionDecl) -> ir.Expr:
-        """The condition that a step matches. An argument past the end of an order is no match, and disables nothing."""
+        """The condition that a step matches. With an argument past the end of an order, it is false."""
         cases = [
             build.all_of([false_past_the_end(step.where, self._analysis), *filter(None, [step.condition])])
             for step in self._steps

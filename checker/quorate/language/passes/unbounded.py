@@ -81,7 +81,7 @@ def cutting_ghosts(spec: ir.Spec) -> list[ir.Read]:
 
 
 def cutting_outputs(spec: ir.Spec) -> list[ir.Read]:
-    """The sets of sent messages that can exceed a bound, if no handler receives them. Nothing else stores these."""
+    """The sets of sent messages that no handler receives, and whose fields can exceed a bound."""
     rooms = [_Room(spec, name) for name in unbounded_types(spec)]
     sends = (each for each in everything((spec.actions, spec.procedures) if rooms else ()) if isinstance(each, ir.Send))
     names = {each.variable for each in sends if any(room.to_run(each) for room in rooms)}

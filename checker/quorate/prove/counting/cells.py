@@ -28,7 +28,7 @@ _ZERO = t.integer(0)
 
 
 class Detail(Enum):
-    """What a query knows about the elements of cells: which points it has, which is linear, or one more."""
+    """The detail of the laws: only the points in each cell, which is linear, or also whether it has others."""
 
     POINTS = auto()
     ELEMENTS = auto()
@@ -121,7 +121,7 @@ def _as_sum(whole: _Set, cells: Sequence[_Cell]) -> Term:
 
 @lru_cache(maxsize=256)
 def _with_points(cells: Sequence[_Cell], points: Sequence[Term], detail: Detail) -> Term:
-    """That each cell has at least its points, and perhaps that it has more exactly if it has another element."""
+    """The laws that a cell counts its points. With `ELEMENTS`, it counts more exactly if it has another element."""
     laws = []
     for cell in cells:
         x, known = _element(cell.sort), added(_once_each(points, partial(_bit, cell.has)))
