@@ -33,7 +33,9 @@ from quorate.reduction.native.library import SOURCES
 build.build(kernels.runtime(SOURCES / "search.c"))
 spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
-spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)"""
+spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)
+live = quorate.load("specs/paxos_duel.spec")
+live.check("duel"), live.hunt("duel", timeout=20)"""
 """Compiles the searches, which happens once for each installation."""
 
 
