@@ -61,21 +61,17 @@ def guards(examples: dict[str, str]) -> dict[str, str]:
 
 
 SYMBOLS = {
-    "b && b || b /\\ x > 0": "b and b or b and x > 0",
-    "b \\/ ~b": "b or not b",
-    "b \\land \\lnot b \\lor b": "b and not b or b",
-    "b \u2227 ¬b \u2228 b ⇒ b": "b and not b or b => b",
+    "b && b || b": "b and b or b",
+    "b ⇒ b": "b => b",
     "b ⇔ x ≤ 1 \u00d7 2 \u2212 x": "b <=> x <= 1 * 2 - x",
-    "x ≥ 1 and x ≠ 2 and x === 1 and x !== 2": "x >= 1 and x != 2 and x == 1 and x != 2",
-    "x =< 1 and x <> 2 and x /= 3": "x <= 1 and x != 2 and x != 3",
-    "x \\leq 1 and x \\geq 4 \\div 2": "x <= 1 and x >= 4 / 2",
+    "x ≥ 1 and x ≠ 2 and x =< 1": "x >= 1 and x != 2 and x <= 1",
+    "x \\leq 1 and x \\geq 2": "x <= 1 and x >= 2",
     "∀ k ∈ s \u222a s ∩ s: ∃ j ∈ s: j ∉ s": "forall k in s union s intersect s: exists j in s: j not in s",
-    "\\A k \\in s: \\E j \\in s \\ {k}: j \\notin s": "forall k in s: exists j in s minus {k}: j not in s",
+    "\\A k \\in s: \\E j \\in s: j \\notin s": "forall k in s: exists j in s: j not in s",
     "(s \\cup s) \\cap s \\subseteq s": "(s union s) intersect s subset s",
     "(s \\union s) \\intersect s ⊆ s": "(s union s) intersect s subset s",
     "log \\o log != <<>>": "log + log != []",
     "m == [k \\in Node |-> 0] or m == [k in Node → 1]": "m == [k in Node -> 0] or m == [k in Node -> 1]",
-    "!b and x == 1": "not b and x == 1",
     "x\u00a0\uff1e\u00a01": "x > 1",
 }
 SAFE = {
@@ -91,9 +87,6 @@ SAFE = {
             "owner == null or owner != nil": "owner == none or owner != none",
             "x = 1": "x == 1",
             "not(x = 1)": "not x == 1",
-            "b -> x > 0": "b => x > 0",
-            "b implies x > 0": "b => x > 0",
-            "b iff x > 0": "b <=> x > 0",
             "len(log) > len(s)": "length(log) > size(s)",
             "Len(log) > Cardinality(s union s)": "length(log) > size(s union s)",
             "log.length > s.size()": "length(log) > size(s)",
@@ -120,7 +113,6 @@ SAFE = {
             "x -= x - 1": "x := x - (x - 1)",
             "x *= x + 1": "x := x * (x + 1)",
             "s |= {n}": "s := s union {n}",
-            "x := x div 2 + x mod 2": "x := x / 2 + x % 2",
             "x := sum(m[k] for k in Node) + 1": "x := (sum k in Node: m[k]) + 1",
             "x := m.get(n)": "x := m[n]",
             "m := m.set(n, 1)": "m := updated(m, n, 1)",
@@ -133,7 +125,6 @@ SAFE = {
             "s.add(n)": "s := s union {n}",
             "log.append(n)": "log := log + [n]",
             "log.popleft()": "log := tail(log)",
-            "m.put(n, 1)": "m[n] := 1",
             "remove n from s": "s := s minus {n}",
             "s := []": "s := {}",
             "m[k] := 0 for each k in s": "forall k in s: m[k] := 0",
@@ -146,8 +137,7 @@ SAFE = {
             "pick u subset s\n    s := u": "pick u in subsets(s)\n    s := u",
             "if b:\n        skip\n    else if x > 0\n        skip": "if b\n        skip\n    elif x > 0\n        skip",
             "x := 1;": "x := 1",
-            "x := 1 // the first value": "x := 1",
-            "x := 1 \\* one\n    // two\n    /* three */": "x := 1",
+            "x := 1 \\* one\n    /* three */": "x := 1",
         }
     ),
     HANDLER + "reply Ask": HANDLER + "send Ask to request.from",
@@ -164,7 +154,6 @@ SAFE = {
     "define g = [p, q in Node -> 0]": "define g = [p in Node -> [q in Node -> 0]]",
     "order Token from 0": "order Token from zero",
     "fair other or a": "fair any other or a",
-    "liveness L\n    b ~> x > 0": "liveness L\n    b leads to x > 0",
     "refines abstract\n    x = x": "refinement RefinesAbstract of abstract\n    x = x",
 }
 GUESSES = {
@@ -174,6 +163,25 @@ GUESSES = {
             "b & b": "b and b",
             "s & s == s": "s intersect s == s",
             "b | b": "b or b",
+            "b /\\ x > 0": "b and x > 0",
+            "b \\/ b": "b or b",
+            "b \\land b \\lor b": "b and b or b",
+            "b \u2227 b \u2228 b": "b and b or b",
+            "b \u2228 b": "b or b",
+            "b \\lor b": "b or b",
+            "~b": "not b",
+            "¬b": "not b",
+            "\\lnot b": "not b",
+            "x === 1": "x == 1",
+            "b !== b === b": "b != b == b",
+            "x <> 2": "x != 2",
+            "x /= 3": "x != 3",
+            "x > -x \\div 2": "x > -x / 2",
+            "n in s \\ {n}": "n in s minus {n}",
+            "b -> x > 0": "b => x > 0",
+            "b implies x > 0": "b => x > 0",
+            "b iff x > 0": "b <=> x > 0",
+            "!b and x == 1": "not b and x == 1",
             "!b == b": "not b == b",
             "b implies b iff b": "b => b <=> b",
             "x := 1": "x == 1",
@@ -189,6 +197,15 @@ GUESSES = {
             "x' = x + 1": "x := x + 1",
             "m[n]' = 1": "m[n] := 1",
             "x := x // 2": "x := x / 2",
+            "x := (\n        x\n        // 2\n    )": "x := x / 2",
+            "x := x // sum k in Node: m[k]": "x := x / sum k in Node: m[k]",
+            "x := x // 2 mod 2": "x := x / 2 % 2",
+            "x := x + 1 mod 4": "x := x + 1 % 4",
+            "x := x + 1 div 2": "x := x + 1 / 2",
+            "m.put(n, 1)": "m[n] := 1",
+            "log.set(1, n)": "log[1] := n",
+            "// the first value\n    x := 1": "x := 1",
+            "x := 1 // the first value": "x := 1",
             "x := 1 // one": "x := 1",
             "x := f(i = 1)": "x := f(1)",
             "var y = 1\n    x := y": "let y = 1\n    x := y",
@@ -206,6 +223,10 @@ GUESSES = {
     "define g(c in Bool) = c\ndefine h = g(x = 1)": "define g(c in Bool) = c\ndefine h = g(x == 1)",
     "enum E = Nil, some\nstate e: E = nil": "enum E = Nil, some\nstate e: E = Nil",
     "invariant I\n    x /= 1": "invariant I\n    x != 1",
+    "liveness L\n    b ~> x > 0": "liveness L\n    b leads to x > 0",
+    "liveness L\n    b implies b ~> x > 0": "liveness L\n    b => b leads to x > 0",
+    "liveness L\n    b -> b ~> x > 0": "liveness L\n    b => b leads to x > 0",
+    "liveness L\n    b =>\n        b ~> x > 0": "liveness L\n    b => b leads to x > 0",
     "liveness L\n    <>b": "liveness L\n    eventually b",
     "liveness L\n    []<>b": "liveness L\n    always eventually b",
     "liveness L\n    <>[]b": "liveness L\n    eventually always b",
@@ -225,6 +246,9 @@ ADVICE = {
     "    /\\ x < 3": "no bulleted lists",
     "define g = /\\ b": "no bulleted lists",
     "invariant I\n    \\/ b": "no bulleted lists",
+    "invariant I\n    b\n    \u2227 b \u2228 b\n    \u2227 b": "no bulleted lists",
+    "invariant I\n    \u2228 b\n    \u2228 b": "no bulleted lists",
+    "define g = \\land b": "no bulleted lists",
     "    m := [m EXCEPT ![n] = 1]": "`m[k] := value`",
     "    row := {...row, dirty: true}": "`r.field := value`",
     "    row := [version |-> zero]": "`Name(field: value)`",
@@ -379,6 +403,20 @@ def test_a_spec_can_declare_the_words_of_other_languages() -> None:
 def test_a_deletion_or_a_guess_warns(written: str) -> None:
     (error,) = errors(source(f"{written}\nprocedure other1(i in 0..3)\n    skip"))
     assert error.may_change_meaning and UNSAFE in error.render()
+
+
+@pytest.mark.parametrize(
+    ("written", "can_imply"),
+    [
+        ("state y: Map[Phase, Bool] = [idle -> true, busy -> false]", False),
+        ("define g = [idle -> 1, busy -> 2]", False),
+        ("    m := [n -> 1]", False),
+        ("    require [b -> b]", True),
+    ],
+)
+def test_a_listed_map_gets_the_form_with_a_condition(written: str, can_imply: bool) -> None:
+    hint = errors(source(written))[0].hint or ""
+    assert "`[k in K -> if k == a then x else y]`" in hint and ("`=>`" in hint) == can_imply
 
 
 def test_a_test_of_a_type_does_not_become_a_comparison() -> None:

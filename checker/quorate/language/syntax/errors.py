@@ -268,8 +268,7 @@ def _habit(failure: Failure) -> Diagnostic | None:
         case "not" if not in_formula and "forall" in failure.expected:
             return failure.diagnostic(f"`not` after `{previous}` needs parentheses", f"write `{previous} (not …)`")
         case "->" if in_formula:
-            safe = failure.bracket is None  # in brackets, it can mean an entry of a map
-            return failure.diagnostic("`->` is not an operator", "write `=>` for implication", write="=>", safe=safe)
+            return failure.diagnostic("`->` is not an operator", "write `=>` for implication", write="=>")
         case "|" if in_formula:
             return failure.diagnostic("`|` is not an operator", "write `or`, or `union` for sets", write="or")
         case "?" if in_formula:

@@ -20,7 +20,7 @@ class Habit:
     """A regular expression for text within a line, and the `forms` that can replace it, which can use its groups.
 
     The text before it must end with a match of `before`. Without `advice`, the hint is to write the first form. A
-    `safe` form keeps the meaning, except in a line that has a match of `unless`.
+    `safe` form is a pure respelling. One whose meaning depends on precedence or on the text around it is not safe.
     """
 
     pattern: str
@@ -28,7 +28,6 @@ class Habit:
     forms: tuple[str, ...] = ()
     safe: bool = False
     before: str = ""
-    unless: str = ""
 
     def at(self, start: Span) -> re.Match[str] | None:
         """The match that begins where the span begins."""
@@ -41,9 +40,7 @@ class Habit:
         """The diagnostic with the hint and the fixes for a match."""
         span = Span(start.source, start.line, start.column, start.line, found.end() + 1)
         forms = [found.expand(form) for form in self.forms]
-        near = found.string[max(0, found.start() - _LONGEST_CONTEXT) : found.end() + _LONGEST_CONTEXT]
-        safe = self.safe and not (self.unless and re.search(self.unless, near))
-        fixes = tuple(fix for form in forms for fix in replacing(span, form, safe=safe))
+        fixes = tuple(fix for form in forms for fix in replacing(span, form, safe=self.safe))
         return replace(diagnostic, hint=found.expand(self.advice) or f"write `{forms[0]}`", fixes=fixes)
 
 
@@ -56,14 +53,13 @@ def advised(diagnostic: Diagnostic, habits: Iterable[Habit], *starts: Span) -> D
     return diagnostic
 
 
-def _same(pattern: str, form: str, advice: str = "", before: str = "", unless: str = "") -> Habit:
-    return Habit(pattern, advice, (form,), True, before, unless)
+def _same(pattern: str, form: str, advice: str = "", before: str = "") -> Habit:
+    return Habit(pattern, advice, (form,), True, before)
 
 
 _FIRST, _LAST = r"^\s*", r"(?=\s*(?:#|$))"
 _ALONE = r"(?![\w.\[])"  # the end of a word that is not used as a variable
-_BULLET = r"(?:^|[=:(/\\])\s*"
-_PROSE = r" *\w+ +(?!(?:and|or|not|in|if|then|else|for|to|from|by|where|union|minus|is)\b)[A-Za-z]"
+_BULLET = r"(?:^|[=:(/\\\u2227\u2228])\s*"
 _OPERAND = r"(?:\w(?<!\band)(?<!\bor)(?<!\bassuming)|[)\]}])\s*"
 _EXCEPT = "assign the part: `m[k] := value` or `r.field := value`; in a formula, write `updated(m, k, value)`"
 _CHOICE = "write an action for each alternative, or `pick first in Bool` and then `if first` and `else`"
@@ -75,28 +71,37 @@ _PRIME = "assign with `:=`, whose value later statements see; a `step` property 
 _TUPLE = "write a sequence as `[a, b]`; for a tuple, declare a `record`"
 _COMMENT = "comments begin with `#`"
 
-EQUIVALENTS = {
-    "&&": "and", "/\\": "and", "\u2227": "and", "\\/": "or", "\u2228": "or", "||": "or", "~": "not", "¬": "not",
-    "∈": "in", "∉": "not in", "\u222a": "union", "∩": "intersect", "⊆": "subset", "∀": "forall", "∃": "exists",
-    "≤": "<=", "≥": ">=", "≠": "!=", "⇒": "=>", "→": "->", "⇔": "<=>", "\u00d7": "*", "\u2212": "-", "===": "==",
-    "!==": "!=", "=<": "<=", "<>": "!=", "/=": "!=", "<<>>": "[]", "\\in": "in", "\\notin": "not in",
+_SAME_SYMBOLS = {
+    "&&": "and", "||": "or", "∈": "in", "∉": "not in", "\u222a": "union", "∩": "intersect", "⊆": "subset",
+    "∀": "forall", "∃": "exists", "≤": "<=", "≥": ">=", "≠": "!=", "⇒": "=>", "→": "->", "⇔": "<=>", "\u00d7": "*",
+    "\u2212": "-", "=<": "<=", "<<>>": "[]", "\\in": "in", "\\notin": "not in",
     "\\A": "forall", "\\E": "exists", "\\cup": "union", "\\union": "union", "\\cap": "intersect",
-    "\\intersect": "intersect", "\\subseteq": "subset", "\\div": "/", "\\o": "+", "\\leq": "<=", "\\geq": ">=",
-    "\\land": "and", "\\lor": "or", "\\lnot": "not",
+    "\\intersect": "intersect", "\\subseteq": "subset", "\\o": "+", "\\leq": "<=", "\\geq": ">=",
 }  # fmt: skip
+_SIMILAR_SYMBOLS = {
+    "/\\": "and", "\u2227": "and", "\\land": "and", "\\/": "or", "\u2228": "or", "\\lor": "or",  # also bullets
+    "~": "not", "¬": "not", "\\lnot": "not", "\\div": "/", "===": "==", "!==": "!=",  # they can bind differently
+    "<>": "!=", "/=": "!=",  # they have a second meaning
+}  # fmt: skip
+EQUIVALENTS = _SAME_SYMBOLS | _SIMILAR_SYMBOLS
 """The symbols that have another spelling here."""
 
 SYMBOLS = (
-    Habit(r"/\\", f"there are no bulleted lists; {_ALL}", before=_BULLET),
-    Habit(r"\\/", f"there are no bulleted lists: write `(a) or (b)`; in a step, {_CHOICE}", before=_BULLET),
-    _same("~>", "leads to", unless="=>"),
+    Habit(r"/\\|\u2227|\\land\b", f"there are no bulleted lists; {_ALL}", before=_BULLET),
+    Habit(
+        r"\\/|\u2228|\\lor\b", f"there are no bulleted lists: write `(a) or (b)`; in a step, {_CHOICE}", before=_BULLET
+    ),
+    Habit("~>", forms=("leads to",)),
     Habit(r"\[\]<>", forms=("always eventually",)),
     Habit(r"<>\s*\[\]", forms=("eventually always",), before=rf"{_FIRST}|:\s*"),
     Habit("<>", forms=("eventually",), before=rf"{_FIRST}|[:>]\s*"),
     Habit("/=", "to divide, write `x := x / …`; to compare, write `!=`", ("!=",), before=rf"{_FIRST}[\w.\[\]]+\s*"),
-    *(_same(re.escape(symbol) + r"\b" * symbol[-1].isalpha(), own) for symbol, own in EQUIVALENTS.items()),
+    *(
+        Habit(re.escape(symbol) + r"\b" * symbol[-1].isalpha(), forms=(own,), safe=symbol in _SAME_SYMBOLS)
+        for symbol, own in EQUIVALENTS.items()
+    ),
     Habit("[!@]", _EXCEPT, before=r"\bEXCEPT\b.*"),
-    _same("!", "not", unless=r"![\w.]*(?:[(\[][^()\[\]]*[)\]][\w.]*)*\s*(?:[=!]=|[<>]|in\b)"),
+    Habit("!", forms=("not",)),
     Habit("&", "write `and`, or `intersect` for sets", ("and", "intersect")),
     Habit(r"' *:?=(?![=>])", _PRIME, (" :=",), before=rf"{_FIRST}[\w.\[\]]+"),
     Habit("'", _PRIME, before=r"[\w)\]]"),
@@ -104,10 +109,10 @@ SYMBOLS = (
     Habit("[\"']", "declare an `enum`, and use its values"),
     _same(f";{_LAST}", "", "delete it: a statement ends with its line"),
     Habit(";", "write each statement on a line of its own"),
-    Habit(f"//(?!{_PROSE})", f"{_COMMENT}; to divide, write `/`", ("#", "/"), before=_OPERAND),
-    _same(r"//|\\\*|/\*(?=(?:(?!\*/).)*\*/\s*$)", "#", _COMMENT),
+    Habit("//", f"{_COMMENT}; to divide, write `/`", ("#", "/")),  # even a line that it begins can continue a division
+    _same(r"\\\*|/\*(?=(?:(?!\*/).)*\*/\s*$)", "#", _COMMENT),
     Habit(r"/\*", f"{_COMMENT}, and end with their line"),
-    _same(rf"\\(?![A-Za-z]|{_LAST})", "minus", before=_OPERAND),
+    Habit(rf"\\(?![A-Za-z]|{_LAST})", forms=("minus",), before=_OPERAND),
     Habit(r"\\", "write `minus` for the difference of sets; to continue a line, end it with an operator"),
     Habit(r"\^", "powers are not supported"),
     Habit("[@$]", "names consist of letters, digits and `_`"),
@@ -191,10 +196,9 @@ STATEMENTS = (
 """At the start of a statement."""
 
 _CONDITIONAL = "write `if c then a else b`"
-_CHAIN = r"(?:\bimplies\b|\biff\b|=>).*(?:\bimplies\b|\biff\b|=>)"  # other languages group these differently
 PHRASES = (
-    _same(r"implies\b", "=>", before=_OPERAND, unless=_CHAIN),
-    _same(r"iff\b", "<=>", before=_OPERAND, unless=_CHAIN),
+    Habit(r"implies\b", forms=("=>",), before=_OPERAND),
+    Habit(r"iff\b", forms=("<=>",), before=_OPERAND),
     _same(r"if\b(?![^#]*\belse\b)", "where", before=r"\bfor \w+ in .*[\w)\]}]\s*"),
     Habit(r"if\b(?=[^#]*\belse\b)(?![^#]*\bthen\b)|IF\b", _CONDITIONAL),
     Habit(r"\w|\(", _CONDITIONAL, before=r"\S\s*\bif \([^()]*\) *"),

@@ -52,10 +52,10 @@ def unused_names(source: Source) -> Iterator[str]:
 
 
 def _operator(failure: Failure) -> Diagnostic | None:
-    """`x div 2`"""
+    """`x div 2` and `x + 1 mod 5`, where `mod` can apply to the sum"""
     if failure.found not in _OPERATORS or "*" not in failure.expected:
         return None
-    return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found], safe=True)
+    return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found], safe=False)
 
 
 def _update(failure: Failure) -> Diagnostic | None:
@@ -139,7 +139,7 @@ def method_as_assignment(call: s.Method) -> Diagnostic | None:
         case _:
             return None
     hint = "; ".join(f"for a {kind}, write `{text}`" for kind, text in forms.items())
-    safe = len(forms) == 1 and (call.name.text, len(call.arguments)) != ("insert", 2)  # which shifts a list's items
+    safe = len(forms) == 1 and len(call.arguments) < 2  # a list counts from 0, and `insert` shifts its items
     fixes = tuple(fix for text in forms.values() for fix in replacing(call.span, text, safe=safe))
     return Diagnostic("Q0111", f"`{call.span.text}` is not a statement", call.span, hint, fixes=fixes)
 

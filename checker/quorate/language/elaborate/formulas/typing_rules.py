@@ -82,8 +82,11 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return messages.sent(ex, s.Sent(span, word, None, None, None, flying), scope)
         case s.SentDomain(span, word, flying):
             return messages.message_set(ex, span, word, scope, flying)
-        case s.MapDisplay(span):
-            hint = "write `[k in K -> …]` or `updated(m, k, v)`; for an implication, write `=>`"
+        case s.MapDisplay(span, entries):
+            hint = "for `[a -> x, b -> y]`, write `[k in K -> if k == a then x else y]`, with the keys' type as `K`"
+            hint += "; to change one entry, write `updated(m, k, v)`"
+            if len(entries) == 1 and not isinstance(wanted, t.Map):
+                hint += "; for an implication, write `=>`"
             ex.report.error("Q0101", "the entries of a map cannot be listed here", span, hint)
         case s.Labelled(_, label):
             hint = "only records, messages, definitions, procedures and steps take their arguments by name"
