@@ -2,6 +2,7 @@
 
 import json
 import shlex
+import xml.etree.ElementTree as ET
 from dataclasses import replace
 from pathlib import Path
 
@@ -151,6 +152,9 @@ def test_a_log_has_its_own_answer(quorate, values, code, outcome):
     (result,) = document["results"]
     assert (document["exit_code"], result["outcome"], "failed" in result) == (code, outcome, code == 1)
     assert result["answer"] in " ".join(quorate("conform count.spec log.ndjson")[1].split())
+    (case,) = ET.fromstring(quorate("conform count.spec log.ndjson --junit -")[1]).iter("testcase")
+    assert [each.tag for each in case] == {0: [], 1: ["failure"], 5: ["error"]}[code]
+    assert code != 5 or "no events" in case[0].attrib["message"]
 
 
 @pytest.mark.parametrize(("read", "code", "answer"), [(1, 0, "consistent"), (2, 1, "inconsistent")])
@@ -168,6 +172,49 @@ def test_a_brief_file_cannot_be_read_back(quorate, line):
     assert quorate("check wrong.spec --json=b.json --brief")[0] == 1
     code, _, err = quorate(line)
     assert code == 2 and "Q0717" in err and "without `--brief`" in err
+
+
+@pytest.mark.parametrize(
+    ("line", "settings", "code", "outcomes"),
+    [
+        ("check count.spec", "", 0, ["passed"]),
+        ("check wrong.spec", "", 1, ["violated"]),
+        *(
+            pytest.param(*each, marks=pytest.mark.slow)
+            for each in (
+                ("ci count.spec", "depth = 2", 4, ["weak"]),
+                ("ci count.spec broken.spec", "", 2, ["invalid", "passed"]),
+                ("ci count.spec wrong.spec", 'skip = ["wrong.spec"]', 0, ["passed", "skipped"]),
+                ("ci wrong.spec", 'baseline = ["wrong.spec:one:Small"]', 0, ["known"]),
+            )
+        ),
+    ],
+)
+def test_show_has_the_saved_outcomes_and_exit_code(quorate, line, settings, code, outcomes):
+    Path("quorate.toml").write_text(settings)
+    assert quorate(f"{line} --json=saved.json")[0] == code
+    shown, text, _ = quorate("show saved.json --json --brief")
+    short = json.loads(text)
+    assert (shown, short["exit_code"], sorted(each["outcome"] for each in short["results"])) == (0, code, outcomes)
+    assert any("violated" in each for each in short["results"]) == (code == 1)
+    assert json.loads(quorate("show saved.json --json")[1])["exit_code"] == 0
+
+
+def test_show_finds_the_exit_code_of_a_file_without_one_and_refuses_an_unknown_outcome(quorate):
+    saved = json.loads(quorate("check wrong.spec --json")[1])
+    for data in (saved["verdicts"][0], saved | {"exit_code": 0}):
+        Path("saved.json").write_text(json.dumps(data))
+        assert json.loads(quorate("show saved.json --json --brief")[1])["exit_code"] == 1
+    saved["results"][0]["outcome"] = "fine"
+    Path("saved.json").write_text(json.dumps(saved))
+    code, _, err = quorate("show saved.json --json --brief")
+    assert code == 2 and "Q0717" in err
+
+
+def test_a_violation_of_the_baseline_is_listed_only_as_known():
+    result = replace(of_verdict(verdict_of(SPECS["wrong"])), known=("Small",))
+    (found,) = json.loads(brief(Report((result,))))["results"]
+    assert found["known"] == ["Small"] and "violated" not in found
 
 
 def test_a_command_that_ends_early_replaces_an_earlier_pass(quorate):

@@ -157,3 +157,8 @@ class Conformance:
     logs: tuple[TextLogCounts, ...] = ()
     warnings: tuple[str, ...] = ()
     not_done: tuple[CheckNotDone, ...] = ()
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether the trace conforms only because it has no events."""
+        return self.answer is Conforms.YES and not self.events

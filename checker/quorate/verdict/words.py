@@ -79,8 +79,7 @@ def scope_of_property(result: PropertyResult, verdict: Verdict) -> Assurance:
 
 
 def word_of_log(found: Conformance) -> Word:
-    is_empty = found.answer is Conforms.YES and not found.events
-    return Word.UNKNOWN if is_empty else _OF_LOG.get(found.answer, Word.UNKNOWN)
+    return Word.UNKNOWN if found.is_empty else _OF_LOG.get(found.answer, Word.UNKNOWN)
 
 
 def word_of_history(found: Consistency) -> Word:

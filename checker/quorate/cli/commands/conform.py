@@ -87,7 +87,7 @@ def command(
     from quorate.conform.conformance import ConformanceOptions, conform
     from quorate.conform.resolve.map_file import read_map
     from quorate.report.results import of_verdict
-    from quorate.report.text.conform import as_verdict, headline, quiet_report, report, to_json
+    from quorate.report.text.conform import as_verdict, headline, quiet_report, report, sentence, to_json
     from quorate.report.text.trace import View
 
     if not (traces := (*traces, *more_traces)):
@@ -115,7 +115,9 @@ def command(
     if not formats.fill_stdout:
         console.out(quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full)))
     code = _code(answer)
-    result = replace(of_verdict(as_verdict(answer), task.path), log=answer)
+    result = replace(
+        of_verdict(as_verdict(answer), task.path), log=answer, message=sentence(answer) if answer.is_empty else ""
+    )
     formats.write(console, report_of([result], exit_code=code), to_json(answer))
     if not formats.fill_stdout:
         recommend_manual(console, code)
@@ -123,7 +125,7 @@ def command(
 
 
 def _code(answer: Conformance) -> Exit:
-    if answer.events == 0 and answer.answer is Conforms.YES:
+    if answer.is_empty:
         return Exit.NOTHING
     if answer.cut == "interrupted" and answer.answer is not Conforms.NO:
         return Exit.INTERRUPTED

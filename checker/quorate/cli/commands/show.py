@@ -5,18 +5,19 @@ from __future__ import annotations
 import click
 
 from quorate.cli.errors import check_variables
-from quorate.cli.exit_codes import Exit
+from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.former_names import Renamed
 from quorate.cli.options import console_options, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.report.formats.itf_reader import is_itf, omitted_end
-from quorate.report.formats.json import read_results
-from quorate.report.formats.saved import read_json, saved_results
+from quorate.report.formats.json import NotAVerdict, read_outcomes, read_results
+from quorate.report.formats.saved import read_json, saved_results, unsuitable
+from quorate.report.results import Report
 from quorate.report.text.style import named_sentence
 from quorate.report.text.trace import View, render_trace
 from quorate.report.text.verdicts import answer, report
-from quorate.verdict import Trace, Verdict
+from quorate.verdict import Outcome, Trace, Verdict
 
 
 @click.command("show", cls=JsonCommand)
@@ -56,13 +57,23 @@ def command(
         if is_itf(data):
             console.note("ITF has no types, so sequences are counted from 1; `--json` saves the whole verdict", "soft")
         return Exit.OK
-    formats.write(console, report_of(read_results(data)))
+    formats.write(console, _as_saved(file, data) if formats.brief else report_of(read_results(data)))
     for verdict in () if formats.fill_stdout else found:
         if console.quiet:
             console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.style))
         else:
             console.out(report(verdict, console.style, view, frozenset(witness)) + "\n")
     return Exit.OK
+
+
+def _as_saved(file: str, data: object) -> Report:
+    """The saved outcomes and exit code. A single verdict, or a file that `show` has written, has no code of its own."""
+    try:
+        results, code = read_outcomes(data)
+    except NotAVerdict as error:
+        raise unsuitable(f"`{file}` has a result that cannot be read: {error}") from None
+    codes = (of_outcome(each.outcome) for each in results if each.outcome is not Outcome.SKIPPED)
+    return report_of(results, exit_code=code or worst(codes))
 
 
 def _traces(found: tuple[Verdict, ...] | Trace) -> list[Trace]:

@@ -1,7 +1,7 @@
 """The brief form of JSON, for scripts and assistants: each answer with its scope, and the changes of each step.
 
 It has the words of the text reports and no states, so it cannot be read back. `outcome` and `exit_code` are those of
-the full form. Empty members are left out. docs/runs.md lists the members.
+the full form; for `show`, of the saved one. Empty members are left out. docs/runs.md lists the members.
 """
 
 from __future__ import annotations
@@ -24,7 +24,6 @@ from quorate.source import Diagnostic
 from quorate.verdict import (
     Clause,
     Conformance,
-    Conforms,
     Consistency,
     InductionFailure,
     ObligationResult,
@@ -93,7 +92,7 @@ def _result(result: Result, witnesses: Collection[str], *, is_row: bool) -> Json
     has_lemmas = result.repair is not None and result.repair.repaired is not None
     return found | _filled(
         scope=_scope(verdict),
-        violated=[each.name for each in verdict.failures],
+        violated=[each.name for each in verdict.failures if result.is_new(each)],
         known=result.known,
         unchecked=[each.item.name for each in result.unchecked],
         properties=not (is_row and result.outcome is Outcome.PASSED) and _properties(verdict),
@@ -153,9 +152,7 @@ def _repair(found: ProofRepair, result: Result) -> JsonObject:
 
 def _log(found: Conformance, verdict: Verdict) -> JsonObject:
     """The members for a log. Its run has only the last steps that were accepted."""
-    is_empty = found.answer is Conforms.YES and not found.events
     return _filled(
-        outcome=is_empty and encode(Outcome.NOTHING),
         answer=conform.sentence(found),
         scope=_filled(instance=[" ".join(pair) for pair in found.sizes]),
         event=found.fault and found.fault.text,

@@ -171,6 +171,21 @@ def read_results(data: object) -> tuple[Result, ...]:
     return tuple(of_verdict(verdict, files.get(i, "")) for i, verdict in enumerate(found))
 
 
+def read_outcomes(data: object) -> tuple[tuple[Result, ...], int]:
+    """All results of a document as the command that wrote it has judged them, and its exit code. Raises NotAVerdict."""
+    match data, read_document(data):
+        case {"results": list(results), "exit_code": int(code)}, tuple(verdicts):
+            return tuple(_result_from_json(each, dict(enumerate(verdicts))) for each in results), code
+        case _:
+            return read_results(data), 0
+
+
+def _result_from_json(data: Any, verdicts: dict[int, Verdict]) -> Result:
+    fields, names = _object(data, "result"), ("file", "name", "kind", "outcome", "message", "known")
+    members = {name: _decode(_hints(Result)[name], fields.get(name), name) for name in names}
+    return Result(**members, verdict=verdicts.get(_decode(int | None, fields.get("verdict"), "verdict")))
+
+
 def read_document(data: object) -> tuple[Verdict, ...] | Trace:
     """The verdicts of a document, a single verdict, or a single trace. Raises NotAVerdict for anything else."""
     match data:

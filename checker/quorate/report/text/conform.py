@@ -215,7 +215,10 @@ def to_json(found: Conformance) -> dict[str, Any]:
 
 
 def as_verdict(found: Conformance) -> Verdict:
-    """The result as a verdict with one property for the trace, and one for each further kind of deviations."""
+    """The result as a verdict with one property for the trace, and one for each further kind of deviations.
+
+    An empty trace has no property, so that the outcome is that there is nothing to check.
+    """
     status = {Conforms.YES: Status.HOLDS, Conforms.NO: Status.VIOLATED, Conforms.UNKNOWN: Status.UNKNOWN}[found.answer]
     scope = {
         Conforms.YES: Assurance.SAMPLED,
@@ -238,7 +241,8 @@ def as_verdict(found: Conformance) -> Verdict:
         tuple(o.clause for o in obstacles if o.clause is not None),
         message,
     )
-    results = (result, *(_as_result(each) for each in found.deviations if each.first != found.fault))
+    further = (_as_result(each) for each in found.deviations if each.first != found.fault)
+    results = () if found.is_empty else (result, *further)
     census = Census(states=found.steps + 1, transitions=found.steps, depth=found.steps)
     return Verdict(
         found.spec, "trace", "interpreter", scope, results, found.sizes, census, reason=found.reason,
