@@ -56,6 +56,7 @@ instance one
 LEMMA = "lemma PingMeansAsked\n    sent Ping => Client.asked\n"
 RANKING = "proof Arrives\n    decreases {b in Bool | not Server.got}\n"
 UNCHECKED = RETRY + "    check NoPhantom, Got\n"
+DELIVERED = replaced(RETRY, ("fair lossy, duplicating, reordering", "lossy, duplicating, reordering\nfair handlers"))
 PROVED = JobLimits(assurance="proved")
 
 # The instance ends before the goal, and the real system does not.
@@ -113,6 +114,35 @@ def test_ci_proves_safety_and_says_that_liveness_is_only_checked(capsys: pytest.
     assert run(["ci", "--assurance", "proved"]) == 4
     ran = capsys.readouterr()
     assert "do not support a `fair lossy` network" in ran.out and "ranking" not in ran.err
+    assert "with `fair handlers`, which does not test retries" in " ".join(ran.out.split())
+    assert "assume more" not in out
+
+
+@pytest.mark.slow
+def test_ci_says_once_that_fair_handlers_assume_delivery(capsys: pytest.CaptureFixture[str]) -> None:
+    Path("a.spec").write_text(DELIVERED + "instance two\n")
+    Path("quorate.toml").write_text("deny-warnings = true\n")
+    for _ in ("first", "cached"):
+        assert run(["ci"]) == 0
+        assert capsys.readouterr().out.count("note: Arrives: fair handlers assume more than the network") == 1
+    Path("a.spec").write_text(replaced(DELIVERED, ("        fair\n", "")))
+    assert run(["ci"]) == 1 and "note: Arrives: fair" not in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("ranking", "advice"),
+    [
+        ("", "a ranking: quorate infer a.spec"),
+        (RANKING, "missing lemmas or another ranking: quorate infer a.spec --write"),
+    ],
+)
+def test_the_advice_after_a_failed_ranking_names_lemmas_too(
+    ranking: str, advice: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    Path("a.spec").write_text(DELIVERED + ranking)
+    assert run(["prove", "a.spec"]) == 4
+    assert capsys.readouterr().err.endswith(f"To look for {advice}\n")
 
 
 @pytest.mark.slow

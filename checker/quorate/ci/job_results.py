@@ -16,7 +16,7 @@ from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches
 from quorate.report.findings import findings
 from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
-from quorate.verdict import Assurance, Outcome, Verdict
+from quorate.verdict import Assurance, Outcome, Status, Verdict
 from quorate.verdict.agenda import NO_ERRORS, WHOLE_PROOF, Standing, Topic
 from quorate.verdict.check import COMPLETE, ERROR_NAMES, Entry, checklist, outcome
 
@@ -68,6 +68,9 @@ def _assessed(settings: ProjectSettings, job: Job, result: Result, verdict: Verd
     names = dict.fromkeys((*(p.name for p in verdict.failures), *_excusable_gaps(verdict)))
     known = tuple(name for name in names if any(matches(b, path, job.name, name) for b in settings.baseline))
     result = replace(result, outcome=outcome(verdict, known), known=known, accepted=_ACCEPTED[job.limits.assurance])
+    holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
+    relying = tuple(p.name for p in job.outline.liveness if p.assumes_delivery and p.name in holding)
+    result = replace(result, assume_delivery=relying)
     if result.unchecked and (lack := _lack(job.limits, verdict, result.unchecked)):
         return replace(result, outcome=Outcome.WEAK, message=f"{lack}, but the settings require {job.limits.assurance}")
     return result

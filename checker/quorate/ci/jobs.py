@@ -17,12 +17,16 @@ from quorate.verdict import Place
 
 @frozen
 class LivenessOutline:
-    """A liveness property, and the `instances` that check it. `is_ranked`: it has a ranking, or a ranking uses it."""
+    """A liveness property, and the `instances` that check it. `is_ranked`: it has a ranking, or a ranking uses it.
+
+    `assumes_delivery`: it relies on fair handlers in a network that can lose their messages.
+    """
 
     name: str
     place: Place
     instances: tuple[str, ...]
     is_ranked: bool
+    assumes_delivery: bool
 
 
 @frozen
@@ -52,14 +56,14 @@ class Outline:
 
     def to_json(self) -> Any:
         instances = [[name, asdict(place)] for name, place in self.instances]
-        liveness = [[p.name, asdict(p.place), p.instances, p.is_ranked] for p in self.liveness]
+        liveness = [[p.name, asdict(p.place), p.instances, p.is_ranked, p.assumes_delivery] for p in self.liveness]
         return [self.sources, instances, self.proves, self.hunted, liveness]
 
     @staticmethod
     def from_json(data: Any) -> Outline:
         sources, instances, proves, hunted, liveness = data
         places = tuple((name, Place(**at)) for name, at in instances)
-        properties = tuple(LivenessOutline(name, Place(**at), tuple(by), ranked) for name, at, by, ranked in liveness)
+        properties = tuple(LivenessOutline(name, Place(**at), tuple(by), *flags) for name, at, by, *flags in liveness)
         return Outline(tuple(map(tuple, sources)), places, proves, hunted=tuple(hunted), liveness=properties)
 
 

@@ -162,6 +162,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
     from quorate.interpret.replay import place
     from quorate.language.analyses.liveness import checked_liveness
     from quorate.language.load import load
+    from quorate.search.liveness.assumptions import assumes_delivery
 
     loaded = load(file)
     spec = loaded.spec
@@ -176,7 +177,13 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
         loaded.warnings,
         tuple(d.name for d in spec.instances if d.is_hunted),
         tuple(
-            LivenessOutline(p.name, place(p.span), tuple(d for d, name in checked if name == p.name), p.name in ranked)
+            LivenessOutline(
+                p.name,
+                place(p.span),
+                tuple(d for d, name in checked if name == p.name),
+                p.name in ranked,
+                assumes_delivery(spec, p),
+            )
             for p in spec.liveness
         ),
     )

@@ -252,7 +252,11 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
     liveness = {p.name for p in unproved if p.kind == "liveness"}
     is_safe = all(o.status is Status.HOLDS or o.property in liveness for o in verdict.obligations)
     if is_safe and {p.kind for p in unproved} == {"liveness"} and any(p.code != UNSUPPORTED for p in unproved):
-        return for_ranking(infer, has_looked=bool(has_searched or context.params.get("suggest")))
+        has_looked = bool(has_searched or context.params.get("suggest"))
+        if not has_looked and any(o.status is not Status.HOLDS for o in verdict.obligations):  # those of a ranking
+            write = [] if context.params.get("invariants") else ["--write"]
+            return Next("look for missing lemmas or another ranking", [*infer, *write])
+        return for_ranking(infer, has_looked=has_looked)
     if not has_searched and any((o.failure or o.diagnosis) and not is_about_start(o) for o in verdict.obligations):
         return Next("find the missing lemmas", infer)
     return None

@@ -58,6 +58,7 @@ RULES = {
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("only-checked", "A liveness property of a proved spec is only checked in instances."),
         Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
+        Rule("assumed-delivery", "A liveness property relies on fair handlers in a network that can lose messages."),
         Rule("not-checked", "A check has passed, but has left a part of the instance open."),
         Rule("unused-lemma", "No proof depends on a lemma."),
     )
@@ -254,10 +255,12 @@ def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
     """
     by_file: dict[str, list[Verdict]] = {}
     found: list[Finding] = []
+    results = tuple(results)
     for result in results:
         if result.verdict is not None:
             by_file.setdefault(result.file, []).append(result.verdict)
             found += _not_checked(result, result.verdict)
+    found += _assumed_delivery(results)
     needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
     return (*found, *(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed)))
 
@@ -267,6 +270,18 @@ def _not_checked(result: Result, verdict: Verdict) -> Iterator[Finding]:
         rule = "assumed-view" if verdict.assumes_view else "not-checked"
         title = f"{result.name}: {not_checked(entries, verdict)}"
         yield Finding(rule, "warning", result.file, title, title, result.name, result.place or entries[0].item.place)
+
+
+def _assumed_delivery(results: Iterable[Result]) -> Iterator[Finding]:
+    """One note for each file, because the table of a project has no room for the notes of its verdicts."""
+    by_file: dict[str, dict[str, Place | None]] = {}
+    for result in results:
+        for p in result.verdict.properties if result.verdict is not None else ():
+            if p.name in result.assume_delivery:
+                by_file.setdefault(result.file, {})[p.name] = p.place
+    for file, places in by_file.items():
+        title = f"{', '.join(places)}: fair handlers assume more than the network promises: no message to them is lost"
+        yield Finding("assumed-delivery", "note", file, title, title, *next(iter(places.items())))
 
 
 def _inherited_premises(verdict: Verdict) -> Iterator[Place]:

@@ -49,6 +49,8 @@ class Result:
     log: Conformance | None = None
     accepted: frozenset[Assurance] = COMPLETE | {Assurance.BOUNDED}
     """The assurances that the user is content with."""
+    assume_delivery: tuple[str, ...] = ()
+    """In a project, the liveness properties that hold with fair handlers in a network that can lose their messages."""
 
     @property
     def entries(self) -> tuple[Entry, ...]:

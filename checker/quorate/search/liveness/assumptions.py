@@ -16,6 +16,16 @@ def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
     return [a for a in spec.actions if a.fairness is not None and a.qualified not in property_.excluded]
 
 
+def assumes_delivery(spec: ir.Spec, property_: ir.Liveness) -> bool:
+    """Whether the property relies on fair handlers that assume more than their network promises."""
+    handlers = (action for action in fair_actions(spec, property_) if action.kind == "on" and action.is_fair_alone)
+    return any(_promises_no_delivery(spec.network_of(action.message)) for action in handlers)
+
+
+def _promises_no_delivery(network: ir.Network) -> bool:
+    return network.kind == "set" and not network.fair
+
+
 def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.ActionDecl]]]) -> Iterator[str]:
     """Sentences about some properties, each with the fair steps that it uses."""
     alike: dict[str, list[str]] = {}
@@ -61,7 +71,7 @@ def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iter
     kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or")
     if network.fair:
         yield from _of_fair_links(network, handlers, kinds)
-    elif network.kind == "set":
+    elif _promises_no_delivery(network):
         yield (
             f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
             "again, even if it is sent only once"
