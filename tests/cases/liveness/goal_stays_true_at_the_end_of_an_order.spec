@@ -1,8 +1,8 @@
-# A loop that uses up an order is not a violation if the goal of `eventually always` is true at its end.
+# A loop that uses up an order is not a certain violation if the goal of `eventually always` is true at its end.
 #
 # command: check --keep-going
-# status AtLast: holds
-# status AtGreatest: holds
+# status AtLast: unknown
+# status AtGreatest: unknown
 # status StaysOn: violated
 # status StaysOnBeforeTheEnd: violated
 

@@ -15,7 +15,7 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.endless.attempt import Attempt, EndsWith, Unconfirmed
-from quorate.search.liveness.endless.ends import observed_end
+from quorate.search.liveness.endless.ends import may_settle, observed_end
 from quorate.search.liveness.endless.forever import Period, measured, period
 from quorate.search.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
 from quorate.search.liveness.endless.loops import candidates
@@ -148,7 +148,7 @@ class _Confirmation:
             raise EndsWith(order)
         guess = period(run)
         with suppress(NotARun, SpecError, TooCostly, Unconfirmed):
-            if guess is not None and guess.rounds <= MOST_ROUNDS and guess.headroom <= MOST_ROUNDS:
+            if guess is not None and max(guess.rounds, guess.headroom) <= MOST_ROUNDS and not may_settle(run):
                 return self.forever(run, guess)
         return None
 
