@@ -183,7 +183,7 @@ class Import:
             message = "several values fit a `CHOOSE` or are folded here, and the translation cannot order their kinds"
             span = span or next(iter(self._samples.reference.ambiguous), None)
             raise Unsupported(message, span, "make the choice unique, or choose with `\\E`")
-        rows = [] if misfit.row is None else [misfit.row, *self._samples.successors(misfit.row)]
+        rows = [] if misfit.row is None else [misfit.row, *self._samples.known_successors(misfit.row)]
         if outliers := [(row, name) for row in rows for name in self._ranges.misfits(self._samples.state(row))]:
             self._outliers.append(outliers[0][0])
             if len(self._outliers) > _MOST_OUTLIERS:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import fields, is_dataclass, replace
 from itertools import pairwise
@@ -18,7 +19,8 @@ from quorate.tla.translate.properties import Kind
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import Written
 from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict
-from quorate.verdict.trace import ReadPart
+from quorate.verdict.check import ERROR_NAMES
+from quorate.verdict.trace import ReadPart, Watched
 
 _SPEC_ADVICE = re.compile(r"; (only if the real system|`strongly fair` would claim|if any candidate will do,) .*")
 
@@ -46,32 +48,20 @@ class Runs:
 
     def _confirmed(self, result: PropertyResult) -> PropertyResult:
         assert result.trace is not None
-        trace, reference = result.trace, self._reference
-        run = self._rows(trace)
+        run, reference = self._rows(result.trace), self._reference
+        if result.is_error:
+            return self._of_error(result, run)
+        self._follow(run)
         states, own = [*map(self._samples.state, run)], self._written.properties.get(result.name)
-        try:
-            if not reference.is_initial(states[0]) or any(
-                b not in self._samples.successors(a) for a, b in pairwise(run)
-            ):
-                raise Difference("a counterexample of the translation is not a run of the module")
-            if result.is_error:
-                self._evaluate_all(run)
-                span = Span(self._source, result.place.line, 1, result.place.line, 1) if result.place else None
-                raise Misfit(run[-1], result.code, result.message, span)
-            if own is not None and own.kind is Kind.LIVENESS:
-                return self._of_liveness(result, own.origin, run)
-            if result.kind == "deadlock":
-                is_real = not self._samples.successors(run[-1])
-            elif own is not None and any(word.text == own.origin for word in self._config.invariants):
-                is_real = not reference.value(own.origin, states[-1])
-            else:
-                states = states[-1:] if own and own.is_initial else states
-                is_real = own is None or not reference.satisfies(own.origin, states, len(states) - 1)
-        except Undefined as error:
-            if result.is_error:
-                at = place(error.span) if error.span else None
-                return replace(result, message=error.message, code=error.code, place=at, clauses=())
-            raise
+        if own is not None and own.kind is Kind.LIVENESS:
+            return self._of_liveness(result, own.origin, run)
+        if result.kind == "deadlock":
+            is_real = not self._samples.successors(run[-1])
+        elif own is not None and any(word.text == own.origin for word in self._config.invariants):
+            is_real = not reference.value(own.origin, states[-1])
+        else:
+            states = states[-1:] if own and own.is_initial else states
+            is_real = own is None or not reference.satisfies(own.origin, states, len(states) - 1)
         if not is_real:
             raise Difference(f"a counterexample of the translation does not violate `{result.name}` in the module")
         if own and own.needs_behaviour and not self._translation.is_machine_closed:
@@ -92,17 +82,48 @@ class Runs:
             return replace(result, status=Status.UNKNOWN, message=message, trace=None)
         return result
 
-    def _evaluate_all(self, run: Sequence[Row]) -> None:
-        """Raises Undefined if TLC would stop at the end of a run, or in a state after it."""
+    def _follow(self, run: Sequence[Row]) -> None:
+        samples = self._samples
+        if not self._reference.is_initial(samples.state(run[0])) or any(
+            after not in samples.successors(before) for before, after in pairwise(run)
+        ):
+            raise Difference("a counterexample of the translation is not a run of the module")
+
+    def _of_error(self, result: PropertyResult, run: Sequence[Row]) -> PropertyResult:
+        """The run up to where the module is undefined. That can be before the spec fails, and for another reason."""
+        assert result.trace is not None
+        if self._error(run) is None:
+            span = Span(self._source, result.place.line, 1, result.place.line, 1) if result.place else None
+            raise Misfit(run[-1], result.code, result.message, span)
+        last = bisect_left(range(len(run) - 1), True, key=lambda end: self._error(run[: end + 1]) is not None)
+        error, trace = self._error(run[: last + 1]), result.trace
+        assert error is not None
+        watched = tuple(
+            Watched(each.expression, each.values[: last + 1], tuple(gap for gap in each.undefined if gap[0] <= last))
+            for each in trace.watched
+        )
+        trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
+        at, kind = place(error.span) if error.span else None, "undefined"
+        return PropertyResult(ERROR_NAMES[kind], kind, result.status, at, trace, (), error.message, error.code)
+
+    def _error(self, run: Sequence[Row]) -> Undefined | None:
+        """Why TLC would stop on a run. In a state that a constraint cuts, it checks only safety."""
         samples, config, left_out = self._samples, self._config, self._translation.left_out
-        for step in [run[-2:], *([run[-1], each] for each in samples.successors(run[-1]))]:
-            states = [*map(samples.state, step)]
-            samples.is_explored(step[-1], step[0] if len(step) > 1 else None)
-            for word in (*config.invariants, *filter(None, [config.view])):
-                word.text in left_out or self._reference.value(word.text, states[-1])
         states = [*map(samples.state, run)]
-        for word in config.properties:
-            word.text in left_out or self._reference.satisfies(word.text, states, len(run) - 1)
+        try:
+            self._follow(run)
+            if is_explored := samples.is_explored(run[-1], run[-2] if len(run) > 1 else None):
+                for after in samples.successors(run[-1]):  # a constraint is part of its step
+                    samples.is_explored(after, run[-1])
+            for word in (*config.invariants, *filter(None, [config.view if is_explored else None])):
+                word.text in left_out or self._reference.value(word.text, states[-1])
+            liveness = {each.origin for each in self._translation.properties if each.kind is Kind.LIVENESS}
+            for name in (word.text for word in config.properties if word.text not in left_out):
+                is_cut = name in liveness and not is_explored
+                is_cut or self._reference.satisfies(name, states, len(run) - 1)
+        except Undefined as error:
+            return error
+        return None
 
     def _rows(self, trace: Trace) -> list[Row]:
         positions = {self._written.variables[each.name]: number for number, each in enumerate(trace.variables)}

@@ -61,6 +61,10 @@ class Samples:
             self.seen.update(dict.fromkeys(self._successors[row]))
         return self._successors[row]
 
+    def known_successors(self, row: Row) -> list[Row]:
+        """Evaluates nothing, because the steps from a state that a constraint cuts can be undefined."""
+        return self._successors.get(row, [])
+
     def is_explored(self, row: Row, before: Row | None = None) -> bool:
         """Whether a search goes on from a state after this step."""
         state, value = self.state(row), self.reference.value

@@ -1,0 +1,66 @@
+"""A run with an undefined operation is one of the module, and ends where TLC would stop."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+
+from tests.tla.importing import result_of, verdict_of, written
+
+START = "VARIABLE x\nInit == x = 0\n"
+EAGER = "Ok(d) == x >= 2 \\/ d > 0\nInv == Ok(8 \\div ((2 - x) * (2 - x)))\n-- INVARIANT Inv\n"
+ONE = "<<1, 1>>[x + 1]"
+
+
+@pytest.mark.parametrize(
+    ("step", "more", "states"),
+    [
+        (f"x' = x + {ONE}", "Cut == x < 2\n-- CONSTRAINT Cut", "2"),
+        (f"x' = x + {ONE}", "Cut == x' < 2\n-- ACTION_CONSTRAINT Cut", "2"),
+        ('x\' = x + 1 /\\ Assert(x < 2, "full")', "Cut == x < 2\n-- CONSTRAINT Cut", "2"),
+        ("x' = x + 1", "Cut == x < 2\nV == <<4, 5>>[x + 1]\n-- CONSTRAINT Cut VIEW V", "2"),
+        ("x' = x + 1", "Cut == x < 3\nV == <<4, 5, 6>>[x + 1]\n-- CONSTRAINT Cut VIEW V", "3"),
+        ("x' = x + 1", f"Cut == x < 2\nP == [][x' = x + {ONE}]_x\n-- CONSTRAINT Cut PROPERTY P", "2"),
+    ],
+)
+def test_what_follows_a_cut_is_not_evaluated(step: str, more: str, states: str, tmp_path: Path) -> None:
+    assert result_of(verdict_of(written(tmp_path, f"{START}{EAGER}Next == {step}\n{more}"))) == states
+
+
+LATE = f"{START}f[i \\in 0..70] == i\nT == [i \\in 0..70 |-> i]\n"
+COUNT = "Next == x < 100 /\\ x' = x + 1\n"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Next == x < 100 /\\ x' = f[x] + 1",
+        "Next == x < 100 /\\ x' = T[x] + 1",
+        "Next == x < 100 /\\ x' = x + 1 + (1 \\div (200 - 2 * f[x])) \\div 2",
+        f"{COUNT}Inv == T[x] >= 0\n-- INVARIANT Inv",
+        f"{COUNT}Inv == f[x] >= 0\n-- INVARIANT Inv",
+        f"{COUNT}V == T[x]\n-- VIEW V",
+        f"{COUNT}P == [][T[x'] > x]_x\n-- PROPERTY P",
+        f"{COUNT}P == [][f[x'] > x]_x\n-- PROPERTY P",
+    ],
+)
+def test_a_run_ends_where_the_module_is_undefined(text: str, tmp_path: Path) -> None:
+    (found,) = verdict_of(written(tmp_path, LATE + text)).violations
+    assert (found.name, found.kind, found.code) == ("Undefined", "undefined", "Q1105")
+    assert found.trace and (len(found.trace.steps), len(found.trace.states)) == (71, 72)
+
+
+@pytest.mark.parametrize("cut", ["T[x] >= 0\n-- CONSTRAINT", "T[x'] >= 0\n-- ACTION_CONSTRAINT"])
+def test_a_run_ends_before_a_step_whose_constraint_is_undefined(cut: str, tmp_path: Path) -> None:
+    (found,) = verdict_of(written(tmp_path, f"{LATE}{COUNT}Cut == {cut} Cut")).violations
+    assert found.trace and (found.kind, len(found.trace.steps)) == ("undefined", 70)
+
+
+def test_watched_values_end_with_the_run(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    path = written(tmp_path, f"{LATE}Next == x < 100 /\\ x' = f[x] + 1")
+    assert run(["check", path, "--watch", "x + 1000", "--json"]) == 1
+    text = json.dumps(json.loads(capsys.readouterr().out))
+    assert "1071" in text and "1072" not in text
