@@ -50,6 +50,68 @@ def test_the_state_before_a_step_can_answer_it(formula: str, result: str, tmp_pa
     assert outcome(tmp_path, text) == result
 
 
+@pytest.mark.parametrize(
+    ("formula", "is_vacuous"),
+    [
+        ("[](<<x' = 1>>_x => <>(x = 0))", False),
+        ("<<Next>>_x ~> x < 2", False),
+        ("<<x' = 2>>_x ~> x = 2", False),
+        ("<<Next>>_x ~> TRUE", False),
+        ("<<x' = 7>>_x ~> x = 0", True),
+    ],
+)
+def test_a_premise_is_vacuous_only_without_its_step(formula: str, is_vacuous: bool, tmp_path: Path) -> None:
+    verdict = verdict_of(written(tmp_path, f"{COUNTER}P == {formula}\n-- PROPERTY P"))
+    assert (result_of(verdict), bool(verdict.census.vacuous)) == ("3", is_vacuous)
+
+
+# --- conjuncts of the specification -----------------------------------------------------------------
+
+SPEC = COUNTER + "Can(A) == ENABLED A\nMore == {}\nSpec == Init /\\ [][Next]_x /\\ More\n-- SPECIFICATION Spec"
+
+
+@pytest.mark.parametrize(
+    ("conjunct", "result"),
+    [
+        (r"Can(x = 1 /\ Next)", "refused: More"),
+        ("x' = x", "refused: More"),
+        ("[](x < 2)", "refused: [](x < 2)"),
+        ("~<>(x = 2)", "refused: ~<>(x = 2)"),
+        (r"\A i \in {1} : x = i /\ WF_x(Next)", r"refused: \A i \in {1} : x = i /\ WF_x(Next)"),
+        (r"\A i \in {1} : [][x' = i]_x", r"refused: \A i \in {1} : [][x' = i]_x"),
+        ("ENABLED Next", "3"),
+        (r"<>(x = 2) /\ (x = 0 ~> x = 1) /\ [](x = 0 => <>(x = 1))", "3"),
+        (r"\E i \in {1, 2} : IF i = 1 THEN SF_x(Next) ELSE TRUE", "3"),
+    ],
+)
+def test_a_check_of_safety_ignores_only_liveness(conjunct: str, result: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, SPEC.format(conjunct)) == result
+
+
+def test_a_refused_conjunct_can_be_left_out(tmp_path: Path) -> None:
+    assert result_of(verdict_of(written(tmp_path, SPEC.format("[](x < 2)")), without=["More"])) == "3"
+
+
+# --- names ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "VARIABLE n1\nInit == n1 = A\nNext == n1' = B",
+        "VARIABLE x\nn1 == IF A \\in {B} THEN A ELSE B\nInit == x = A\nNext == x' = n1",
+        "VARIABLE x\nInit == x = A\nNext == x' = B /\\ LET n1 == {x, A} IN x \\in n1",
+        "VARIABLE x\nn1(a) == {a, x}\nInit == x = A\nNext == x' \\in n1(B)",
+        "VARIABLE x\nn1 == 0..1\nInit == x \\in n1\nNext == A # B /\\ x' \\in n1",
+        "VARIABLE x\nInit == x = A\nn1 == x' = B\nn0 == x' = A\nNext == n0 \\/ n1",
+        "VARIABLE x\nInit == x = A\nNext == x' = B\nn1 == x \\in {A, B}\n-- INVARIANT n1",
+        "VARIABLE x\nInit == x = A\nNext == \\E n1 \\in {B} : x' = n1",
+    ],
+)
+def test_a_name_can_look_like_an_element_of_a_sort(text: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"CONSTANTS Node, A, B\n{text}\n-- CONSTANTS Node = {{a, b}} A = a B = b") == "2"
+
+
 # --- ENABLED ----------------------------------------------------------------------------------------
 
 
@@ -86,6 +148,25 @@ def test_enabled_in_an_instance_with_a_parameter(formula: str, result: str, tmp_
     text += "I(i) == INSTANCE Part WITH a <- f[i], b <- z\nInv == \\A i \\in 1..2 : I(i)!It\n-- INVARIANT Inv\n"
     text += f"++ Part\nEXTENDS Integers\nVARIABLES a, b\nCan(A) == ENABLED A\nIt == {formula}"
     assert outcome(tmp_path, text) == result
+
+
+@pytest.mark.parametrize(
+    ("value", "action"),
+    [
+        ("0", r"a' = 1 /\ Deep(1)' = 1"),
+        ("Node", r"a' = {} /\ Same' = {}"),
+        (r"[i \in 1..2 |-> 0]", r"a' = <<1, 1>> /\ a[1]' = 1"),
+        (r"[i \in SUBSET {1} |-> 0]", r"a' = [i \in SUBSET {1} |-> 1] /\ a[{}]' = 1"),
+        ("SUBSET {1}", r"a' = {{2}} /\ ({2} \in a)'"),
+        ("SUBSET {x}", r"a' = {{7}} /\ ({7} \in Same)'"),
+        (r"Cardinality({i \in 1..2000 : i > 5})", r"a' = 1 /\ Same' = 1"),
+    ],
+)
+def test_enabled_can_change_a_variable_whatever_it_stands_for(value: str, action: str, tmp_path: Path) -> None:
+    text = f"CONSTANT Node\n{COUNTER}I == INSTANCE Part WITH a <- {value}\nInv == I!It\n"
+    text += "-- INVARIANT Inv CONSTANT Node = {p, q}\n++ Part\nEXTENDS Integers\nVARIABLE a\nSame == a\n"
+    text += f"RECURSIVE Deep(_)\nDeep(n) == IF n = 0 THEN a ELSE Deep(n - 1)\nIt == ENABLED ({action})"
+    assert outcome(tmp_path, text) == "3"
 
 
 # --- CHOOSE -----------------------------------------------------------------------------------------

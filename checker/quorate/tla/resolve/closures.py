@@ -153,7 +153,7 @@ class Closure:
         expr = self.expr
         if expr.op in UNLISTED or depth == 0:
             return expr.op in UNLISTED
-        if expr.op is Op.CALL and (isinstance(expr.data, Binder) or expr.data.is_recursive):
+        if expr.op is Op.CALL and (isinstance(expr.data, Binder) or expr.data.is_recursive or expr.data.is_variable):
             return False
         if (following := self.behind()) is not None:
             return following.is_unlisted(depth - 1)

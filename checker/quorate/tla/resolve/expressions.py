@@ -90,6 +90,7 @@ class Definition:
 
     A `setting` has its value from the configuration. For `f[x \\in S] == e`, `at` is the operator that gives e for x,
     which `is_entry`: it gets the value of its argument. In one that `is_list`, `Name!2` is an operand of the body.
+    One that `is_variable` is a variable of an instance. It is never constant, because `ENABLED` can change it.
     """
 
     name: str
@@ -101,6 +102,7 @@ class Definition:
     at: Definition | None = None
     is_entry: bool = False
     is_list: bool = False
+    is_variable: bool = False
     known_facts: Facts | None = field(default=None, repr=False)
 
     @cached_property
@@ -133,6 +135,7 @@ def _of_definition(definition: Definition, path: tuple[Definition, ...]) -> tupl
         return Facts(recursions=own), own
     found, missing = _facts(definition.body, (*path, definition))
     found = found._replace(
+        level=max(found.level, Level.STATE) if definition.is_variable else found.level,
         free=found.free.difference(definition.parameters),
         recursions=found.recursions | own if missing else found.recursions,
         settings=found.settings | own if definition.setting else found.settings,

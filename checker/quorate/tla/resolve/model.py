@@ -9,7 +9,7 @@ from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
 from quorate.tla.configuration import Configuration, Setting, Word
-from quorate.tla.errors import BadConfiguration, BadModule
+from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
@@ -84,8 +84,11 @@ class Model(Reader):
                 inits.append(part)
             elif whole.op is Op.ALWAYS and (box := whole.parts[0].unfolded()).op is Op.BOX:
                 steps.append(box.parts[0])
-            else:
+            elif part.level is Level.TEMPORAL:
                 others.append(part)
+            else:
+                message = "this conjunct of the specification has an action outside of `[][…]_vars`"
+                raise Unsupported(message, part.expr.span, "move it there, or write it directly after `ENABLED`")
         if len(steps) != 1 or not inits:
             message = f"`{config.specification.text}` does not have the form `Init /\\ [][Next]_vars`"
             raise BadConfiguration(message, config.specification.span, "name such a formula, with one `[][…]_vars`")
@@ -273,6 +276,7 @@ class Model(Reader):
                         (),
                         lambda: self.expr(given[word], scope) if word in given else self.use(word, (), scope, span),
                         span,
+                        is_variable=True,
                     )
                 )
                 return mapped[-1]

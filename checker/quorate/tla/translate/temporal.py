@@ -161,8 +161,8 @@ def _always(clause: Clause, span: Span | None) -> Clause:
         case [(Mode.EVENTUALLY, _)]:
             others = [replace(others[0], mode=Mode.RECURRING)]
         case [(Mode.NOW, False), (Mode.EVENTUALLY, None)]:  # `leads to` starts after a step, and `<>` before it
-            premise = logic.conjunction(logic.negation(each.formula) for each in others)
-            others = [Literal(Mode.LEADS_TO, others[1].formula, premise)]
+            goal = logic.disjunction([others[1].formula, Term(Form.PRIMED, BOOL, (others[1].formula,))])
+            others = [Literal(Mode.LEADS_TO, goal, logic.negation(others[0].formula))]
         case [(Mode.NOW, None | False), (Mode.EVENTUALLY, _)]:
             others = [Literal(Mode.LEADS_TO, others[1].formula, logic.negation(others[0].formula))]
         case [(Mode.NOW, None), (Mode.ALWAYS, None)] if same(logic.negation(others[0].formula), others[1].formula):

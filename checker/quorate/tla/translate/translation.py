@@ -16,7 +16,7 @@ from quorate.tla.resolve.model import Model
 from quorate.tla.translate import logic, properties, sets
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
-from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher
+from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher, is_liveness
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.initial import Start, initial
 from quorate.tla.translate.parameters import Parameters
@@ -149,6 +149,10 @@ class _Pass:
             elif self._choices.is_kept and conjunct.is_fairness:
                 with suppress(Refusal):  # no property depends on it
                     result.fairness += filter(None, [matcher.matched(conjunct)])
+            elif not is_liveness(conjunct.formula):
+                with _optional(conjunct.names[-1], span := conjunct.formula.expr.span):
+                    message = "this conjunct of the specification is not supported"
+                    raise Unsupported(message, span, "move it into `Init` or `Next`")
 
     def _condition(self, conjunct: Conjunct, matcher: Matcher, liveness: Sequence[Property]) -> None:
         if not conjunct.is_fairness:

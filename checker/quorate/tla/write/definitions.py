@@ -64,7 +64,7 @@ class Definitions:
         with self._scope.block(is_new=True):
             key = term.data.word, flat(self._expressions.domain(term.args[0]))
         if key not in self._names:
-            self._names[key] = name = self._expressions.names.own(key, key[0])
+            self._names[key] = name = self._expressions.names.value(key, key[0])
             self._types.docs.append((f"type {name} = {key[1]}", term.data.span))
         return self._names[key]
 
@@ -151,7 +151,7 @@ class Definitions:
 
     def _name(self, routine: Routine) -> str:
         names, word = self._expressions.names, routine.word.removeprefix("\\")
-        return names.own(routine, word) if routine.span else names.invented(word)
+        return names.value(routine, word) if routine.span else names.invented(word)
 
     def _domain(self, type_: Type, hint: str) -> str:
         text = self._types.text(type_, None, hint if len(hint) > 2 else "")

@@ -185,7 +185,7 @@ class Expressions:
             case Form.LOCAL:
                 return Code(self.scope.bound[data])
             case Form.VARIABLE | Form.NEXT:
-                return Code(self.names.own(("variable", data), data))
+                return Code(self.names.value(("variable", data), data))
             case Form.CONSTANT:
                 self.constants[data] = term.type
                 return Code(self.names.value(data, data.word))

@@ -48,7 +48,9 @@ class Names:
 
     def value(self, key: Hashable, word: str) -> str:
         """The name of a value, which must not look like an element of a sort."""
-        return self.own(key, f"{word}_value" if key not in self._of and is_element(word, self.sorts) else word)
+        return self.own(
+            key, f"{word}_value" if key not in self._of and is_element(identifier(word), self.sorts) else word
+        )
 
     def invented(self, word: str, suffix: str = "") -> str:
         """A new name. The suffix is added if the word is taken."""

@@ -69,7 +69,7 @@ class _Writer:
         translation, names, model = self._translation, self._names, self._model
         sorts = {names.own(("setting", name), name): sort for name, sort in translation.parameters.sorts.items()}
         names.sorts = [*sorts]
-        variables = {names.own(("variable", name), name): name for name in model.variables}
+        variables = {names.value(("variable", name), name): name for name in model.variables}
         properties = {names.own(id(each), each.word): each for each in translation.properties}
         types = {name: self._types.text(translation.ty.variable(name), name, name) for name in model.variables}
         actions: dict[str, Case] = {}
@@ -140,7 +140,7 @@ class _Writer:
     def _state(self, types: Mapping[str, str]) -> None:
         for name, span in self._model.variables.items():
             value, type_ = self._translation.start.values.get(name), self._translation.ty.variable(name)
-            head = f"state {self._names.own(('variable', name), name)}: {types[name]} ="
+            head = f"state {self._names.value(('variable', name), name)}: {types[name]} ="
             self._add(Group(head, Mark.GAP, self._expressions.code(value, type_).doc if value else "any"), span)
 
     def _definitions(self) -> None:
