@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from collections.abc import Callable, Iterator, Sequence
+from itertools import cycle
 from random import Random
 
 from quorate.search.liveness.endless.graph import Node, OutlineGraph, ShiftEdge
@@ -16,10 +17,13 @@ _VISITS = 4  # of one node after a stem
 
 
 def random_walks(graph: OutlineGraph) -> Iterator[object]:
-    """Explores along random runs from the initial nodes. Yields after each state."""
-    scheduler = _Scheduler(graph, Random(0), 0.7, lambda _: False)
-    while graph.initial:
-        yield from scheduler.walk(scheduler.chance.choice(graph.initial), _WALK)
+    """Explores along random runs from the initial nodes. Yields after each state.
+
+    Each second run is wary. The others find the loops in which a fair step to the goal is enabled now and then.
+    """
+    chance = Random(0)
+    for is_wary in cycle((False, True)) if graph.initial else ():
+        yield from _Scheduler(graph, chance, 0.7, lambda _: False, is_wary).walk(chance.choice(graph.initial), _WALK)
 
 
 def onwards(graph: OutlineGraph, start: Node) -> Iterator[Node]:
@@ -42,13 +46,15 @@ def onwards(graph: OutlineGraph, start: Node) -> Iterator[Node]:
 class _Scheduler:
     """With the probability `strictness`, it takes the step that has waited longest, of those that avoid the goal.
 
-    A group that `keeps_waiting` does not lose its turn while it is disabled.
+    A group that `keeps_waiting` does not lose its turn while it is disabled. If it `is_wary`, it takes another
+    action than one that enables a fair step to the goal, or ends: a lease is renewed before the tick that would end it.
     """
 
     graph: OutlineGraph
     chance: Random
     strictness: float
     keeps_waiting: Callable[[Group], bool]
+    is_wary: bool = False
 
     def walk(self, node: Node, steps: int) -> Iterator[tuple[Node, Group | None]]:
         """The nodes of a run, each with the enabled group that has waited longest, if one has waited."""
@@ -62,7 +68,17 @@ class _Scheduler:
             kept = (group for group in waiting if group in groups or self.keeps_waiting(group))
             waiting = [*dict.fromkeys([*kept, *groups])]
             edge = self._choice(node, edges, waiting)
+            while self.is_wary and self._gives_up(node, edge.target):
+                if not (edges := [each for each in edges if each.step.taken.action != edge.step.taken.action]):
+                    return
+                edge = self._choice(node, edges, waiting)
             node, waiting = edge.target, [group for group in waiting if group != edge.step.group]
+
+    def _gives_up(self, node: Node, target: Node) -> bool:
+        """Whether a step reaches the goal, or leads to where a fair step does."""
+        if not target.key.assumed:
+            return node.key.assumed
+        return any(edge.step.group and not edge.target.key.pending for edge in self.graph.expand(target))
 
     def _choice(self, node: Node, edges: Sequence[ShiftEdge], waiting: Sequence[Group]) -> ShiftEdge:
         excluded = self.graph.view.violation.excluded
