@@ -4,15 +4,19 @@ from collections import Counter
 from unittest.mock import patch
 
 import pytest
-from quorate.language.passes.widening import counters
+from quorate.language.load import load
+from quorate.language.passes.widening import counters, tokens
+from quorate.search.check import check
 from quorate.search.liveness import graphs
 from quorate.search.liveness.wider import WiderSystem
+from quorate.search.problem import Options
 from quorate.verdict import Status
 
-from tests.catalogue import THOROUGH
+from tests.catalogue import ROOT, THOROUGH
 from tests.edits import replaced
-from tests.search.exploring import engine_named, result, verdict_of
+from tests.search.exploring import engine_named, first, result, verdict_of
 from tests.search.retry_specs import retry_text
+from tests.search.token_specs import token_text
 
 ALL, WITHIN, VIOLATED, UNKNOWN = "all runs", "within the bounds", "violated", "unknown"
 
@@ -24,17 +28,17 @@ def answer(text, engine="evaluator"):
     return VIOLATED if found.status is Status.VIOLATED else UNKNOWN
 
 
-def compared(seed):
+def compared(seed, text_of=retry_text, more=1):
     """The answer for a random spec, after comparing it with other ways to get it."""
-    text = retry_text(seed, as_order=True)
+    text = text_of(seed, as_order=True)
     found = answer(text)
-    assert answer(retry_text(seed, as_order=False)) == found, f"as a number:\n{text}"
+    assert answer(text_of(seed, as_order=False)) == found, f"as a number:\n{text}"
     if "fair lossy, duplicating" in text:
         with patch.object(graphs, "can_resend", return_value=False):
             assert answer(text) == found, f"with all messages in transit:\n{text}"
     if found == ALL:
         with patch.object(WiderSystem, "satisfies", return_value=False):
-            assert answer(retry_text(seed, as_order=True, more=1)) != VIOLATED, f"with greater bounds:\n{text}"
+            assert answer(text_of(seed, as_order=True, more=more)) != VIOLATED, f"with greater bounds:\n{text}"
     elif seed % 4 == 0:
         assert answer(text, "interpreter") == found, f"in the interpreter:\n{text}"
     return found
@@ -44,6 +48,13 @@ def compared(seed):
 @pytest.mark.rotating
 def test_random_specs_get_the_same_answer_in_each_way():
     answers = Counter(map(compared, range(600 if THOROUGH else 12)))
+    assert answers[ALL] and answers[VIOLATED]
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+def test_random_specs_with_tokens_get_the_same_answer_in_each_way():
+    answers = Counter(compared(seed, token_text, more=3) for seed in range(100 if THOROUGH else 3))
     assert answers[ALL] and answers[VIOLATED]
 
 
@@ -138,6 +149,57 @@ instance i
 @pytest.mark.parametrize("network", ["reordering", "fifo"])
 def test_each_of_the_messages_that_become_equal_can_arrive_at_a_bad_time(network):
     assert answer(replaced(PING, ("reordering", network)), "auto") != ALL
+
+
+ISSUER = """
+type Token = 0..
+state newest: Token = 0
+state kept: Token = 0
+state hit: Bool = false
+action issue
+    fair
+    kept := newest
+    newest := newest + 1
+    hit := newest != kept
+liveness Ends
+    always eventually hit
+instance i
+    Token <= 4
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(
+    ("edits", "expected"),
+    [
+        ((), ALL),
+        ((("!= kept", "< kept"),), VIOLATED),
+        ((("!= kept", "== 1 or newest == kept"),), VIOLATED),
+        ((("kept := newest", "kept := kept + 1"),), VIOLATED),
+        ((("hit := newest != kept", "pick k in 1..2\n    hit := newest == k or newest == kept"),), VIOLATED),
+        ((("hit := newest != kept", "let k = 1\n    hit := newest == k or newest == kept"),), VIOLATED),
+        ((("kept := newest", "newest := newest + 1\n    kept := newest"), ("!=", "==")), VIOLATED),
+    ],
+)
+def test_tokens_are_reused_only_if_nothing_can_notice(edits, expected):
+    assert answer(replaced(ISSUER, *edits)) == expected
+
+
+def test_messages_with_a_reused_token_do_not_share_their_strong_fairness():
+    text = replaced(
+        PING, ("        send Ping(n) to Server\n", ""), ("n.next", "n.next\n        send Ping(n) to Server")
+    )
+    text = replaced(text, ("on Ping", "on Ping(m)"), ("or open", "or (open and m.n == n)"), ("Count = 3", "Count = 4"))
+    assert answer(text) == VIOLATED
+    with patch.object(tokens, "_has_plain_messages", return_value=True):
+        assert answer(text) == ALL
+
+
+@pytest.mark.slow
+def test_a_step_that_is_not_fair_can_keep_a_lease_from_ending():
+    spec = load(ROOT / "bench" / "live_designs" / "unseen" / "lease_cache_recall_broken.spec").spec
+    verdict = check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))
+    assert result(verdict, "WriteHappens").status is Status.VIOLATED
 
 
 def test_a_message_that_is_sent_twice_arrives_only_twice():

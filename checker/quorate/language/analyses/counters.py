@@ -1,4 +1,4 @@
-"""Counters that are only increased, copied, and compared with constants.
+"""Where the values of counters go, and what they are compared with.
 
 A *counter* has an unbounded type, or an order that is not of nodes.
 """
@@ -6,7 +6,7 @@ A *counter* has an unbounded type, or an order that is not of nodes.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
@@ -23,23 +23,54 @@ class Field(NamedTuple):
     name: str
 
 
+class _Equality(NamedTuple):
+    """A test whether two values are equal, by its identity."""
+
+    test: int
+
+
 class _Use(Enum):
     ANY = auto()  # the value can matter
     PRESENCE = auto()  # only whether it is `none`
 
 
-Place: TypeAlias = str | int | Field | _Use | ir.Const | ir.Read
+Place: TypeAlias = str | int | Field | _Equality | _Use | ir.Const | ir.Read
 """A variable, the uid of a name, a field of all messages of a kind, or a constant with which a value is compared."""
 
 
+class Family(NamedTuple):
+    """The places between which values are copied or tested for equality.
+
+    `increments` has the identities of those that they get, each with its targets. `others` has all other values that
+    steps put there or compare them with.
+    """
+
+    places: set[str | int | Field]
+    increments: dict[int, set[Place]]
+    others: list[ir.Expr]
+
+
 def idle_increments(spec: ir.Spec) -> dict[int, set[Place]]:
-    """The increments of such counters by their identities, each with the places that its result can reach."""
-    flows, sources = _Flows(spec), defaultdict[Place, set[Place]](set)
-    for source, targets in flows.targets.items():
-        for target in targets:
-            sources[target].add(source)
-    read = _closure([_Use.ANY], sources)
+    """The increments of the counters that are only increased, copied, and compared with constants, by their identities.
+    Each has the places that its result can reach."""
+    flows = _Flows(spec)
+    sources = flows.sources()
+    read = _closure([_Use.ANY, *(each for each in sources if isinstance(each, _Equality))], sources)
     return {each: _closure(places, flows.targets) for each, places in flows.increments.items() if not read & places}
+
+
+def families(spec: ir.Spec) -> Iterator[tuple[ir.VariableDecl, Family]]:
+    """The variables that get an increment, with their families, if these have no other use."""
+    flows = _Flows(spec)
+    sources, increased = flows.sources(), set[Place]().union(*flows.increments.values())
+    inner = (each for each in (*sources, *flows.targets) if not isinstance(each, _Use | ir.Node))
+    links = {each: sources[each] | flows.targets[each] for each in [*inner]}
+    for variable in (each for each in spec.variables if each.name in increased):
+        if _Use.ANY not in (found := _closure([variable.name], links)):
+            others: list[ir.Expr] = [each for each in found if isinstance(each, ir.Node)]
+            others += (value for each in found & links.keys() for value in flows.computed[each])
+            increments = {each: targets for each, targets in flows.increments.items() if targets & found}
+            yield variable, Family({x for x in found if isinstance(x, str | int | Field)}, increments, others)
 
 
 def incremented(spec: ir.Spec, expr: ir.Expr) -> ir.Expr | None:
@@ -62,7 +93,10 @@ def _closure(start: Iterable[Place], edges: Mapping[Place, set[Place]]) -> set[P
 
 
 class _Flows:
-    """`targets` has the places that get the value of each place, and `increments` those for each increment."""
+    """`targets` has the places that get the value of each place, and `increments` those for each increment.
+
+    `computed` has the other values that each place gets, except for comparisons and initial values.
+    """
 
     def __init__(self, spec: ir.Spec) -> None:
         self._spec = spec
@@ -70,16 +104,24 @@ class _Flows:
         self._stores = {variable.name for variable in spec.variables if variable.holds_messages}
         self.targets = defaultdict[Place, set[Place]](set)
         self.increments = defaultdict[int, set[Place]](set)
+        self.computed = defaultdict[Place, list[ir.Expr]](list)
         places: list[tuple[Place, t.Type]] = [(variable.name, variable.type) for variable in spec.variables]
         places += ((Field(decl.name, name), type_) for decl in spec.messages for name, type_ in decl.layout)
         for place in (place for place, type_ in places if not self._is_counter(type_)):
             self.targets[place].add(_Use.ANY)
-        self._use(*formulas(spec), *spec.initially, *(v.initial for v in spec.variables if not _is_empty(v.initial)))
+        self._use(*formulas(spec), *spec.initially, *(v.initial for v in spec.variables if not is_empty(v.initial)))
         for action in spec.actions:
             self._use(*(each.domain for each in action.parameters[: -1 if action.receives else None]))
         bodies = (*(a.body + a.ghost_updates for a in spec.actions), *(p.body for p in spec.procedures))
         for statement in (each for body in bodies for each in statements(body)):
             self._add(statement)
+
+    def sources(self) -> defaultdict[Place, set[Place]]:
+        found = defaultdict[Place, set[Place]](set)
+        for source, targets in self.targets.items():
+            for target in targets:
+                found[target].add(source)
+        return found
 
     def _is_counter(self, type_: t.Type) -> bool:
         match type_:
@@ -98,8 +140,11 @@ class _Flows:
                 self._carry(value)
             case ir.Assign(variable, value):
                 self._flow(value, variable)
+            case ir.Let(binder, value) if binder.type == t.erased(binder.type):
+                self._flow(value, binder.uid)
             case ir.Let(binder, value):
-                self._flow(value, binder.uid if binder.type == t.erased(binder.type) else _Use.ANY)
+                self._use(value)
+                self.computed[binder.uid].append(value)
             case ir.Invoke(name, arguments):
                 called = next(each for each in self._spec.procedures if each.name == name)
                 for binder, value in zip(called.parameters, arguments, strict=True):
@@ -132,6 +177,9 @@ class _Flows:
                 constant, *_ = self._constants(left, right)
                 for operand in (left, right):
                     self._flow(operand, constant)
+            case ir.Binary("==" | "!=", left, right):
+                for operand in (left, right):
+                    self._flow(operand, _Equality(id(expr)))
             case ir.At(ir.Node(type=t.Map()) as whole, key):
                 self._use(key)
                 self._flow(whole, target)
@@ -141,7 +189,9 @@ class _Flows:
                 self._flow(second, target)
             case ir.Call(name, arguments):
                 self._use(*arguments, self._definitions.pop(name, None))
+                self.computed[target].append(expr)
             case _:
+                self.computed[target].append(expr)
                 self._use(*children(expr))
 
     def _constants(self, *operands: ir.Expr) -> list[ir.Const | ir.Read]:
@@ -178,10 +228,10 @@ class _Flows:
                 self._use(expr)
 
 
-def _is_empty(value: ir.Expr | None) -> bool:
+def is_empty(value: ir.Expr | None) -> bool:
     """Whether the value is that of a network without messages."""
     match value:
         case ir.MapOf(_, entry):
-            return _is_empty(entry)
+            return is_empty(entry)
         case _:
             return isinstance(value, ir.Empty) or (isinstance(value, ir.SetLiteral) and not value.items)

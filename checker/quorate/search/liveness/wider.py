@@ -21,6 +21,7 @@ from quorate.language.ir import build
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
+from quorate.language.passes.widening.tokens import with_reused_tokens
 from quorate.language.traverse import reached
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness import scope
@@ -75,18 +76,25 @@ class WiderSystem:
         return bool(last) and self._each_graph(self.spec, decl, states, _ends_well, partial(_due_within, last))
 
     def _systems(self, name: str) -> Iterator[tuple[ir.Spec, ir.InstanceDecl]]:
-        """The systems to try. If bags are finite, the count of their copies may matter."""
+        """The systems to try. Reused tokens come last, since bags that have them cannot be widened."""
         decl = replace(self.decl, only=(name,), limits=())
         declared = for_liveness(self.spec, decl)
         stopped = without_counters(declared)
-        if stopped is declared and self._meets_bound(for_fair_runs(declared, decl)):
-            return
+        if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
+            yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
+        if (reused := with_reused_tokens(stopped, decl)) is not stopped:
+            yield from self._with_networks(reused, decl, is_new=True)
+
+    def _with_networks(
+        self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool
+    ) -> Iterator[tuple[ir.Spec, ir.InstanceDecl]]:
+        """Those for a spec, which `is_new` unless the instance has its runs. Finite bags may need exact counts."""
         most = max(_LEAST_MESSAGES, 2 * dict(self.decl.limits).get("messages", 0))
-        counted = with_duplicates(stopped, decl)
+        counted = with_duplicates(spec, decl)
         if (wider := with_many(counted)) is not counted:
             stores = sum(variable.kind in ("flying", "channels") for variable in counted.variables)
             yield wider, replace(decl, limits=(("messages", most),) if stores > len([*plain_bags(counted)]) else ())
-        if counted is not declared or self.decl.limits:
+        if counted is not spec or is_new:
             yield counted, replace(decl, limits=(("messages", most),) if counted.has_transit else ())
 
     def _each_graph(
