@@ -64,7 +64,7 @@ def families(spec: ir.Spec) -> Iterator[tuple[ir.VariableDecl, Family]]:
     flows = _Flows(spec)
     sources, increased = flows.sources(), set[Place]().union(*flows.increments.values())
     inner = (each for each in (*sources, *flows.targets) if not isinstance(each, _Use | ir.Node))
-    links = {each: sources[each] | flows.targets[each] for each in [*inner]}
+    links: dict[Place, set[Place]] = {each: sources[each] | flows.targets[each] for each in [*inner]}
     for variable in (each for each in spec.variables if each.name in increased):
         if _Use.ANY not in (found := _closure([variable.name], links)):
             others: list[ir.Expr] = [each for each in found if isinstance(each, ir.Node)]

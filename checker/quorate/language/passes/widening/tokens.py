@@ -110,7 +110,7 @@ def _is_only_source(spec: ir.Spec, counter: ir.VariableDecl, family: Family) -> 
 def _has_only_copies(spec: ir.Spec, counter: ir.VariableDecl, family: Family, first: ir.Const) -> bool:
     """Whether each place has the type of the counter, and gets no value from outside of the family but the first."""
     variables = [each for each in spec.variables if each.name in family.places]
-    bodies = (each.body for each in (*spec.actions, *spec.procedures))
+    bodies = (*(each.body for each in spec.actions), *(each.body for each in spec.procedures))
     lets = {x.binder.uid for body in bodies for x in statements(body) if isinstance(x, ir.Let)}
     types: dict[object, t.Type] = {each.name: each.type for each in variables if each.is_of_system}
     types |= {Field(decl.name, name): type_ for decl in spec.messages for name, type_ in decl.layout}
