@@ -54,8 +54,7 @@ def idle_increments(spec: ir.Spec) -> dict[int, set[Place]]:
     """The increments of the counters that are only increased, copied, and compared with constants, by their identities.
     Each has the places that its result can reach."""
     flows = _Flows(spec)
-    sources = flows.sources()
-    read = _closure([_Use.ANY, *(each for each in sources if isinstance(each, _Equality))], sources)
+    read = _closure([_Use.ANY, *flows.equalities], flows.sources())
     return {each: _closure(places, flows.targets) for each, places in flows.increments.items() if not read & places}
 
 
@@ -105,6 +104,7 @@ class _Flows:
         self.targets = defaultdict[Place, set[Place]](set)
         self.increments = defaultdict[int, set[Place]](set)
         self.computed = defaultdict[Place, list[ir.Expr]](list)
+        self.equalities = set[_Equality]()
         places: list[tuple[Place, t.Type]] = [(variable.name, variable.type) for variable in spec.variables]
         places += ((Field(decl.name, name), type_) for decl in spec.messages for name, type_ in decl.layout)
         for place in (place for place, type_ in places if not self._is_counter(type_)):
@@ -178,8 +178,9 @@ class _Flows:
                 for operand in (left, right):
                     self._flow(operand, constant)
             case ir.Binary("==" | "!=", left, right):
+                self.equalities.add(test := _Equality(id(expr)))
                 for operand in (left, right):
-                    self._flow(operand, _Equality(id(expr)))
+                    self._flow(operand, test)
             case ir.At(ir.Node(type=t.Map()) as whole, key):
                 self._use(key)
                 self._flow(whole, target)
