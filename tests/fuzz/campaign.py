@@ -54,6 +54,7 @@ from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
+from tests.fuzz.graph_specs import graphs_text
 from tests.fuzz.guard_specs import guards_text, signed_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
@@ -225,6 +226,12 @@ CHOICES: Mapping[Check, int] = {
     validation.formulas_agree: 3,
     hunting.hunts_agree: 5,
 }
+GRAPHS: Mapping[Check, int] = {
+    safety.proofs_hold: 1,
+    safety.meanings_agree: 1,
+    safety.bounded_runs_agree: 3,
+    validation.formulas_agree: 1,
+}
 MAPS: Mapping[Check, int] = {
     sparse_maps.total_maps_agree: 1,
     safety.compiled_code_agrees: 2,
@@ -278,6 +285,7 @@ KINDS = {
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
     "choices": (choices_text, CHOICES),
+    "graphs": (graphs_text, GRAPHS),
     "sugar": (sugar_text, CHOICES),
     "huge-keys": (partial(sugar_text, huge=True), {safety.compiled_code_agrees: 1, safety.proofs_hold: 3}),
     "mappings": (mappings_text, MAPPINGS),

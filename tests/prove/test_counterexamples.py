@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from quorate.prove.failures import counterexample
 from quorate.prove.solver.grounding import Grounder
 from quorate.verdict import InductionFailure, show
 
@@ -131,3 +132,44 @@ def test_shrinking_keeps_to_the_limit_of_the_solver(monkeypatch):
     limits, limited = set(), Grounder.limited
     monkeypatch.setattr(Grounder, "limited", lambda self, seconds: limits.add(seconds) or limited(self, seconds))
     assert [p.name for p in verdict(NESTED_SUMS, timeout=1.0).violations] == ["Small"] and max(limits) == 1.0
+
+
+FAILING = """spec Failing
+sort Node
+order Term from zero
+enum Booking = unknown, booked, refused
+state status: Map[Node, Map[Bool, Booking]] = [n in Node -> [b in Bool -> booked]]
+state term: Map[Node, Term] = any
+state owner: Node = any
+state done: Set[Node] = {}
+define is_booked(n in Node) = status[n][true] == booked
+action finish(n in Node)
+    require GUARD
+    done := done union {n}
+invariant Done
+    forall n in done: CLAIM
+"""
+
+
+# Regression: the scope was shrunk until the type had one value, and then this value was not shown.
+@pytest.mark.parametrize(
+    ("guard", "claim", "facts"),
+    [
+        ("status[n][false] == unknown", "status[n][false] == booked", {"status[n0][false] == unknown"}),
+        ("status[n][true] != refused", "is_booked(n)", {"status[n0][true] == unknown"}),
+        ("true", "term[n] > zero", {"term[n0] == 0"}),
+        ("owner == n", "false", {"owner == n0"}),
+    ],
+)
+@pytest.mark.slow
+def test_counterexample_shows_the_first_value_of_a_type(guard: str, claim: str, facts: set[str]) -> None:
+    assert set(failure_of(replaced(FAILING, ("GUARD", guard), ("CLAIM", claim))).relevant) == facts
+
+
+@pytest.mark.slow
+def test_counterexample_that_is_not_shrunk_shows_its_facts(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(counterexample, "_fewest", lambda *_: (None, 0.0))
+    text = replaced(FAILING, ("GUARD", "status[n][true] != refused"), ("CLAIM", "is_booked(n)"))
+    facts = failure_of(text).relevant
+    assert any(fact.endswith("[true] == unknown") for fact in facts)
+    assert not any("term" in fact or "[false]" in fact for fact in facts)

@@ -77,3 +77,16 @@ def test_no_search_for_lemmas_is_recommended(tmp_path, capsys) -> None:
 )
 def test_a_refused_step_with_generated_names_is_refused_once(step) -> None:
     assert proved(verdict(VOTES + step)) == {"OnlyAsked"}
+
+
+def test_a_refusal_is_reported_before_the_search_for_a_witness(
+    monkeypatch: pytest.MonkeyPatch, tmp_path, capsys
+) -> None:
+    def interrupt(*_: object) -> bool:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("quorate.cli.output.progress.FIRST_PLAIN", 0.0)
+    monkeypatch.setattr("quorate.prove.witness.start.Starts.exist", interrupt)
+    (path := tmp_path / "votes.spec").write_text(f"{VOTES}{FINISH}invariant Late\n    done => yes != {{}}\n")
+    assert run(["prove", str(path), "--no-cache"]) != 0
+    assert SIZE in " ".join(capsys.readouterr().err.split())

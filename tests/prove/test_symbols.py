@@ -64,6 +64,7 @@ def symbols(all_sorts):
         *(s.Skolem(*fields) for fields in product(origins, numbers)),
         *map(s.Membership, all_sorts),
         *(t.Choice(*fields) for fields in product(selections(), (None, *numbers))),
+        *map(t.Paths, selections()),
         *(s.Counting(*fields) for fields in product(("passes", "level", "size"), WORDS, (None, *numbers))),
         *(s.LogicVariable(*fields) for fields in product("vuxap", numbers)),
     ]

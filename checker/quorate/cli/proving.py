@@ -134,6 +134,9 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
         def progress(now: ProofProgress) -> None:
             guard.renew()
             limits.check()
+            if now.refused:
+                line.refuse(now.refused)
+                return
             line.note(now.latest)
             line(now.decided, now.obligations)
 

@@ -31,6 +31,7 @@ from quorate.prove.open_ranges import with_open_ranges
 from quorate.prove.planning.constraints import Constraints, constraints_of
 from quorate.prove.planning.known_start import needs_transit
 from quorate.prove.planning.obligations import Obligation, ProofPlan, numbered, plan
+from quorate.prove.planning.reach import with_reach
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import as_part, may_select, selected
 from quorate.prove.planning.transitions import Untranslatable
@@ -67,11 +68,15 @@ from quorate.verdict.check import FAILED_ASSERTION
 
 @frozen
 class ProofProgress:
-    """The progress of a proof: the number of decided obligations, and the latest result, if there is a new one."""
+    """The progress of a proof: the number of decided obligations, and the latest result, if there is a new one.
+
+    If unsupported constructs prevent a part of the proof, the first report has the `refused` obligations.
+    """
 
     decided: int
     obligations: int
     latest: ObligationResult | None = None
+    refused: tuple[ObligationResult, ...] = ()
 
 
 _CROSS_CHECK = 0.2  # the seconds of CPU time for the cross-check of a short proof
@@ -117,6 +122,8 @@ def _proof(
             in_transit=options.in_transit,
             left_out=options.left_out,
         )
+    if refused := _refused(obligations):
+        progress(ProofProgress(0, len(obligations.obligations) - len(refused), refused=refused))
     cache = hints or HintCache(directory() if options.cache else None)
     if options.only:
         return _part(obligations, options, cache, progress, clock), Accepted()
@@ -161,6 +168,11 @@ def _proof(
             *advice,
         ),
     ), accepted
+
+
+def _refused(plan: ProofPlan) -> tuple[ObligationResult, ...]:
+    refused = (o for o in plan.obligations if o.kind == "refused")
+    return tuple(result(Discharged(o, "unknown", reason=plan.refused.get(o.about, ""))) for o in refused)
 
 
 def _loose_proof(
@@ -276,7 +288,7 @@ def planned(
         try:
             found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only), kept))
             found = without_ends(found, {order.name for order in spec.orders}) if endless else with_finite_sets(found)
-            found = with_counting(found)
+            found = with_reach(with_counting(found))
             break
         except UntranslatablePart as error:
             if any(new.form == each.form for new in error.refusals for each in refusals):

@@ -176,12 +176,27 @@ class ProofProgressLine(CountProgress):
     def __init__(self, console: Console, label: str) -> None:
         super().__init__(console, label)
         self.failures: list[ObligationResult] = []
+        self.refusals: list[str] = []
         self.printed, self.has_begun = 0, False
 
     def prepare(self) -> None:
         """Show that work goes on before the first obligation is tried."""
+        self._say_refusals()
         if not self.has_begun and self.due(elapsed := self.clock.seconds):
             self.show(f"translating the spec, {seconds(elapsed)}", elapsed)
+
+    def refuse(self, refused: Sequence[ObligationResult]) -> None:
+        """Take note of what unsupported constructs prevent. It is printed before all other results."""
+        from quorate.report.text.proof import refusals_in_brief
+
+        self.refusals += refusals_in_brief(refused)
+        self._say_refusals()
+
+    def _say_refusals(self) -> None:
+        if self.clock.seconds >= FIRST_PLAIN:
+            due, self.refusals = self.refusals, []
+            for text in due:
+                self.say(text)
 
     def note(self, latest: ObligationResult | None) -> None:
         """Take note of a result, and print the failures that are due."""
@@ -189,6 +204,7 @@ class ProofProgressLine(CountProgress):
         from quorate.verdict import Status
 
         self.has_begun = True
+        self._say_refusals()
         if latest is not None and latest.status is not Status.HOLDS:
             self.failures = distinct([*self.failures, latest])
         while self.printed < len(self.failures) and self.clock.seconds >= FIRST_PLAIN:

@@ -7,7 +7,7 @@ initial state reaches a violation.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 
@@ -21,6 +21,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ghost_start import ghost_start
 from quorate.language.ir import build
+from quorate.prove.failures.deciding_reads import DecidingReads
 from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
 from quorate.prove.liveness.claim import claims
@@ -29,7 +30,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import is_representative
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.structure import Decoder, Structure
-from quorate.prove.logic.symbols import Sort, instance_sorts
+from quorate.prove.logic.symbols import Sort, Stored, Uninterpreted, instance_sorts
 from quorate.prove.logic.terms import Choice, Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue
 from quorate.prove.planning.known_start import is_start_known
@@ -41,6 +42,7 @@ from quorate.search.answer import End
 from quorate.search.interpreted.search import Limits, Watch, search
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
+from quorate.support.work import TooCostly
 from quorate.verdict import Clause, InductionFailure, Trace, show
 
 Sizes = tuple[tuple[str, str], ...]
@@ -48,6 +50,7 @@ Sizes = tuple[tuple[str, str], ...]
 _SECOND_TRY = 2.0  # seconds of work for a structure that satisfies the premises, after one that does not
 _MORE_ELEMENTS = 3  # the most that are added to each sort in the search for a run
 _MOST_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
+_MOST_FACTS = 60  # that no solver has selected; a longer list says no more than the whole state
 _NOT_A_STATE = (SpecError, NotInLogic, NotARun, EvaluationError, IndexError, KeyError, ValueError)
 
 
@@ -202,12 +205,13 @@ def failure(
 ) -> InductionFailure | None:
     """A small counterexample, derived from a structure; None if the interpreter confirms none in its scope."""
     scope = with_all_sets(plan, replace(model.scope, slots={}))
-    found = confirmed(plan, o, model, check) or _another(plan, o, scope, check.grounding)
-    if found is None:
-        return None
+    if (found := confirmed(plan, o, model, check)) is None:
+        if (another := _another(plan, o, scope, check.grounding)) is None:
+            return None
+        found, model, check = another
     spent = 0.0
-    relevant: tuple[str, ...] = ()
-    first, names = scope, list(scope.sizes)
+    relevant: tuple[str, ...] | None = None
+    first, names = scope, [sort for sort in scope.sizes if sort not in plan.vocabulary.enums]
     while names and spent < budget.shrink:
         smaller = with_all_sets(plan, _reduced(scope, names[0]))
         reduced, seconds = (
@@ -223,6 +227,8 @@ def failure(
         again, _ = _fewest(plan, o, scope, budget.shrink, check.grounding)
         if again is not None:
             found, relevant = again
+    if relevant is None:
+        relevant = tuple(sorted(_read(plan, o, model, check, lambda _: True))) if budget.shrink > 0 else ()
     states = [found.before] if found.after is None else [found.before, found.after]
     trace = trace_from_states(found.interpreter, states, _clauses(plan, o), from_anywhere=True)
     reachable, run = classify(plan, o, found, budget.explore)
@@ -246,13 +252,17 @@ def failure(
     )
 
 
-def _another(plan: ProofPlan, o: Obligation, scope: FiniteScope, grounding: float) -> Counterexample | None:
-    """A confirmed counterexample from a structure with exact premises; None if there is none, or nothing to add."""
+def _another(
+    plan: ProofPlan, o: Obligation, scope: FiniteScope, grounding: float
+) -> tuple[Counterexample, FiniteModel, FiniteCheck] | None:
+    """A confirmed counterexample with its structure, from exact premises; None if there is none, or nothing to add."""
     if not (exact := exact_premises(plan, o, scope)):
         return None
     with closing(FiniteCheck(scope, _SECOND_TRY, grounding=grounding)) as check:
         model = check.decide((*o.facts, *exact), o.goal, smallest=False)
-        return confirmed(plan, o, model, check) if isinstance(model, FiniteModel) else None
+        if isinstance(model, FiniteModel) and (found := confirmed(plan, o, model, check)):
+            return found, model, check
+    return None
 
 
 def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[str]:
@@ -384,7 +394,7 @@ def _is_extreme(x: Term) -> bool:
 
 def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[str, ...]:
     """The facts about the state that enable the step and make the goal false."""
-    words = FactWriter(plan.spec, _objects(plan, model, check), plan.evaluator.signature.is_wide)
+    words = _words(plan, model, check)
     grounder, structure = check.grounder, Structure(model, check.grounder)
     names: dict[int, str] = {}
     fixed: list[int] = []
@@ -398,12 +408,42 @@ def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
                 fixed.append(literal)
                 names[literal] = structure.fact(words, name, values, sort, value)
     fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
-    always = {*plan.axioms, *plan.ranges}
-    guards = [f for f in o.givens if not f.source and f not in always]
-    failing = t.and_(*(f.formula for f in guards), t.not_(o.goal))
+    failing = _failing(plan, o)
     # The value of a `max` counts as chosen, like a parameter. Else each absent rival would be a fact.
     chosen = filter(_is_extreme, t.subterms(failing))
     fixed = [*(grounder.scalar(x, {}).get(structure.value(x, {}), YES) for x in chosen), *fixed]
     answer = check.solve([*fixed, -grounder.literal(failing)], smallest=True)
     core = {names[x] for x in answer.get("smallest", ()) if names.get(x)}
+    # The solver cannot vary a value whose sort has one element here, but larger instances can.
+    single = {sort for sort, size in check.scope.sizes.items() if size == 1 and sort not in plan.vocabulary.enums}
+    if any(sort in single and _is_stored(name) for name, _, sort in grounder.scalars):
+        core |= _read(plan, o, model, check, single.__contains__)
     return tuple(sorted(core))
+
+
+def _read(
+    plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck, is_wanted: Callable[[Sort], bool]
+) -> set[str]:
+    """The facts about the values of the wanted sorts that the failure reads. A solver may need fewer."""
+    try:
+        entries = DecidingReads(model, check.grounder).entries(_failing(plan, o))
+    except TooCostly:
+        return set()
+    words = _words(plan, model, check)
+    found = {words.fact(*entry, value) for entry, value in entries.items() if is_wanted(entry[-1])} - {""}
+    return found if len(found) <= _MOST_FACTS else set()
+
+
+def _is_stored(name: t.Name) -> bool:
+    return isinstance(name, Uninterpreted) and isinstance(name.owner, Stored)
+
+
+def _words(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> FactWriter:
+    return FactWriter(plan.spec, _objects(plan, model, check), plan.evaluator.signature.is_wide)
+
+
+def _failing(plan: ProofPlan, o: Obligation) -> Term:
+    """The formula stating that the step is enabled, and the goal false."""
+    always = {*plan.axioms, *plan.ranges}
+    guards = [f for f in o.givens if not f.source and f not in always and f.law is None]
+    return t.and_(*(f.formula for f in guards), t.not_(o.goal))

@@ -3,6 +3,8 @@
 Each is a total function of the terms in its definition, so mentions that differ only in these terms share a symbol.
 The symbol carries the definition (`terms.Selection`). Its axiom is a conservative extension: whatever the state is,
 some function satisfies it.
+
+The graph of a `reach` is a function of the terms in its edges in the same way. `planning.reach` has its laws.
 """
 
 from __future__ import annotations
@@ -15,8 +17,8 @@ from itertools import combinations_with_replacement
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import BuiltIn, Element, Folded, LogicVariable, Objects, Stored, Uninterpreted
-from quorate.prove.logic.terms import Choice, Name, Rank, Selection, Term
+from quorate.prove.logic.symbols import BuiltIn, Element, Folded, LogicVariable, Objects, Sort, Stored, Uninterpreted
+from quorate.prove.logic.terms import Choice, Name, Paths, Rank, Selection, Term
 from quorate.support.frozen import frozen
 
 FIRST = Rank("choose", t.FALSE, t.integer(0))
@@ -79,6 +81,56 @@ def may_be_unbounded(s: Selection) -> bool:
     return s.rank is not None and s.rank != FIRST and s.rank.key.sort == t.INT and is_infinite
 
 
+# --- graphs -----------------------------------------------------------------------------------------
+
+
+@frozen
+class Graph:
+    """The selection of a `Paths`, applied to arguments."""
+
+    selection: Selection
+    arguments: tuple[Term, ...]
+
+    @property
+    def sort(self) -> Sort:
+        return self.selection.variables[0].sort
+
+    def path(self, start: Term, end: Term) -> Term:
+        return t.app(Paths(self.selection), (*self.arguments, start, end), t.BOOL)
+
+    @property
+    def edges(self) -> Selection:
+        """Two variables, and the formula stating that there is an edge from the first to the second."""
+        return _applied(Chosen(self.selection, self.arguments))
+
+    def edge(self, start: Term, end: Term) -> Term:
+        """The formula for two variables of the series `a`, which no quantifier in it binds."""
+        return _at(self.edges, (start, end)).member
+
+    def with_variables(self, start: int) -> Graph:
+        """The graph with variables, numbered from `start`, in place of the arguments that are not closed."""
+        return Graph(self.selection, _with_own_variables(Chosen(self.selection, self.arguments), start).arguments)
+
+
+def graph(start: Term, end: Term, edge: Term) -> Graph:
+    """The graph with an edge from one variable to the other if they satisfy the formula."""
+    lifted = _lifted(Selection((), (start, end), edge, None), lambda _: False)
+    return Graph(lifted.selection, lifted.arguments)
+
+
+def graph_of(path: Term) -> Graph:
+    """The graph in an application of `Paths`."""
+    assert isinstance(path.name, Paths)
+    return Graph(path.name.selection, path.args[:-2])
+
+
+def graphs(formula: Term) -> Iterator[Graph]:
+    """The graphs whose paths a formula mentions, with variables in place of the arguments that are not closed."""
+    for x in t.subterms(formula):
+        if isinstance(x.name, Paths):
+            yield graph_of(x).with_variables(0)
+
+
 # --- lambda lifting ---------------------------------------------------------------------------------
 
 
@@ -129,7 +181,7 @@ def _is_constant(constants: AbstractSet[str], x: Term) -> bool:
 
 def _symbols(x: Term) -> set[Name]:
     """The symbols in a term that have no fixed meaning."""
-    return {y.name for y in t.subterms(x) if isinstance(y.name, Uninterpreted | Choice)}
+    return {y.name for y in t.subterms(x) if isinstance(y.name, Uninterpreted | Choice | Paths)}
 
 
 @lru_cache(maxsize=1024)
@@ -226,9 +278,16 @@ def axioms(formula: Term) -> tuple[Axiom, ...]:
 
 
 def with_axioms(formula: Term) -> Term:
-    """An equivalent formula that shows all that its choices depend on."""
-    own = axioms(formula)
-    return t.and_(formula, *(axiom.formula for axiom in own)) if own else formula
+    """An equivalent formula that shows all that its choices and graphs depend on."""
+    own = [axiom.formula for axiom in axioms(formula)]
+    edges = dict.fromkeys(x.name for f in (formula, *own) for x in t.subterms(f) if isinstance(x.name, Paths))
+    own += [_edges_are_paths(each.selection) for each in edges]
+    return t.and_(formula, *own) if own else formula
+
+
+def _edges_are_paths(s: Selection) -> Term:
+    path = Graph(s, s.parameters).path(*s.variables)
+    return t.forall(path.args, t.implies(with_axioms(s.member), path))
 
 
 def firsts(found: Iterable[Axiom]) -> tuple[Chosen, ...]:

@@ -17,12 +17,12 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.choices import candidates, is_representative
+from quorate.prove.logic.choices import candidates, graph_of, is_representative
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.queues import ONE, BagV, QueueV, copies
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
-from quorate.prove.logic.terms import Choice, Name, Term
+from quorate.prove.logic.terms import Choice, Name, Paths, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose, has_range
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder, binds_wide
@@ -67,6 +67,8 @@ class Structure:
                 return x.number
             case "app" if isinstance(x.name, Choice):
                 return self.chosen(x, x.name, env)
+            case "app" if isinstance(x.name, Paths):
+                return int(self.has_path(x, env))
             case "app":
                 return self.application(x, tuple(self.value(a, env) for a in x.args))
             case "ite":
@@ -123,6 +125,14 @@ class Structure:
         if first is None:
             return -1 if is_representative(x) else self.scope.elements(x.sort)[0]
         return first[variables[choice.variable].name]
+
+    def has_path(self, x: Term, env: Mapping[Name, int]) -> bool:
+        edges, (start, end) = graph_of(x).edges, (self.value(a, env) for a in x.args[-2:])
+        (source, target), found = edges.variables, [start]
+        for here in found:
+            choices = self.choices((target,), {**env, source.name: here})
+            found += [c[target.name] for c in choices if c[target.name] not in found and self.value(edges.member, c)]
+        return end in found
 
     def application(self, x: Term, values: tuple[int, ...]) -> int:
         if isinstance(x.name, BuiltIn | Element):

@@ -229,7 +229,7 @@ class Auxiliary:
 
 
 PlainSymbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Counting | Skolem | Auxiliary
-"""All symbols but `terms.Choice`, which contains terms."""
+"""All symbols but `terms.Choice` and `terms.Paths`, which contain terms."""
 
 
 class LogicVariable(NamedTuple):

@@ -69,7 +69,18 @@ class Choice:
     variable: int | None
 
 
-Symbol: TypeAlias = PlainSymbol | Choice
+@frozen
+class Paths:
+    """The relation that a graph has a path, perhaps without edges, from one element to another.
+
+    The `member` of the selection says that there is an edge from its first variable to its second. The arguments are
+    the parameters of the selection, the start and the end.
+    """
+
+    selection: Selection
+
+
+Symbol: TypeAlias = PlainSymbol | Choice | Paths
 Name: TypeAlias = LogicVariable | Symbol | int | None
 
 

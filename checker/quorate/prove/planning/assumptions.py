@@ -29,6 +29,14 @@ class Basis(Enum):
     """The goal itself, for lesser elements of an order."""
 
 
+class Law(Enum):
+    """A kind of law of `reach`. These are true in every structure, so they say nothing about a counterexample."""
+
+    BASIC = auto()
+    PROLIFIC = auto()
+    """Its instances give new elements, and so further instances. Only queries with all premises get it."""
+
+
 @frozen
 class Assumption:
     """A formula that may be assumed. Unless it is given, it rests on the obligations about this `clause` of `source`.
@@ -43,3 +51,4 @@ class Assumption:
     basis: Basis = Basis.GIVEN
     clause: int = 0
     is_guard: bool = False
+    law: Law | None = None

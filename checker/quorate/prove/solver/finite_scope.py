@@ -119,10 +119,10 @@ class FiniteCheck:
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
         if answer["answer"] == "unsat":
             core, few = set(answer["core"]), set(answer["smallest"])
-            counting = {i for i, f in enumerate(facts) if f.source == COUNTING}
+            implied = {i for i, f in enumerate(facts) if _is_implied(f)}
             return Core(
                 tuple(i for i, x in enumerate(literals) if x in core),
-                tuple(i for i, x in enumerate(literals) if x in few or i in counting),
+                tuple(i for i, x in enumerate(literals) if x in few or i in implied),
                 seconds,
             )
         return FiniteUnknown(seconds)
@@ -142,8 +142,8 @@ class FiniteCheck:
         return [*found[:-1], -found[-1]]
 
     def literals(self, facts: Sequence[Assumption]) -> list[int]:
-        """The literal of each fact. A scope counts, so unlike a proof for every size it needs no facts about sizes."""
-        return [YES if f.source == COUNTING else self.grounder.literal(f.formula) for f in facts]
+        """The literal of each fact. A scope needs none that it implies."""
+        return [YES if _is_implied(f) else self.grounder.literal(f.formula) for f in facts]
 
     def smallest(self, facts: Sequence[Assumption], goal: Term) -> FiniteModel | None:
         """A counterexample to the obligation in which few relations are true; None if none was found."""
@@ -193,6 +193,11 @@ class FiniteCheck:
 
     def close(self) -> None:
         self.child.close()
+
+
+def _is_implied(fact: Assumption) -> bool:
+    """Whether only a proof for every size needs the fact. A scope counts elements and follows paths itself."""
+    return fact.source == COUNTING or fact.law is not None
 
 
 def scope(plan: ProofPlan, each: int) -> FiniteScope:

@@ -15,9 +15,9 @@ from math import prod
 from typing import assert_never
 
 from quorate.language import types as ty
-from quorate.prove.logic.choices import candidates, is_representative
+from quorate.prove.logic.choices import Graph, candidates, graph_of, is_representative
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort, Uninterpreted
-from quorate.prove.logic.terms import BOOL, INT, TOTALS, Choice, Name, Term, computed, exists, require_closed
+from quorate.prove.logic.terms import BOOL, INT, TOTALS, Choice, Name, Paths, Term, computed, exists, require_closed
 from quorate.support.frozen import frozen
 from quorate.support.work import PER_SECOND, Meter
 
@@ -183,6 +183,8 @@ def instances(formula: Term, scope: FiniteScope) -> int:
             inside = 1 + sum(map(count, x.args))
             if isinstance(x.name, Choice):
                 inside += count(exists(*candidates(x)))
+            if isinstance(x.name, Paths):
+                inside += count(x.name.selection.member)
             if x.op == "sum" or (x.op == "count" and len(x.bound) > 1):  # each term is added to each result so far
                 inside += results(x) * results(x.args[0])
             memo[x] = inside * copies(x)
@@ -202,6 +204,7 @@ class Grounder:
         self.scalars: dict[tuple[Name, tuple[int, ...], Sort], Cases] = {}
         self.sorts: dict[Name, tuple[Sort, ...]] = {}  # of the arguments of each symbol
         self.memo: dict[Term, tuple[_Table, tuple[Name, ...]]] = {}
+        self.paths: dict[tuple[Graph, frozenset[tuple[Name, int]]], list[list[int]]] = {}
 
     @contextmanager
     def limited(self, seconds: float) -> Iterator[None]:
@@ -318,6 +321,9 @@ class Grounder:
         found = []
         if isinstance(f.name, Choice):
             return -self._expand(*candidates(f), env, -1)
+        if isinstance(f.name, Paths):
+            paths, ends = self._paths(graph_of(f), env), self.arguments(f.args[-2:], env)
+            return self.circuit.any_of([self.circuit.all_of([guard, paths[a][b]]) for (a, b), guard in ends])
         if isinstance(f.name, BuiltIn):
             return self.circuit.any_of([y for at, y in self.arguments(f.args, env) if self.scope.value(f.name, at)])
         self.sorts[f.name] = tuple([a.sort for a in f.args])
@@ -328,6 +334,21 @@ class Grounder:
                 x = self.truths[key] = self.circuit.fresh()
             found.append(x if guard == YES else self.circuit.all_of([guard, x]))
         return self.circuit.any_of(found)
+
+    def _paths(self, graph: Graph, env: dict[Name, int]) -> list[list[int]]:
+        """For each two elements, the literal that a path leads from one to the other, by Warshall's algorithm."""
+        key = graph, frozenset((name, env[name]) for a in graph.arguments for name in a.free)
+        if key not in self.paths:
+            c, edges, elements = self.circuit, graph.edges, self.scope.elements(graph.sort)
+            x, y = (v.name for v in edges.variables)
+            found = [
+                [YES if a == b else self.formula(edges.member, env | {x: a, y: b}) for b in elements] for a in elements
+            ]
+            for via, a, b in itertools.product(elements, repeat=3):
+                if via not in (a, b):
+                    found[a][b] = c.any_of([found[a][b], c.all_of([found[a][via], found[via][b]])])
+            self.paths[key] = found
+        return self.paths[key]
 
     # --- scalars
 

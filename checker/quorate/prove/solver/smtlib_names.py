@@ -12,7 +12,7 @@ from urllib.parse import quote_plus
 
 from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
-from quorate.prove.logic.terms import Choice, Selection, Symbol, Term
+from quorate.prove.logic.terms import Choice, Paths, Selection, Symbol, Term
 from quorate.support.digests import digest
 
 _Words = tuple[str | int | None, ...]
@@ -83,6 +83,8 @@ def _symbol(symbol: Symbol | s.LogicVariable) -> _Words:
             return ("fact", origin.name, origin.occurrence, number) if isinstance(origin, s.Fact) else ("goal", number)
         case Choice(selection, variable):
             return "choice", _selection(selection), variable
+        case Paths(selection):
+            return "paths", _selection(selection)
         case _:
             assert_never(symbol)
 

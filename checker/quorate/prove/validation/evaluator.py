@@ -9,7 +9,7 @@ from typing import assert_never
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BuiltIn, Counting, Element, Folded, Membership, Uninterpreted
-from quorate.prove.logic.terms import Choice, Name, Selection, Symbol, Term
+from quorate.prove.logic.terms import Choice, Name, Paths, Selection, Symbol, Term
 from quorate.prove.validation.interpretation import Interpretation, Row, Table
 from quorate.prove.validation.joins import Code, Values, any_of, search
 
@@ -44,11 +44,13 @@ class TermEvaluator:
         self._slots: dict[Name, int] = {}
         self._selections: dict[Selection, Callable[[Row], Row | None]] = {}
         self._chosen: dict[tuple[int, Row, int], Row | None] = {}
+        self._reached: dict[tuple[Selection, Row], list[int]] = {}
 
     def value(self, x: Term) -> int:
         """The value of a closed term; for a formula, true or false. Sets `is_exact`. Raises TooCostly."""
         code, self.is_exact = self.code(x), True
         self._chosen.clear()
+        self._reached.clear()
         return code({})
 
     def slot(self, variable: Term) -> int:
@@ -142,6 +144,8 @@ class TermEvaluator:
                 return self._built_in(symbol, row)
             case Choice():
                 return self._choice(symbol, row)
+            case Paths(selection):
+                return self._paths(selection, row)
             case Counting(kind="size"):
                 count, variables = self.sizes[symbol]
                 size, slots = self.code(count), [*map(self.slot, variables)]
@@ -186,6 +190,22 @@ class TermEvaluator:
             return default if chosen is None else chosen[variable]
 
         return value
+
+    def _paths(self, s: Selection, row: Callable[[Values], Row]) -> Code:
+        (source, target), known = s.variables, self._reached
+        slots, successors = [*map(self.slot, (*s.parameters, source))], self._solutions((target,), s.member)
+
+        def has_path(values: Values) -> int:
+            *arguments, start, end = row(values)
+            if (key := (s, (*arguments, start))) not in known:
+                found = [start]
+                for here in found:
+                    following = successors(dict(zip(slots, (*arguments, here), strict=True)))
+                    found += [x for (x,) in following if x not in found]
+                known[key] = found
+            return end in known[key]
+
+        return has_path
 
     def _selection(self, s: Selection) -> Callable[[Row], Row | None]:
         """The function from arguments to the chosen values, or to None if there is no member."""

@@ -165,6 +165,8 @@ class _Metered(Evaluator):
 
     def _compile(self, expr: ir.Expr) -> Eval:
         self.spend(_COMPILING)
+        if isinstance(expr, ir.Closure) and isinstance(expr.binder.type, ty.Sort | ty.Order | ty.Enum):
+            return super()._compile(expr)  # it visits each of a few elements once
         # Proofs do not support these, and their work has no bound.
         return _unbounded if isinstance(expr, ir.Closure | ir.Recursive) else super()._compile(expr)
 

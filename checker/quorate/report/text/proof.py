@@ -222,6 +222,15 @@ def in_brief(o: ObligationResult) -> str:
     return text if o.diagnosis is None else f"{text}; try: {o.diagnosis.advice}"
 
 
+def refusals_in_brief(refused: Iterable[ObligationResult]) -> Iterator[str]:
+    """A line for each reason why obligations cannot be stated, for a proof that still runs."""
+    by_reason: dict[str, list[str]] = {}
+    for o in refused:
+        by_reason.setdefault(o.message, []).append(o.property)
+    for reason, (first, *others) in by_reason.items():
+        yield f"{Word.UNKNOWN}: {first}{f' and {len(others)} more' if others else ''}: {reason}"
+
+
 def _why(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterator[str]:
     clause = failure.clause
     if clause is not None:
