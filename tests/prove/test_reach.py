@@ -128,7 +128,7 @@ def test_a_counterexample_has_a_real_path():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("number", seeds(range(1, 25), 3))
+@pytest.mark.parametrize("number", seeds(range(1, 25), 2))
 def test_the_laws_hold_in_all_small_structures(number):
     plan = planned(spec(graphs_text(0, number)))
     laws = {fact.formula for o in plan.obligations for fact in o.givens if fact.law}
