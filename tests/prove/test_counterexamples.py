@@ -173,3 +173,20 @@ def test_counterexample_that_is_not_shrunk_shows_its_facts(monkeypatch: pytest.M
     facts = failure_of(text).relevant
     assert any(fact.endswith("[true] == unknown") for fact in facts)
     assert not any("term" in fact or "[false]" in fact for fact in facts)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("value", ["reach x in {n} by boss", "{choose x in Node where x != boss}"])
+def test_counterexample_shows_no_value_of_an_absent_option(value: str) -> None:
+    text = f"""spec Absent
+sort Node
+state boss: Node? = none
+state armed: Bool = false
+state seen: Set[Node] = {{}}
+action go(n in Node)
+    require armed and boss != n
+    seen := {value}
+invariant Never
+    seen == {{}}
+"""
+    assert set(failure_of(text).relevant) == {"armed", "boss == none"}

@@ -64,14 +64,15 @@ class DecidingReads(Structure):
             yield from parts if one is None else [one]
         elif x.op == "ite":
             yield from ((x.args[0], env), (x.args[1 if self.value(x.args[0], env) else 2], env))
-        else:
-            yield from ((a, inner) for inner in self.choices(x.bound, env) for a in x.args)
-        if isinstance(x.name, Choice):
+        elif isinstance(x.name, Choice):  # an argument counts only where the definition reads it, under its guards
             variables, is_candidate = candidates(x)
             yield from ((is_candidate, inner) for inner in self.choices(variables, env))
-        if isinstance(x.name, Paths):
+        elif isinstance(x.name, Paths):
             edges = graph_of(x).edges
+            yield from ((end, env) for end in x.args[-2:])
             yield from ((edges.member, inner) for inner in self.choices(edges.variables, env))
+        else:
+            yield from ((a, inner) for inner in self.choices(x.bound, env) for a in x.args)
 
 
 def _key(x: Term, env: _Env) -> _Key:
