@@ -130,11 +130,14 @@ def codes_in(report):
 
 
 def failures_in(report):
-    """For each spec, the names of the tests of its instance, each with whether it fails."""
+    """For each spec, the names of the tests of its instance, each with whether it fails.
+
+    A property that no instance checks has a suite of its own in `ci`, and belongs to the file in pytest.
+    """
     found = {name: {} for name in TEXTS}
     for case in ET.parse(report).iter("testcase"):
         spec, *_, job = case.get("classname").split(".")
-        if job != "proof" and case.get("name") not in ("verdict", job):
+        if job not in ("proof", "spec") and case.get("name") not in ("verdict", job):
             found[spec][case.get("name")] = any(child.tag in ("failure", "error") for child in case)
     return found
 
