@@ -1,6 +1,6 @@
 """Tokens: the values of a counter that are only copied and tested for equality, such as the generation of a lease.
 
-An increment of the counter gives a token that differs from all earlier ones, and nothing else about it matters. So it
+An increment of the counter gives a token that differs from all earlier ones, and only this difference matters. So it
 may as well give the least token that the state before the step does not have. If there is none, it passes the bound of
 the instance, and the wider system proves nothing. The allowed forms are:
 
