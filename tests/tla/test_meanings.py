@@ -169,6 +169,13 @@ def test_enabled_can_change_a_variable_whatever_it_stands_for(value: str, action
     assert outcome(tmp_path, text) == "3"
 
 
+@pytest.mark.parametrize(("inner", "result"), [("(ENABLED (a = 7))'", "3"), ("K!Can(a = 7)'", "refused: ENABLED p")])
+def test_only_its_own_enabled_can_be_within_that_of_an_instance(inner: str, result: str, tmp_path: Path) -> None:
+    text = f"{COUNTER}I == INSTANCE Part WITH a <- x\nInv == I!It\n-- INVARIANT Inv\n"
+    text += f"++ Part\nVARIABLE a\nK == INSTANCE Other WITH b <- a\nIt == ENABLED (a' = 7 /\\ {inner})\n"
+    assert outcome(tmp_path, text + "++ Other\nVARIABLE b\nCan(p) == ENABLED p") == result
+
+
 # --- CHOOSE -----------------------------------------------------------------------------------------
 
 LISTED = r"""CONSTANTS Early, Z, A, Late

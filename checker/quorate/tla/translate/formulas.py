@@ -76,6 +76,9 @@ class Formulas(Context):
                 return primed(self.term(parts[0]), closure)
             case Op.UNCHANGED:
                 return self.unchanged(parts[0])
+            case Op.ENABLED if self.mapped and self.mapped.keys() != {*(data or ())}:
+                message = "an `ENABLED` of another module is not supported within an `ENABLED` of an instance"
+                raise Unsupported(message, closure.expr.span, "write its condition without `ENABLED`")
             case Op.ENABLED:
                 return self._enabled_in_instance(parts[0], data) if data else self.actions.enabled(parts[0])
             case Op.NOT:
