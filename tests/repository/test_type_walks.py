@@ -21,6 +21,7 @@ OPEN_ON_PURPOSE = {
     "failures.py: fits",  # any other form fits only if it reads a place of the same type
     "coercions.py: conversion",  # not recursive: only words a hint
     "counters.py: _is_counter",  # a place of any other type counts as read
+    "tokens.py: _item",  # any type but an order or an unbounded one has no tokens
 }
 
 
