@@ -64,3 +64,52 @@ def test_watched_values_end_with_the_run(tmp_path: Path, capsys: pytest.CaptureF
     assert run(["check", path, "--watch", "x + 1000", "--json"]) == 1
     text = json.dumps(json.loads(capsys.readouterr().out))
     assert "1071" in text and "1072" not in text
+
+
+QUEUE = "VARIABLES q, n\nInit == q = <<1, 2>> /\\ n = 0\nPop == q # <<>> /\\ q' = Tail(q) /\\ n' = n\n"
+TICK = "Next == Pop \\/ (n < 3 /\\ n' = n + 1 /\\ q' = q)\n"
+
+
+@pytest.mark.parametrize("step", ["Next == Pop\n", TICK])
+@pytest.mark.parametrize(
+    ("formula", "holds"),
+    [
+        ("[][q' = Tail(q)]_q", True),
+        ("[][Head(q) = 1]_q", False),
+        ("[][Head(q) > 0]_<<q>>", True),
+        ("[](~<<Head(q) = 3>>_q)", True),
+        ("<>[][q' = Tail(q)]_q", True),
+        ("[]<><<q' = Tail(q)>>_q", False),
+    ],
+)
+def test_an_action_can_be_undefined_if_its_subscript_stays(
+    step: str, formula: str, holds: bool, tmp_path: Path
+) -> None:
+    result = result_of(verdict_of(written(tmp_path, f"{QUEUE}{step}P == {formula}\n-- PROPERTY P")))
+    assert result == (("12" if step == TICK else "3") if holds else "violated")
+
+
+@pytest.mark.parametrize("cut", ["FALSE", "1 = 2", "x' # x'", "x # x"])
+def test_a_constraint_can_cut_all_steps(cut: str, tmp_path: Path) -> None:
+    assert result_of(verdict_of(written(tmp_path, f"{START}{COUNT}Cut == {cut}\n-- ACTION_CONSTRAINT Cut"))) == "1"
+
+
+@pytest.mark.parametrize(("last", "section"), [(2, ""), (70, "CONSTRAINT Cut")])
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "[](T[x] >= 0) /\\ <>(x = 200)",
+        "<>(x = 200) /\\ [](T[x] >= 0)",
+        "[]<>(x = 200) /\\ [][T[x'] > x]_x",
+        "\\A i \\in {0, 1}: <>(x = 200 + i) /\\ [](T[x] + i >= 0)",
+    ],
+)
+def test_safety_beside_liveness_can_be_undefined(formula: str, section: str, last: int, tmp_path: Path) -> None:
+    text = f"{START}{COUNT}T == [i \\in 0..{last} |-> i]\nCut == x <= {last}\nP == {formula}\n-- PROPERTY P {section}"
+    (found,) = verdict_of(written(tmp_path, text)).violations
+    assert found.trace and (found.kind, len(found.trace.steps)) == ("undefined", last + 1)
+
+
+def test_liveness_is_not_evaluated_after_a_cut(tmp_path: Path) -> None:
+    more = f"Cut == x < 2\nP == [](x >= 0) /\\ []<>({ONE} = 1)\n-- CONSTRAINT Cut PROPERTY P"
+    assert result_of(verdict_of(written(tmp_path, f"{START}{EAGER}{COUNT}{more}"))) == "2"

@@ -119,8 +119,8 @@ class Runs:
                 word.text in left_out or self._reference.value(word.text, states[-1])
             liveness = {each.origin for each in self._translation.properties if each.kind is Kind.LIVENESS}
             for name in (word.text for word in config.properties if word.text not in left_out):
-                is_cut = name in liveness and not is_explored
-                is_cut or self._reference.satisfies(name, states, len(run) - 1)
+                is_whole = is_explored or name not in liveness
+                list(self._reference.conjuncts(name, states, len(run) - 1, liveness=is_whole))
         except Undefined as error:
             return error
         return None

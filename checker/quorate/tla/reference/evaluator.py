@@ -37,6 +37,7 @@ class Evaluator:
         self._root = Names(modules, config.settings).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
+        self._conjuncts: dict[tuple[Value, ...], list[tuple[bool, Term, Frame]]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
 
     @property
@@ -97,7 +98,15 @@ class Evaluator:
 
     def satisfies(self, name: str, run: Sequence[State], loop_from: int) -> bool:
         """Whether a property holds for the behaviour that goes from the last state to `run[loop_from]` forever."""
-        return self._holds(self._named(name), self._frame, run, loop_from)
+        return all(self.conjuncts(name, run, loop_from))
+
+    def conjuncts(self, name: str, run: Sequence[State], loop_from: int, *, liveness: bool = True) -> Iterator[bool]:
+        """The value of each conjunct of a property. As in a search, those of safety come first."""
+        if (key := (name, *run[0].values())) not in self._conjuncts:
+            with self._at(whole := self._named(name), dict(run[0])) as m:
+                self._conjuncts[key] = sorted(temporal.conjuncts(m, whole, self._frame), key=lambda part: part[0])
+        parts = self._conjuncts[key]
+        return (self._holds(t, frame, run, loop_from) for is_late, t, frame in parts if liveness or not is_late)
 
     def unfair(self, run: Sequence[State], loop_from: int) -> Span | None:
         """A conjunct of the specification, other than `Init` and `[][Next]_v`, that such a behaviour violates."""

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.tla.errors import Unsupported
+from quorate.tla.reference.calls import unfolded
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
+from quorate.tla.reference.sets import bindings
 from quorate.tla.reference.terms import Code, Frame, Term
 
 
@@ -22,6 +24,18 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
         return True
     bodies = [m.body(t.detail, len(t.parts))] if t.kind == "definition" else []
     return any(is_temporal(m, each, seen) for each in (*t.parts, *bodies))
+
+
+def conjuncts(m: Machine, t: Term, frame: Frame) -> list[tuple[bool, Term, Frame]]:
+    """The conjuncts of a property, each after whether it is more than a formula P without time, or `[]P`."""
+    whole, inner = unfolded(m, t, frame)
+    if not is_temporal(m, whole, set()):
+        return [(False, t, frame)]
+    if whole.kind == "\\land":
+        return [part for each in whole.parts for part in conjuncts(m, each, inner)]
+    if whole.kind == "forall":
+        return [part for each in bindings(m, whole)(inner) for part in conjuncts(m, whole.parts[-1], each)]
+    return [(whole.kind != "\\always" or is_temporal(m, whole.parts[0], set()), t, frame)]
 
 
 def _values(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:

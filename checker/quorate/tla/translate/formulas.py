@@ -85,10 +85,13 @@ class Formulas(Context):
                 return logic.negation(self.formula(parts[0]))
             case Op.AND:
                 return logic.conjunction(map(self.formula, parts))
-            case Op.OR | Op.BOX:
+            case Op.OR:
                 return logic.disjunction(map(self.formula, parts))
+            case Op.BOX:  # the action can be undefined in a step that keeps the subscript
+                return logic.disjunction(map(self.formula, parts[::-1] if ty.cautious else parts))
             case Op.ANGLE:
-                return logic.conjunction([self.formula(parts[0]), logic.negation(self.formula(parts[1]))])
+                both = [self.formula(parts[0]), logic.negation(self.formula(parts[1]))]
+                return logic.conjunction(both[::-1] if ty.cautious else both)
             case Op.IMPLIES:
                 premise = self.formula(parts[0])
                 return TRUE if premise is FALSE else logic.implication(premise, self.formula(parts[1]))
