@@ -85,6 +85,10 @@ _TABLES = {
         FoldBag({_DIGITS}, 0, {_BAG}) ==> 557
         <<SumBag({_BAG}), ProductBag({_BAG})>> ==> <<17, 175>>
     """,
+    "IOUtils": r"""
+        "NO_SUCH_VARIABLE" \in DOMAIN IOEnv ==> FALSE
+        <<atoi("0"), atoi("1203"), atoi("-45"), atoi("+007")>> ==> <<0, 1203, -45, 7>>
+    """,
     "Bitwise": r"""
         <<(-1) ^^ 6, (-8) & (-3), (-8) & 13, (-8) | 3>> ==> <<-7, -8, 8, -5>>
         <<shiftR(-1, 1), shiftR(-9, 0), shiftR(1000, 33)>> ==> <<2147483647, -9, 500>>

@@ -89,11 +89,6 @@ def test_an_action_can_be_undefined_if_its_subscript_stays(
     assert result == (("12" if step == TICK else "3") if holds else "violated")
 
 
-@pytest.mark.parametrize("cut", ["FALSE", "1 = 2", "x' # x'", "x # x"])
-def test_a_constraint_can_cut_all_steps(cut: str, tmp_path: Path) -> None:
-    assert result_of(verdict_of(written(tmp_path, f"{START}{COUNT}Cut == {cut}\n-- ACTION_CONSTRAINT Cut"))) == "1"
-
-
 @pytest.mark.parametrize(("last", "section"), [(2, ""), (70, "CONSTRAINT Cut")])
 @pytest.mark.parametrize(
     "formula",

@@ -5,7 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from quorate.check.instance import check_instance
+from quorate.search.problem import Options
 from quorate.source import SpecError
+from quorate.tla.importer import Import, Request
+from quorate.verdict import Verdict
 
 from tests.tla.importing import result_of, verdict_of, written
 
@@ -209,3 +213,57 @@ def test_a_fold_without_an_order_is_refused_at_its_set(tmp_path: Path) -> None:
     text = f"EXTENDS Integers, TLC, FiniteSetsExt\n{COUNTER}All == {{<<0 :> 1>>, <<2 :> x>>}}\n"
     text += "Inv == FoldSet(LAMBDA e, s : s \\cup {e}, {}, All) # {}\n-- INVARIANT Inv"
     assert outcome(tmp_path, text) == "refused: All"
+
+
+def test_choose_among_all_functions_takes_the_least(tmp_path: Path) -> None:
+    text = f'{COUNTER}RECURSIVE F(_)\nF(S) == CHOOSE f \\in [S -> {{"b", "a"}}]: f[0] # f[2] \\/ (FALSE /\\ F(S) = f)\n'
+    assert outcome(tmp_path, text + 'Inv == F(0..2) = (0 :> "b" @@ 1 :> "b" @@ 2 :> "a")\n-- INVARIANT Inv') == "3"
+
+
+# --- the environment --------------------------------------------------------------------------------
+
+LIMITED = """EXTENDS IOUtils
+VARIABLE x
+Env == [LIMIT |-> "12"]
+Limit == IF "LIMIT" \\in DOMAIN IOEnv THEN atoi(IOEnv.LIMIT) ELSE 2
+Init == x = 0
+Next == x < Limit /\\ x' = x + 1
+"""
+
+
+@pytest.mark.parametrize(
+    ("variable", "config", "result"),
+    [("OTHER", "", "3"), ("LIMIT", "", 'refused: "LIMIT"'), ("LIMIT", "-- CONSTANT IOEnv <- Env", "13")],
+)
+def test_the_environment_is_not_ignored(variable: str, config: str, result: str, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.delenv("LIMIT", raising=False)
+    monkeypatch.setenv(variable, "5")
+    assert outcome(tmp_path, LIMITED + config) == result
+
+
+# --- guessed ranges ---------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("start", [0, 70])
+def test_no_range_covers_what_follows_a_violation(start: int, tmp_path: Path) -> None:
+    step = f"IF x < {start} THEN x' = x + 1 /\\ y' = y ELSE x' = x /\\ y' = 2 * y"
+    text = f"VARIABLES x, y\nInit == x = 0 /\\ y = 2\nNext == {step}\nInv == y < 100\n-- INVARIANT Inv"
+    assert outcome(tmp_path, text) == "violated"
+
+
+def test_one_search_widens_the_ranges_that_later_steps_need(tmp_path: Path) -> None:
+    step = "x < 80 /\\ x' = x + 1 /\\ y' = (IF x = 70 THEN 500 ELSE y) /\\ z' = (IF x = 75 THEN 900 ELSE z)"
+    module = Import(Request(written(tmp_path, f"VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == {step}")))
+    verdicts: list[Verdict] = []
+
+    def search(spec, decl) -> Verdict:
+        verdicts.append(check_instance(spec, decl, Options(threads=1), None))
+        return verdicts[-1]
+
+    assert (result_of(module.checked(search)), len(verdicts)) == ("81", 2)
+
+
+@pytest.mark.parametrize(("condition", "states"), [("TRUE", "15"), ("Len(s) = 3 /\\ s[3] = 9", "4")])
+def test_ranges_cover_all_initial_sequences(condition: str, states: str, tmp_path: Path) -> None:
+    among = "UNION {[1..n -> {-4, 9}] : n \\in 0..3}"
+    assert outcome(tmp_path, f"VARIABLE x\nInit == x \\in {{s \\in {among}: {condition}}}\nNext == x' = x") == states

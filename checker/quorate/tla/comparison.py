@@ -60,7 +60,7 @@ class Comparison:
         self._decoded: dict[tuple[int, object], Value] = {}
         self._views: tuple[dict[object, object], dict[object, object]] = {}, {}
         self._goes_on: dict[Row, bool] = {}
-        self._positions = 0
+        self._positions, self._lasso = 0, partial(Lasso, self._interpreter, {})
 
     def run(self) -> None:
         run: list[Row] = []
@@ -154,11 +154,11 @@ class Comparison:
     def _in_state(self, row: Row) -> bool:
         """Compares all in a state. Returns whether a search would go on."""
         on_wait.get()("comparing the translation with the module")
-        state, samples, value = self._states[row], self._samples, self._reference.value
-        module, holds = samples.state(row), self._interpreter.holds
+        state, samples, holds = self._states[row], self._samples, self._interpreter.holds
         for name in (word.text for word in self._config.invariants):
             clauses = [clause for each in self._of(name) if isinstance(each, ir.Property) for clause in each.clauses]
-            if clauses and not self._agreed(name, row, partial(holds, clauses, state), partial(value, name, module)):
+            ours, theirs = partial(holds, clauses, state), partial(samples.holds, name, row)
+            if clauses and not self._agreed(name, row, ours, theirs):
                 return False
         if self._agreed("steps", row, partial(self._successors, state), lambda: {*samples.successors(row)}) is None:
             return False
@@ -170,9 +170,9 @@ class Comparison:
             visible = (
                 v for each, v in zip(self._spec.variables, state, strict=False) if each.name not in declared.view.hidden
             )
-            ours = (*visible, *(self._interpreter.evaluate(each, state) for each in declared.view.values))
-            theirs = value(self._config.view.text, module)
-            if self._views[0].setdefault(ours, theirs) != theirs or self._views[1].setdefault(theirs, ours) != ours:
+            found = (*visible, *(self._interpreter.evaluate(each, state) for each in declared.view.values))
+            wanted = self._reference.value(self._config.view.text, samples.state(row))
+            if self._views[0].setdefault(found, wanted) != wanted or self._views[1].setdefault(wanted, found) != found:
                 raise self._difference("the view", row)
         return True
 
@@ -186,7 +186,7 @@ class Comparison:
             return
         self._positions += len(run)
         ours, states = [self._states[each] for each in run], [*map(self._samples.state, run)]
-        lasso, start = Lasso(self._interpreter, ours, loop_from), Lasso(self._interpreter, ours[:1], 0)
+        lasso, start = self._lasso(ours, loop_from), self._lasso(ours[:1], 0)
 
         def satisfies(parts: Sequence[ir.Property | ir.Liveness]) -> bool:
             return all((start if self._written.properties[p.name].is_initial else lasso).satisfies(p) for p in parts)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import field, replace
 from itertools import combinations, islice
 from pathlib import Path
@@ -67,14 +67,14 @@ class Import:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
         with self._working():
             modules, config = Modules(request.path, request.libraries), _configuration(request)
+            if all(each.name.text != "IOEnv" for each in config.settings):
+                modules.refuse_environment()
             order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
             self._model = Model(modules, config, order)
             self._samples = Samples(Evaluator(modules, config, order), config, order)
             self._unchecked = self._samples.reference.check_assumptions()
             self._model.behaviour()
-            with suppress(Refusal):  # the translation or the comparison reports it
-                for _ in self._samples.runs(self._samples.initial()):
-                    pass
+            self._samples.explore(request.without)
             self._choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
             self._style = Style(request.unbounded, has_unique_choices=self._choices.symmetric is not None)
             self._translate()
@@ -154,6 +154,8 @@ class Import:
         while True:
             for row in self._outliers:
                 self._ranges.exceed(self._samples.state(row))
+            for row in self._samples.seen if self._outliers else ():
+                self._ranges.cover(self._samples.state(row))
             written = write(self._translation, self._ranges, self._style)
             if self._translation.ty.changed:  # a conversion has merged enums
                 self._translation = settled(self._translation, self._choices)
@@ -189,6 +191,7 @@ class Import:
             if len(self._outliers) > _MOST_OUTLIERS:
                 message = f"`{outliers[0][1]}` seems to grow without a bound"
                 raise TooLarge(message, span, "limit it with a `CONSTRAINT` in the configuration")
+            self._samples.explore(self._request.without, outliers[0][0])  # each further outlier would cost a search
             return
         if not misfit.is_too_small and (not self._choices.cautious or self._samples.nesting() != self._nesting):
             self._choices = replace(self._choices, cautious=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import Any
 
 from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import Interpreter, State
@@ -12,15 +13,18 @@ from quorate.search.liveness.replay import due
 
 
 class Lasso:
-    """After its last state, the behaviour goes on with `states[loop_from]`."""
+    """After its last state, the behaviour goes on with `states[loop_from]`. Behaviours share the values `known`."""
 
-    def __init__(self, interpreter: Interpreter, states: Sequence[State], loop_from: int) -> None:
+    def __init__(
+        self, interpreter: Interpreter, known: dict[Any, Any], states: Sequence[State], loop_from: int
+    ) -> None:
+        self._known = known
         self._interpreter, self._states, self._loop_from = interpreter, states, loop_from
         self._steps = [*zip(states, [*states[1:], states[loop_from]], strict=True)]
 
     def satisfies(self, property_: ir.Property | ir.Liveness) -> bool:
         """Raises EvaluationError."""
-        holds = self._interpreter.holds
+        holds = self._holds
         if isinstance(property_, ir.Property) and property_.kind == "step":
             return all(holds(property_.clauses, after, before) for before, after in self._steps)
         if isinstance(property_, ir.Property):
@@ -42,6 +46,14 @@ class Lasso:
             group for found, step in pairs for taken, group in found.steps if taken.state == step[1]
         }
 
+    def _value(self, formula: ir.Expr, state: State, names: Env, old: State | None = None) -> Any:
+        if (key := (id(formula), state, old, *names.items())) not in self._known:
+            self._known[key] = self._interpreter.evaluate(formula, state, names, old)
+        return self._known[key]
+
+    def _holds(self, clauses: Sequence[ir.Expr], state: State, old: State | None = None) -> bool:
+        return all(self._value(each, state, {}, old) for each in clauses)
+
     def _choices(self, binders: Sequence[ir.Binder], names: Env) -> Iterator[Env]:
         if not binders:
             yield names
@@ -51,14 +63,14 @@ class Lasso:
 
     def _events(self, formula: ir.Expr, steps: Sequence[ir.StepMatch], names: Env) -> list[bool]:
         """For each position, whether the next step is one of these; without any, whether the formula is true."""
-        evaluate = self._interpreter.evaluate
+        evaluate = self._value
         if not steps:
             return [evaluate(formula, each, names) for each in self._states]
         conditions = [each.condition for each in steps if each.condition is not None]
         return [a != b and any(evaluate(each, b, names, a) for each in conditions) for a, b in self._steps]
 
     def _follows(self, clause: ir.LeadsTo, names: Env) -> bool:
-        if clause.initially is not None and not self._interpreter.evaluate(clause.initially, self._states[0], names):
+        if clause.initially is not None and not self._value(clause.initially, self._states[0], names):
             return True
         goals, start = self._events(clause.goal, clause.taken, names), self._loop_from
         if clause.form != "eventually":

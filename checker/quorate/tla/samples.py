@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import itertools
 import random
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import TypeAlias
 
 from quorate.support.waiting import on_wait
 from quorate.tla.configuration import Configuration
+from quorate.tla.errors import Refusal
 from quorate.tla.reference import Evaluator
 from quorate.tla.translate.types import Nesting, Record
 from quorate.tla.values import Function, Order, State, Value
@@ -31,6 +33,7 @@ class Samples:
         self.reference, self._config, self._order = reference, config, order
         self.seen: dict[Row, None] = {}
         self._successors: dict[Row, list[Row]] = {}
+        self._values: dict[tuple[str, Row], Value] = {}
         self._costs: dict[Row, int] = {}
         self._initial: list[Row] | None = None
 
@@ -72,6 +75,22 @@ class Samples:
             before is None
             or all(value(each.text, self.state(before), state) for each in self._config.action_constraints)
         )
+
+    def holds(self, invariant: str, row: Row) -> Value:
+        if (invariant, row) not in self._values:
+            self._values[invariant, row] = self.reference.value(invariant, self.state(row))
+        return self._values[invariant, row]
+
+    def explore(self, without: Container[str], start: Row | None = None) -> None:
+        """Adds to the states `seen`, from this one or the initial ones. An error is left for others to report.
+
+        As a search does, a run ends where it violates an invariant, because values can grow quickly from there.
+        """
+        invariants = [each.text for each in self._config.invariants if each.text not in without]
+        with suppress(Refusal):
+            for run in self.runs(self.initial() if start is None else [start]):
+                if not all(self.holds(each, run[-1]) for each in invariants):
+                    run.clear()
 
     def runs(self, starts: Sequence[Row]) -> Iterator[list[Row]]:
         """Runs from these states, each one state longer than an earlier one: the shortest, and then random ones.

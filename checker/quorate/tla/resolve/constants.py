@@ -105,6 +105,9 @@ class Constants:
                 return function({**table, key: value(closure.inside(known(table[key])))} if key in table else table)
             case Op.SELECT:
                 return tuple(item for item in value(parts[0]) if value(parts[1].applied(known(item))))
+            case Op.CHOOSE:
+                fitting = (item for item in self._ascending(parts[0]) if value(closure.inside(known(item))))
+                return next(itertools.chain(fitting, iter(_fail, None)))
             case Op.FOLD:
                 result = value(parts[1])
                 for item in self._order.sorted(value(parts[2])):
@@ -123,15 +126,19 @@ class Constants:
         self._work = before if is_choice else self._work
         return self._results[definition]
 
+    def _ascending(self, among: Closure) -> Iterable[Value]:
+        """The elements of a set in their order. Functions are made only when they are needed."""
+        if among.op is not Op.FUNCTIONS:
+            return (item for (item,) in self._product([self._order.sorted(self._value(among))]))
+        keys, values = (self._order.sorted(self._value(each)) for each in among.parts)
+        return (function(dict(zip(keys, each, strict=True))) for each in self._product([values] * len(keys)))
+
     def _bound(self, closure: Closure, parts: list[Closure]) -> Any:
-        sets = [*map(self._value, parts[:-1])]
-        choices = self._product([*map(self._order.sorted, sets)] if closure.op is Op.CHOOSE else sets)
+        choices = self._product([*map(self._value, parts[:-1])])
         results = ((choice[0], self._value(closure.inside(*map(known, choice)))) for choice in choices)
         match closure.op:
             case Op.FORALL | Op.EXISTS:
                 return (all if closure.op is Op.FORALL else any)(result for _, result in results)
-            case Op.CHOOSE:
-                return next(itertools.chain((item for item, fits in results if fits), iter(_fail, None)))
             case Op.FILTER:
                 return frozenset(item for item, fits in results if fits)
             case Op.IMAGE:

@@ -20,7 +20,7 @@ from quorate.tla.values import Order, Value
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 """Gives a meaning to a constant or, if the last argument is true, to a variable."""
 
-_USUALLY_REPLACED = frozenset({"Nat", "Int", "Real", "Seq", "TLCGet", "TLCSet"})
+_USUALLY_REPLACED = frozenset({"Nat", "Int", "Real", "Seq", "TLCGet", "TLCSet", "IOEnv"})
 _REPLACEABLE = (BUILT_IN.keys() - {"STRING", "Fold"}) | _USUALLY_REPLACED
 _BUILT_IN_NAMES = {
     "Integers": ("Nat", "Int"),

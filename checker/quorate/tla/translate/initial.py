@@ -9,7 +9,7 @@ from itertools import cycle, islice
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.translate import functions, logic, membership, sets
 from quorate.tla.translate.formulas import Formulas
@@ -82,6 +82,9 @@ class _Extremes:
             case Op.FUNCTIONS:
                 keys = self._value(parts[0], matters=self._has_extents)
                 return [function(dict.fromkeys(keys, each)) for each in self.of(parts[1])]
+            case Op.FLATTEN if among.is_unlisted() and parts[0].op is Op.IMAGE and len(parts[0].parts) == 2:
+                self._parameters.fix(among.settings)
+                return [end for at in self._value(parts[0].parts[0]) for end in self.of(parts[0].inside(known(at)))]
             case Op.RECORDS | Op.PRODUCT:
                 columns, fields = [*map(self.of, parts)], among.expr.data
                 rows = islice(zip(*map(cycle, columns), strict=False), max(map(len, columns)))
