@@ -299,7 +299,7 @@ _GROWING = {
     "clauses": lambda n: "x' = x /\\ f' = [f EXCEPT " + ", ".join(["![x][0] = (@ + x) % 2"] * n) + "]",
     "values": lambda n: "f' = f /\\ x' = [f EXCEPT " + ", ".join(["![x][x] = 1 - @"] * n) + "][0][0]",
     "lets": lambda n: "LET a0 == x " + squares(n) + f" IN x' = a{n} /\\ f' = f",
-    "branches": lambda n: "x' \\in 0..1 /\\ " + "(IF x = 0 THEN x' >= 0 ELSE x' < 2 \\/ x' = 1) /\\ " * n + "f' = f",
+    "branches": lambda n: "x' \\in 0..1 /\\ " + "(IF x = 0 THEN x' >= 0 ELSE x' < 1 \\/ x' = 1) /\\ " * n + "f' = f",
 }
 
 

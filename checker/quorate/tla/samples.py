@@ -10,7 +10,7 @@ from typing import TypeAlias
 
 from quorate.support.waiting import on_wait
 from quorate.tla.configuration import Configuration
-from quorate.tla.errors import Refusal
+from quorate.tla.errors import Refusal, Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.translate.types import Nesting, Record
 from quorate.tla.values import Function, Order, State, Value
@@ -89,8 +89,10 @@ class Samples:
         invariants = [each.text for each in self._config.invariants if each.text not in without]
         with suppress(Refusal):
             for run in self.runs(self.initial() if start is None else [start]):
-                if not all(self.holds(each, run[-1]) for each in invariants):
-                    run.clear()
+                with suppress(Undefined):
+                    if all(self.holds(each, run[-1]) for each in invariants):
+                        continue
+                run.clear()
 
     def runs(self, starts: Sequence[Row]) -> Iterator[list[Row]]:
         """Runs from these states, each one state longer than an earlier one: the shortest, and then random ones.
