@@ -289,3 +289,44 @@ def test_the_lemmas_do_not_depend_on_the_cache_or_the_number_of_solvers() -> Non
 def test_the_benchmark_deletes_a_lemma_from_the_proofs_too() -> None:
     assert len(set(drawn())) == 60
     assert "ProposalIsSafe" not in Deletion("paxos", "ProposalIsSafe").text()
+
+
+HANDOVER = """
+spec Handover
+sort Buyer
+sort Seller
+type Party = Buyer | Seller
+record Payment(party: Party)
+record Signature(party: Party)
+record Notice(is_urgent: Bool)
+type Letter = Payment | Signature | Notice
+state mail: Set[Letter] = {}
+state seen: Set[Party] = {}
+state paid: Map[Buyer, Bool] = [b in Buyer -> false]
+action pay(b in Buyer)
+    paid[b] := true
+    mail := mail union {Payment(b)}
+action sign(s in Seller)
+    mail := mail union {Signature(s)}
+action look(p, q in Party)
+    require Payment(p) in mail and Signature(q) in mail
+    seen := seen union {p, q}
+action close
+    require seen == {b for b in Buyer} union {s for s in Seller}
+    mail := mail union {Notice(true)}
+invariant Typed
+    forall l in mail: l is Signature => l.Signature.party is Seller
+invariant AllPaid
+    Notice(true) in mail => forall b in Buyer: paid[b]
+instance small
+    Buyer = 2
+    Seller = 2
+"""
+
+
+@pytest.mark.slow
+def test_a_lemma_can_construct_a_member_of_a_union():
+    found = repair(load_source(Source("handover.spec", HANDOVER)).spec, OPTIONS)
+    assert found.proved
+    mutant = replaced(found.patch.text, ("mail and Signature(q)", "mail or Signature(q)"))
+    assert prove(load_source(Source("handover.spec", mutant)).spec, OPTIONS.proof).violations

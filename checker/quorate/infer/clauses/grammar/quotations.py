@@ -1,4 +1,4 @@
-"""The atoms and numbers in the text of a spec, with their free names as parameters. Most lemmas are made of these."""
+"""The atoms and terms in the text of a spec, with their free names as parameters. Most lemmas are made of these."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ COMPOUND = 3
 """The extra cost of a quantified formula."""
 NUMBER = 5
 """The cost of a sum or a size as a term."""
+CONSTRUCTED = 1
+"""The cost of a value of an enum with fields. No other operator makes one, so it is as cheap as a record."""
 
 _GENERATED = (ir.Heads, ir.Enqueue, ir.Dequeue, ir.Empty, ir.BagWith, ir.BagWithAll, ir.BagWithout)
 _ORDERINGS = ("<", "<=", ">", ">=")
@@ -35,10 +37,12 @@ class Quotations:
         self._parts = [(part, IN_PROPERTY) for each in stated for part in subterms(each)]
         self._parts += [(p, IN_STEP) for p in everything((spec.actions, spec.procedures)) if isinstance(p, ir.Expr)]
 
-    def numbers(self) -> Iterator[Operator]:
+    def terms(self) -> Iterator[Operator]:
         for part, _ in self._parts:
             if isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int):
                 yield from (replace(each, head="?") for each in self._quoted(part, NUMBER))
+            elif isinstance(part, ir.Construct) and ty.union(self._operators.spec, part.type):
+                yield from self._quoted(part, CONSTRUCTED)
 
     def atoms(self) -> Iterator[Operator]:
         for part, cost in self._parts:

@@ -79,7 +79,7 @@ class ClauseGrammar:
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads = cache(lambda operator: analysis.reads(operator.expr))
         quoted = Quotations(self.operators, self._make)
-        operators = [*self.operators.all(), *quoted.numbers()]
+        operators = [*self.operators.all(), *quoted.terms()]
         usable = [each for each in operators if self._is_usable(each)]
         atoms = Atoms(self.operators, usable, self._make, usage)
         quorums = Quorums(self._make, self.operators.variables)
