@@ -14,6 +14,7 @@ from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import validate
+from quorate.search.check import check
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
@@ -130,7 +131,36 @@ invariant InOrder
     got == [2 * i for i in 0..length(got)-1]
 """
 
+SHELF = """
+spec Shelf
+sort Book
+type Count = 0..
+state shelf: Seq[Count, Book] = []
+state lent: Set[Book] = {}
+action put(b in Book)
+    require b not in lent
+    shelf := append(shelf, b)
+action lend(b in Book)
+    lent := lent union {b}
+    shelf := [each for each in shelf where each != b]
+invariant NotLent
+    forall i in 1..length(shelf): shelf[i] not in lent
+"""
+
+GROWING = """
+spec Growing
+sort Key
+state keys: Set[Key] = {}
+define seen = {k in Key | k in keys}
+action add(k in Key)
+    keys := keys union {k}
+step Grows
+    exists before in old({seen}): before subset seen
+"""
+
 DESIGNS = {
+    "a filtered sequence": (SHELF, "NotLent by lend", "where each != b", "where each == b"),
+    "a literal set of sets": (GROWING, "Grows by add", "keys union {k}", "{k}"),
     "control states": (
         PIPELINE,
         "Counted.2 by work",
@@ -243,12 +273,20 @@ def test_nested_comprehensions_do_not_multiply_the_cases_of_an_enum():
     assert verdict(nested(6)).assurance is Assurance.PROVED
 
 
-def test_an_instance_has_all_positions_of_a_listed_sequence():
-    text = """
+@pytest.mark.parametrize(
+    "flags",
+    [
+        "[i != 25 or not lamp for i in 20..29]",
+        "[false for i in 20..29 where i == 25 and lamp]",
+        "[false for i in 0..1 where lamp and exists k in 40..50: k > 45 + i]",
+    ],
+)
+def test_an_instance_has_all_numbers_of_a_listed_sequence(flags):
+    text = f"""
 spec Listed
 type Count = 0..
 state lamp: Bool = false
-define flags: Seq[Count, Bool] = [i != 25 or not lamp for i in 20..29]
+define flags: Seq[Count, Bool] = {flags}
 action light
     lamp := true
 invariant AllTrue
@@ -258,3 +296,33 @@ instance small
 """
     loaded = spec(text)
     assert prove_instance(loaded, loaded.instances[0], 1, 10.0).assurance is not Assurance.INDUCTIVE
+
+
+def random_filter(random):
+    def listed(depth):
+        source = listed(depth - 1) if depth and random.random() < 0.3 else random.choice(["s", "s", "1..2", "0..n"])
+        x = f"x{depth}"
+        test = random.choice([f"{x} != n", f"{x} < n", f"{x} == 1 or on", f"{x} in s", "on"])
+        return f"[{random.choice([x, x, f'2 - {x}', 'n'])} for {x} in {source} where {test}]"
+
+    claims = ["length(kept) <= length(s)", "n not in kept", "kept != [1, 2]", "kept == [] or kept[1] <= n", "kept == s"]
+    return f"""
+spec Filter
+state s: Seq[0..3, 0..2] = any
+state n: 0..2 = any
+state on: Bool = any
+define kept: Seq[0..3, 0..2] = {listed(1)}
+action toggle
+    on := not on
+invariant Claim
+    {" or ".join(random.sample(claims, 3))}
+instance small
+"""
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_a_filter_means_the_same_in_proofs_and_in_the_interpreter(seed):
+    loaded = spec(random_filter(Random(seed)))
+    holds = not check(loaded, loaded.instances[0]).violations
+    assert (prove_instance(loaded, loaded.instances[0], 1, 10.0).assurance is Assurance.INDUCTIVE) == holds
+    assert validate(planned(loaded)).states

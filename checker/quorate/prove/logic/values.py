@@ -55,7 +55,7 @@ class OptionV:
 class SetV:
     """A set or quorum, by its membership predicate. `object`: the element that represents the set, if there is one.
 
-    `members`: patterns with new variables for all its members, if it is a comprehension. They may overlap.
+    `members`: patterns with new variables for all its members, if these are known. They may overlap.
     """
 
     contains: Callable[[SymbolicValue], Term]
