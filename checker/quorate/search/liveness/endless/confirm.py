@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
-from itertools import pairwise
 from typing import Literal
 
 from quorate.interpret.interpreter import Interpreter
@@ -15,10 +14,10 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.endless.attempt import Attempt, EndsWith, Unconfirmed
-from quorate.search.liveness.endless.ends import may_settle, observed_end
+from quorate.search.liveness.endless.ends import shortened
 from quorate.search.liveness.endless.forever import Period, measured, period
 from quorate.search.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
-from quorate.search.liveness.endless.loops import candidates
+from quorate.search.liveness.endless.loops import LoopCandidate, candidates
 from quorate.search.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
 from quorate.search.liveness.endless.view import ClauseChoice, ClauseView
 from quorate.search.liveness.fair_steps import Group
@@ -82,9 +81,8 @@ class Trials:
             return last or (is_plain and not graph.forgets(node, edge))
 
         while self._tries < _TRIES and (candidate := next(candidates(graph, usable), None)):
-            for stem in candidate.stems:
-                with self._attempt.of_a_loop(), suppress(Stuck, NotARun):
-                    return _Confirmation(graph.view, stem, candidate.loop, self._attempt.budget).result()
+            with self._attempt.of_a_loop(), suppress(Stuck, NotARun):
+                return _Confirmation(graph.view, candidate, self._attempt.budget).result()
             self._tries += 1
             self._refuted.update(map(id, [edge for edge in candidate.loop if edge.grows][:1] or candidate.loop[:1]))
         return None
@@ -101,21 +99,14 @@ def _loop_start(run: RepeatedRun) -> int:
 @frozen
 class _Confirmation:
     source: ClauseView
-    stem: Sequence[Node]
-    loop: Sequence[ShiftEdge]
+    candidate: LoopCandidate
     budget: Budget
 
     @cached_property
     def bounds(self) -> Bounds:
         """Those of the spec without the steps that neither the run nor fairness needs."""
-        enabled = self.source.system.enabled
-        stem = (
-            step.taken.action
-            for node, after in pairwise(self.stem)
-            for step in enabled(node.state).steps
-            if self.source.key(step.taken.state, node.key) == after.key
-        )
-        return self.source.system.bounds.only({*stem, *(edge.step.taken.action for edge in self.loop)})
+        edges = (*self.candidate.start.stem()[1], *self.candidate.loop)
+        return self.source.system.bounds.only({edge.step.taken.action for edge in edges})
 
     def result(self) -> EndlessRun:
         """Raises Stuck if the loop cannot repeat, NotARun if the run is not fair, and those of `Attempt.of_a_loop`."""
@@ -137,18 +128,21 @@ class _Confirmation:
             raise Unconfirmed("its rounds differ by more than a shift of the numbers")
         front = [top if top < later else math.inf for top, later in zip(before.tops, after.tops, strict=True)]
         hint = self.check_fair(run, start, front)
-        first, last = (run.rounds[0], run.rounds[1]) if guess is None else self.first_round(run, guess)
+        first, last = (run.rounds[0], run.rounds[1]) if guess is None else guess.first_round(run)
         return self.shown(run, first, last, "so far", hint)
 
     def certain(self, run: RepeatedRun) -> EndlessRun | None:
         """The result for a run that comes back to a state, or is shown to go on forever."""
-        if not self.loop or run.is_closed:
+        if not self.candidate.loop or run.is_closed:
             return self.closed(run)
-        if order := observed_end(run):
+        short = list(shortened(run))
+        if order := next((each.order for each in short if each.observes_the_end), None):
             raise EndsWith(order)
+        if any(each.may_settle for each in short):
+            return None
         guess = period(run)
         with suppress(NotARun, SpecError, TooCostly, Unconfirmed):
-            if guess is not None and max(guess.rounds, guess.headroom) <= MOST_ROUNDS and not may_settle(run):
+            if guess is not None and max(guess.rounds, guess.headroom) <= MOST_ROUNDS:
                 return self.forever(run, guess)
         return None
 
@@ -181,16 +175,16 @@ class _Confirmation:
         ):
             return None
         hint = self.check_fair(run, len(run.steps) - found.length, found.front)
-        return self.shown(run, *self.first_round(run, found), "shifted", hint)
+        return self.shown(run, *found.first_round(run), "shifted", hint)
 
     def unrolled(self, rounds: int, sizes: Sequence[int]) -> RepeatedRun:
         """The run with this many rounds, or up to its first loop, in orders with at least these sizes."""
         known = self.source.system
         system = known if tuple(sizes) == known.sizes else known.with_sizes(sizes, self.bounds)
         try:
-            run = RepeatedRun(ClauseView(system, self.source.target), self.stem, self.source, self.budget)
-            for _ in range(rounds if self.loop else 0):
-                run.repeat(self.loop)
+            run = RepeatedRun(ClauseView(system, self.source.target), self.candidate.start, self.source, self.budget)
+            for _ in range(rounds if self.candidate.loop else 0):
+                run.repeat(self.candidate.loop)
                 if run.is_closed:
                     break
         except NoRoom as short:
@@ -214,16 +208,8 @@ class _Confirmation:
             has_table = any(system.start.is_table(parameter.type) for parameter in action.fair_parameters)
             return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
 
-        loop = loop_of(run.system.steps, Run(run.states[0], tuple(run.steps)), start, run.view.violation, is_due)
+        loop = loop_of(system, Run(run.states[0], tuple(run.steps)), start, run.view.violation, is_due)
         return advice(run.system.interpreter, loop, run.view.violation)
-
-    def first_round(self, run: RepeatedRun, found: Period) -> tuple[int, int]:
-        """The first and last state of the first periodic round in which the goal is pending."""
-        start, violation = run.rounds[0], run.view.violation
-        while violation.premise is None and start > found.start and violation.assumed(run.states[start - 1]):
-            start -= 1
-        start = max(start, found.start)
-        return start, start + found.length
 
     def shown(
         self, run: RepeatedRun, start: int, end: int, repeats: Literal["exactly", "shifted", "so far"], hint: str

@@ -49,22 +49,7 @@ class Facts:
     def __init__(self, domains: Domains, orders: Sequence[str]) -> None:
         self.domains, self.orders = domains, orders
         self._readers: dict[ty.Type, Reader] = {}
-        self.variables = [self._of_variable(variable) for variable in domains.spec.variables]
-
-    def _of_variable(self, variable: ir.VariableDecl) -> Reader:
-        """The reader for a variable. A set of messages in transit is read like a bag: an old one can still leave it."""
-        match variable.type if variable.kind == "flying" else None:
-            case ty.Set(item):
-                bag = self.reader(ty.Bag(item))
-                return lambda value: bag(self._as_bag(item, value))
-            case ty.Map(node, ty.Set(item)):
-                bags = self.reader(ty.Map(node, ty.Bag(item)))
-                return lambda value: bags(tuple(self._as_bag(item, each) for each in value))
-            case _:
-                return self.reader(variable.type)
-
-    def _as_bag(self, item: ty.Type, messages: Value) -> Value:
-        return tuple((message, 1) for message in self.domains.ordered(item)(messages))
+        self.variables = [self.reader(variable.type) for variable in domains.spec.variables]
 
     def changed(self, before: State, after: State) -> tuple[frozenset[StatePart], frozenset[StatePart]]:
         """The facts that a step removes, and those that it adds."""

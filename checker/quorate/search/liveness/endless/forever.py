@@ -66,6 +66,13 @@ class Period:
     rounds: float
     headroom: float
 
+    def first_round(self, run: RepeatedRun) -> tuple[int, int]:
+        """The first and last state of the first periodic round in which the goal is pending."""
+        start, violation = max(run.rounds[0], self.start), run.view.violation
+        while violation.premise is None and start > self.start and violation.assumed(run.states[start - 1]):
+            start -= 1
+        return start, start + self.length
+
 
 def measured(run: RepeatedRun) -> Numbers:
     """The measures of the numbers for the steps in play, and for the orders in which the run moves on."""
@@ -124,8 +131,7 @@ def _needed(run: RepeatedRun, moving: list[str], window: int, numbers: Numbers) 
         return math.inf, math.inf
 
     def distance(names: Collection[str], beside: float) -> float:
-        reach = Reach(spec, formulas, names)
-        return (beside + reach.neighbours()) * 2 ** reach.quantifiers()
+        return Reach(spec, formulas, names).distance(beside)
 
     moves = 0 if set(moving) <= orders.keys() else numbers.moves
     unused, resting = distance(orders, 1), {name: size for name, size in orders.items() if name not in moving}

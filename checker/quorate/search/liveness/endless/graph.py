@@ -16,8 +16,9 @@ from typing import NamedTuple
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State, Taken
 from quorate.interpret.runs import Run
+from quorate.search.liveness.endless.outline import StateOutline
 from quorate.search.liveness.endless.view import ClauseView, Key
-from quorate.search.liveness.fair_steps import FairStep
+from quorate.search.liveness.fair_steps import FairStep, Group
 from quorate.search.liveness.longer.resizing import initial_states
 
 SPARE = 2
@@ -36,7 +37,8 @@ class ShiftEdge(NamedTuple):
 class Node:
     """A reachable state, with the steps that each limit has counted. `inside`: it is within the bounds.
 
-    `edges` is None until its steps are known. `failed`: one of them is undefined.
+    It is `reached` by a step from another node, unless it is initial. `edges` is None until its steps are known.
+    `failed`: one of them is undefined.
     """
 
     state: State
@@ -44,9 +46,17 @@ class Node:
     extent: tuple[int, ...]
     used: tuple[int, ...]
     inside: bool
-    parent: Node | None
+    reached: tuple[Node, FairStep] | None
     edges: list[ShiftEdge] | None = field(default=None, repr=False)
     failed: bool = False
+
+    def stem(self) -> tuple[Node, list[ShiftEdge]]:
+        """The run by which the search first came here: its initial node, and its steps."""
+        node, edges = self, []
+        while node.reached is not None:
+            edges.append(ShiftEdge(node.reached[1], node, False))
+            node = node.reached[0]
+        return node, edges[::-1]
 
 
 class OutlineGraph:
@@ -95,8 +105,11 @@ class OutlineGraph:
         here, there = self.view.outline(node.state), self.view.outline(after)
         if here.marks == there.marks or after == edge.target.state:
             return False
-        about = ((group, self.system.parameters(group).elements) for group in self.system.enabled(node.state).groups)
-        fallen = {group for group, elements in about if any(here.ranks(elements)) and not any(there.ranks(elements))}
+
+        def is_below(group: Group, outline: StateOutline) -> bool:
+            return not any(rank for _, rank in self.view.name(group, outline)[1])
+
+        fallen = {g for g in self.system.enabled(node.state).groups if is_below(g, there) and not is_below(g, here)}
         try:
             return bool(fallen and fallen & self.system.enabled(after).groups)
         except EvaluationError:
@@ -114,14 +127,12 @@ class OutlineGraph:
             yield
 
     def begin_after(self, stem: Run) -> Node:
-        """Adds the last state of a run as an initial node. The other states are only its ancestors."""
-        node, used = None, (0,) * len(self.bounds.limits)
-        for state, step in zip(stem.states, (*stem.steps, None), strict=True):
-            key = self.view.key(state, None if node is None else node.key)
-            node = Node(state, key, (*self.view.outline(state).extent, *used), used, False, node)
-            used = used if step is None else self._counted(node, step) or used
-        assert node is not None
-        self.initial.append(node)
+        """The node for the last state of a run. The graph has only the states after it."""
+        used = (0,) * len(self.bounds.limits)
+        node = Node(stem.start, self.view.key(stem.start, None), self._extent(stem.start, used), used, False, None)
+        for step in stem.steps:
+            used, key = self._counted(node, step) or used, self.view.key(step.state, node.key)
+            node = Node(step.state, key, self._extent(step.state, used), used, False, (node, FairStep(step, None)))
         return node
 
     def expand(self, node: Node) -> list[ShiftEdge]:
@@ -130,7 +141,7 @@ class OutlineGraph:
             try:
                 for step in self.system.enabled(node.state).steps:
                     used = self._counted(node, step.taken)
-                    if used is not None and (found := self._add(step.taken.state, node, used)) is not None:
+                    if used is not None and (found := self._add(step.taken.state, (node, step), used)) is not None:
                         node.edges.append(ShiftEdge(step, *found))
             except EvaluationError:
                 node.edges, node.failed = [], True
@@ -146,12 +157,18 @@ class OutlineGraph:
             return None
         return tuple(used + (name in limits) for name, used in zip(self.bounds.limits, node.used, strict=True))
 
-    def _add(self, state: State, parent: Node | None, used: tuple[int, ...]) -> tuple[Node, bool] | None:
+    def _extent(self, state: State, used: tuple[int, ...]) -> tuple[int, ...]:
+        return (*self.view.outline(state).extent, *used)
+
+    def _add(
+        self, state: State, reached: tuple[Node, FairStep] | None, used: tuple[int, ...]
+    ) -> tuple[Node, bool] | None:
         """The node for a state, and whether the state has used up more. None if the search does not go there."""
+        parent = None if reached is None else reached[0]
         key, outline = self.view.key(state, None if parent is None else parent.key), self.view.outline(state)
         if not key.pending and self.view.violation.premise is None:
             return None
-        extent = (*outline.extent, *used)
+        extent = self._extent(state, used)
         for known in self._alike.setdefault(key, []):
             if all(map(ge, extent, known.extent)):
                 self.has_lost_states |= outline.omitted != self.view.outline(known.state).omitted
@@ -170,7 +187,7 @@ class OutlineGraph:
             return None
         inside = all(more <= 0 for more in (messages, *over.values()))
         inside &= all(top < size for top, size in zip(outline.tops, self.bounds.counters.values(), strict=True))
-        node = Node(state, key, extent, used, inside and (parent is None or parent.inside), parent)
+        node = Node(state, key, extent, used, inside and (parent is None or parent.inside), reached)
         self._alike[key].append(node)
         self.nodes.append(node)
         (self._inside if node.inside else self._outside).append(node)

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 from quorate.search.liveness.endless.facts import Element, Kept, StatePart
+
+Ranks: TypeAlias = tuple[tuple[int, int], ...]
 
 
 class StateOutline(NamedTuple):
@@ -25,18 +27,14 @@ class StateOutline(NamedTuple):
     extent: tuple[int, ...]
     omitted: Hashable
 
-    def ranks(self, elements: Iterable[Element]) -> tuple[int, ...]:
-        """For each element, an odd number if it is a mark, and otherwise the even number of the gap that it is in."""
-        return tuple(_rank(self.marks[order], position) for order, position in elements)
+    def ranks(self, elements: Iterable[Element]) -> Ranks:
+        """For each element its order, and an odd number if it is a mark, or else the even number of its gap."""
+        return tuple((order, _rank(self.marks[order], position)) for order, position in elements)
 
     def moves(self, order: int, rank: int, after: StateOutline) -> bool:
         """Whether the mark with this rank, or the greatest one below it, is another element afterwards."""
         count = (rank + 1) // 2
         return self.marks[order][:count][-1:] != after.marks[order][:count][-1:]
-
-    def is_old(self, elements: Iterable[Element]) -> bool:
-        """Whether one of the elements is below a mark, and no variable has it any more."""
-        return any(p not in self.marks[order] and p < self.tops[order] for order, p in elements)
 
     @property
     def tops(self) -> tuple[int, ...]:

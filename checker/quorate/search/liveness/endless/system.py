@@ -25,17 +25,17 @@ _PER_STEP = 30  # metered work for the facts, the outline and the group of a ste
 _PER_STATE = PER_SECOND  # the most metered work for the steps of one state
 
 
-class System:
+class System(FairSteps):
     """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
     counts this as `work`. `detail` is that of its outlines. A `meter` limits the work for all states together."""
 
     def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
         self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
+        super().__init__(bounds.lifted(self.sizes))
         self._meter = meter or Meter(sys.maxsize)
-        self.interpreter = bounds.lifted(self.sizes)
-        self.steps = self._metered = FairSteps(self.interpreter)
+        self._steps = super().enabled
         with suppress(TooCostly):  # the spec is long, whatever the sizes are
-            self._metered = FairSteps(MeteredInterpreter(self.interpreter, self._meter))
+            self._steps = FairSteps(MeteredInterpreter(self.interpreter, self._meter)).enabled
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.counters))
         self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
@@ -86,7 +86,7 @@ class System:
             meter, limit = self._meter, self._meter.limit
             meter.limit = min(limit, meter.spent + _PER_STATE)
             try:
-                self._enabled[state] = self._metered.enabled(state)
+                self._enabled[state] = self._steps(state)
             finally:
                 meter.limit = limit
             self.work += 1

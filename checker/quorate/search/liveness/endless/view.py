@@ -10,7 +10,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.search.liveness.endless.outline import StateOutline
+from quorate.search.liveness.endless.outline import Ranks, StateOutline
 from quorate.search.liveness.endless.system import System
 from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.longer.resizing import initial_states
@@ -68,7 +68,7 @@ class ClauseView:
         assumed = pending and self.violation.assumed(state)
         return Key(self.outline(state).pattern, pending, assumed, assumed and self.violation.again(state))
 
-    def name(self, group: Group, outline: StateOutline) -> Hashable:
+    def name(self, group: Group, outline: StateOutline) -> tuple[Hashable, Ranks]:
         """A fairness group with ranks in place of elements."""
         parameters = self.system.parameters(group)
-        return group[0], parameters.shape, outline.ranks(parameters.elements)
+        return (group[0], parameters.shape), outline.ranks(parameters.elements)

@@ -34,7 +34,7 @@ def onwards(graph: OutlineGraph, start: Node) -> Iterator[Node]:
     if not start.key.assumed:
         return
     visits, oldest = Counter[Node](), deque[Group | None](maxlen=_PATIENCE)
-    for at, group in _Scheduler(graph, Random(0), 1, graph.system.steps.strong).walk(start, _LONG_WALK):
+    for at, group in _Scheduler(graph, Random(0), 1, graph.system.strong).walk(start, _LONG_WALK):
         visits[at] += 1
         oldest.append(group)
         if not at.key.assumed or visits[at] > _VISITS or (group and oldest.count(group) == _PATIENCE):

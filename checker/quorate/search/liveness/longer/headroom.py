@@ -29,23 +29,19 @@ def headroom(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
     start, bare = Start(spec, orders), replace(spec, actions=())
     stored = not _collects(start)
     paths = [path for action in spec.actions for path in cp.paths(spec, action)]
-
-    def distance(reach: Reach, period: int = 1) -> float:
-        return (period + reach.neighbours()) * 2 ** reach.quantifiers()
-
     repeated = (part for part in reached(spec, spec.actions) if isinstance(part, ir.Fold | ir.Closure | ir.Recursive))
     if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
         return None  # it can follow a table for any distance
     for part in reached(spec, [_computed(path) for path in paths if _updates_table(start, path)]):
         if not isinstance(part, ir.SetOf | ir.MapOf) or not any(_is_whole(start, each) for each in binders(part)):
             continue
-        if distance(_Beyond(bare, children(part), start, stored=stored)) > 1:
+        if _Beyond(bare, children(part), start, stored=stored).distance() > 1:
             return None  # each such step can move the entries further
     fair = replace(spec, actions=tuple(action for action in spec.actions if action.fairness is not None))
     formulas = [expr for path in paths for expr in expressions(path) if start.is_about_all(expr)]
     steps = _Beyond(fair, formulas, start, stored=stored)
-    needed = distance(steps, max(orders.values()) if start.has_tables else 1)
-    needed *= distance(Reach(bare, start.formulas, orders))
+    needed = steps.distance(max(orders.values()) if start.has_tables else 1)
+    needed *= Reach(bare, start.formulas, orders).distance()
     return int(needed) if needed <= _MOST else None
 
 

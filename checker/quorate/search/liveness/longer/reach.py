@@ -29,7 +29,11 @@ class Reach:
         self._definitions = {definition.name: definition.body for definition in spec.definitions}
         self._defined: dict[int, float] = {}
 
-    def neighbours(self) -> int:
+    def distance(self, period: float = 1) -> float:
+        """The number of elements from which on no formula can tell how many there are, if their facts have a period."""
+        return (period + self._neighbours()) * 2 ** self._quantifiers()
+
+    def _neighbours(self) -> int:
         """At least the greatest number of times that one step or formula applies `.next` or `.prev` to an element."""
         bodies = [[*expressions(path)] for action in self._spec.actions for path in cp.paths(self._spec, action)]
         found = [max(map(self._moves, body), default=0) for body in [self._formulas, self._conditions]]
@@ -67,7 +71,7 @@ class Reach:
         others = max((value for value, has_elements in operands if not has_elements), default=0)
         return others + sum(value for value, has_elements in operands if has_elements)
 
-    def quantifiers(self) -> float:
+    def _quantifiers(self) -> float:
         """At least the depth to which quantifiers over the orders are nested, with parameters, choices and maxima as
         quantifiers. Infinite if something is not first-order, such as the size of a set of elements."""
         steps = [self._of_path(path, a) for a in self._spec.actions for path in cp.paths(self._spec, a)]

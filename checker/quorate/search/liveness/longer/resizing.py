@@ -56,6 +56,12 @@ def is_assumed(interpreter: Interpreter, state: State) -> bool:
 
 def retaken(run: Run, target: Interpreter) -> Run | None:
     """The run with the same choices in an instance of other sizes. None if it has no such run."""
+    found = begun(run, target)
+    return found if found is not None and len(found.steps) == len(run.steps) else None
+
+
+def begun(run: Run, target: Interpreter) -> Run | None:
+    """As much of the run as that instance has. None if it lacks the first state."""
     free = [number for number, variable in enumerate(target.spec.variables) if variable.initial is None]
     starts = initial_states(target, run.start[-1])
     first = next((each for each in starts if all(each[number] == run.start[number] for number in free)), None)
@@ -65,7 +71,7 @@ def retaken(run: Run, target: Interpreter) -> Run | None:
     for wanted in run.steps:
         enabled = steps_of(target, steps[-1].state if steps else first, wanted.action)
         if (step := next((each for each in enabled if label_of(each) == label_of(wanted)), None)) is None:
-            return None
+            break
         steps.append(step)
     return Run(first, tuple(steps))
 
@@ -88,70 +94,53 @@ class Resizing:
         match type_:
             case _ if value is None or not self.differs(type_):
                 return value
-            case ty.Option(item):
-                return self.extended(item, value)
-            case ty.Record() | ty.Message():
-                return self.by_fields(type_, value, self.extended)
-            case ty.Seq(_, item):
-                return tuple(self.extended(item, each) for each in value)
             case ty.Map(key, item):
                 old = dict(zip(self.old.values(key, span), value, strict=True))
                 return tuple(self.extended(item, old[self.wrapped(key, k)]) for k in self.new.values(key, span))
             case ty.Set(item):
                 return frozenset(each for each in self.new.values(item, span) if self.wrapped(item, each) in value)
-            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                return value
-            case ty.Bag() | ty.Queue():
-                raise TypeError("only the network has bags and queues")
             case _:
-                assert_never(type_)
+                return self.by_parts(type_, value, self.extended)
 
     def restricted(self, type_: ty.Type, value: Value) -> Value:
         """The value without the entries and members for new elements. Other new elements remain."""
         match type_:
             case _ if value is None or not self.differs(type_):
                 return value
-            case ty.Option(item):
-                return self.restricted(item, value)
-            case ty.Record() | ty.Message():
-                return self.by_fields(type_, value, self.restricted)
-            case ty.Seq(_, item):
-                return tuple(self.restricted(item, each) for each in value)
             case ty.Map(key, item):
                 entries = zip(self.new.values(key, self.new.spec.span), value, strict=True)
                 return tuple(self.restricted(item, each) for k, each in entries if self.old.has(key, k))
             case ty.Set(item):
                 members = (self.restricted(item, each) for each in value)
                 return frozenset(each for each in members if self.old.has(item, each))
+            case _:
+                return self.by_parts(type_, value, self.restricted)
+
+    def wrapped(self, type_: ty.Type, value: Value) -> Value:
+        """The old key or member that a new one is like."""
+        if isinstance(type_, ty.Order):
+            return value % self.old.sizes[type_.name]
+        return self.by_parts(type_, value, self.wrapped)
+
+    def by_parts(self, type_: ty.Type, value: Value, f: Callable[[ty.Type, Value], Value]) -> Value:
+        """The value with a function applied to each of its fields, members and entries."""
+        match type_:
+            case ty.Option(item):
+                return None if value is None else f(item, value)
+            case ty.Record() | ty.Message():
+                return tuple(f(part, each) for (_, part), each in zip(self.new.fields(type_), value, strict=True))
+            case ty.Map(_, item) | ty.Seq(_, item):
+                return tuple(f(item, each) for each in value)
+            case ty.Set(item):
+                return frozenset(f(item, each) for each in value)
             case ty.Bag(item):
-                return tuple((self.restricted(item, each), copies) for each, copies in value)
+                return tuple((f(item, each), copies) for each, copies in value)
             case ty.Queue():
-                return tuple((kind, self.restricted(ty.Message(kind), each)) for kind, each in value)
+                return tuple((kind, f(ty.Message(kind), each)) for kind, each in value)
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return value
             case _:
                 assert_never(type_)
-
-    def wrapped(self, type_: ty.Type, value: Value) -> Value:
-        """The old key or member that a new one is like."""
-        match type_:
-            case ty.Order(name):
-                return value % self.old.sizes[name]
-            case ty.Option(item):
-                return None if value is None else self.wrapped(item, value)
-            case ty.Record() | ty.Message():
-                return self.by_fields(type_, value, self.wrapped)
-            case ty.Set(item):
-                return frozenset(self.wrapped(item, each) for each in value)
-            case ty.Map(_, item) | ty.Seq(_, item):
-                return tuple(self.wrapped(item, each) for each in value)
-            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Quorum() | ty.Enum() | ty.Bag() | ty.Queue():
-                return value
-            case _:
-                assert_never(type_)
-
-    def by_fields(self, type_: ty.Record | ty.Message, value: Value, f: Callable[[ty.Type, Value], Value]) -> Value:
-        return tuple(f(part, each) for (_, part), each in zip(self.new.fields(type_), value, strict=True))
 
     def differs(self, type_: ty.Type) -> bool:
         if type_ not in self._differs:
