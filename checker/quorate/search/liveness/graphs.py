@@ -5,17 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes import fair_loss, observers, slow_steps
-from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import for_fair_graphs, for_liveness
 from quorate.language.passes.resending import can_resend
 from quorate.search.liveness.bound_names import computes_integers, with_exact_ranges
+from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.results import unknown
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult
@@ -80,7 +78,7 @@ def _observable(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[Pro
 
     if not any(is_open(clause) for property_ in spec.liveness for clause in property_.clauses):
         return spec, []
-    interpreter = Interpreter(instantiate(with_limits(spec, decl, changes_only=True), decl))
+    interpreter = FairSteps.of(spec, decl).interpreter
     kept, refused = [], []
     for property_ in spec.liveness:
         clauses = [with_exact_ranges(interpreter, each) if is_open(each) else each for each in property_.clauses]

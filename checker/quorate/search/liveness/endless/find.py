@@ -16,7 +16,7 @@ from quorate.search.liveness.endless.attempt import Attempt
 from quorate.search.liveness.endless.confirm import EndlessRun
 from quorate.search.liveness.endless.graph import SPARE, OutlineGraph
 from quorate.search.liveness.endless.leads import Follower
-from quorate.search.liveness.endless.near import MOST_WORK, near_start, with_longer_orders
+from quorate.search.liveness.endless.near import MOST_WORK, in_more_detail, near_start
 from quorate.search.liveness.endless.system import System
 from quorate.search.liveness.endless.view import ClauseChoice
 from quorate.search.liveness.longer.bounds import Bounds
@@ -65,18 +65,23 @@ class EndlessRuns:
     def find(self, property_: ir.Liveness, leads: Iterable[Lead] = (), states: int = 0) -> EndlessRun | None:
         """A run that begins to repeat near the initial states, after one of the instance's `leads` (see `follow`), or
         after more rounds than the first search has room for. Raises Stopped."""
-        attempt = self._attempt(property_)
         if seen_whole(self.bounds.spec, self.bounds.instance.instance.decl) & self.bounds.numbers.keys():
-            # With more numbers to choose from, the search gets less far.
+            # With more numbers to choose from, the search gets less far. So they first keep their bounds.
             leads = [replace(lead, states=[*lead.states]) for lead in leads]
             if found := EndlessRuns(replace(self.bounds, numbers={}), self.budget).find(property_, leads, states):
                 return found
+        if not self.can_search(property_):
+            return None
+        attempt = self._attempt(property_)
         near: EndlessRun | list[OutlineGraph] = []
         with attempt.of_a_search():
-            near = near_start(self._system, property_, attempt) if self.can_search(property_) else []
+            near = near_start(self._system, property_, attempt)
         if isinstance(near, EndlessRun):
             return near
-        return self.follow(property_, leads, self.bounds.instance, states) or with_longer_orders(near, attempt)
+        found = self.follow(property_, leads, self.bounds.instance, states)
+        with attempt.of_a_search():
+            found = found or in_more_detail(near, attempt)
+        return found
 
     def follow(
         self,

@@ -60,15 +60,11 @@ class Node:
 
 
 class OutlineGraph:
-    """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits.
-
-    `has_lost_states`: a graph with more detail could have others.
-    """
+    """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits."""
 
     def __init__(self, view: ClauseView, extra: float) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
-        self.has_lost_states = self._has_cut_pending = False
         self._alike: dict[Key, list[Node]] = {}
         self._inside: deque[Node] = deque()
         self._outside: deque[Node] = deque()
@@ -86,14 +82,6 @@ class OutlineGraph:
     @property
     def ended(self) -> bool:
         return self.has_left_bounds and all(node.edges is not None for node in self._outside)
-
-    @property
-    def lacks_room(self) -> bool:
-        """Whether the goal is pending in a state that was left out, or has only spare elements left."""
-        if self._has_cut_pending:
-            return True
-        tops = (self.view.outline(node.state).tops for node in self.nodes if node.key.assumed)
-        return any(top + 1 + SPARE >= size for each in tops for top, size in zip(each, self.system.sizes, strict=True))
 
     def piles_up(self, edge: ShiftEdge) -> bool:
         """Whether the step leads to more messages in transit than the target of the edge has."""
@@ -171,7 +159,6 @@ class OutlineGraph:
         extent = self._extent(state, used)
         for known in self._alike.setdefault(key, []):
             if all(map(ge, extent, known.extent)):
-                self.has_lost_states |= outline.omitted != self.view.outline(known.state).omitted
                 return known, extent != known.extent
         over = {name: count - most for (name, most), count in zip(self.bounds.limits.items(), used, strict=True)}
         messages = self.bounds.excess(self.system.interpreter, state)
@@ -182,8 +169,6 @@ class OutlineGraph:
             or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
             or (messages > self._extra and self.bounds.spec.has_transit)
         ):
-            self.has_lost_states = True
-            self._has_cut_pending |= key.assumed
             return None
         inside = all(more <= 0 for more in (messages, *over.values()))
         inside &= all(top < size for top, size in zip(outline.tops, self.bounds.counters.values(), strict=True))

@@ -18,14 +18,12 @@ class StateOutline(NamedTuple):
     """The `pattern` of a state has its facts, with ranks in place of elements.
 
     `marks` are the elements by which the ranks are counted, for each order: those in variables, and the greatest one.
-    `extent` has the distances between them, and last the number of messages in transit. `omitted` is what the
-    pattern would have in addition with more detail.
+    `extent` has the distances between them, and last the number of messages in transit.
     """
 
     pattern: Hashable
     marks: tuple[tuple[int, ...], ...]
     extent: tuple[int, ...]
-    omitted: Hashable
 
     def ranks(self, elements: Iterable[Element]) -> Ranks:
         """For each element its order, and an odd number if it is a mark, or else the even number of its gap."""
@@ -49,21 +47,18 @@ class VariableFacts:
         self._facts, self._detail = facts, detail
         self.held = {element for fact in facts if fact.kept is Kept.HELD for element in fact.elements}
         self.elements = {element for fact in facts for element in fact.elements}
-        self.numbers = [fact.number for fact in facts if fact.number]
-        self._ranked: dict[tuple[int, ...], tuple[Hashable, Hashable]] = {}
+        self.messages = sum(fact.number for fact in facts)
+        self._ranked: dict[tuple[int, ...], Hashable] = {}
 
-    def ranked(self, rank: Callable[[Element], int]) -> tuple[Hashable, Hashable]:
-        """Its part of the pattern, and what that omits."""
+    def ranked(self, rank: Callable[[Element], int]) -> Hashable:
+        """Its part of the pattern."""
         key = tuple(map(rank, self.elements))
         if key not in self._ranked:
-            pattern, omitted = set(), set()
-            for shape, elements, kept, number in self._facts:
-                ranks = tuple(map(rank, elements))
-                if self._detail or kept is not Kept.STORED or any(ranks):
-                    pattern.add((shape, ranks, min(number, 2 + self._detail)))
-                else:
-                    omitted.add(shape)
-            self._ranked[key] = frozenset(pattern), frozenset(omitted)
+            self._ranked[key] = frozenset(
+                (shape, tuple(map(rank, elements)), min(number, 2 + self._detail))
+                for shape, elements, kept, number in self._facts
+                if self._detail or kept is not Kept.STORED or any(map(rank, elements))
+            )
         return self._ranked[key]
 
 
@@ -79,15 +74,11 @@ def outline(
     every = held.union(*[each.elements for each in variables])
     marks = tuple(_marks(order, held, every) for order in range(len(seen)))
     rank = {(order, position): _rank(marks[order], position) for order, position in every}.__getitem__
-    ranked, most = [each.ranked(rank) for each in variables], 2 + detail
-    numbers = [number for each in variables for number in each.numbers]
     gaps = [[b - a for a, b in zip((0, *each), each, strict=False)] for each in marks]
     caps = [distance + detail * (distance > 1) for distance in seen]
     near = (tuple(min(gap, cap) for gap in each) for each, cap in zip(gaps, caps, strict=True))
-    extent = (*(gap for each in gaps for gap in each), sum(numbers))
-    far = (tuple(gap > cap for gap in each) for each, cap in zip(gaps, caps, strict=True) if cap > 1)
-    omitted = hash((*(part for _, part in ranked), max(numbers, default=0) > most, *far))
-    return StateOutline((*(part for part, _ in ranked), *near), marks, extent, omitted)
+    extent = (*(gap for each in gaps for gap in each), sum(each.messages for each in variables))
+    return StateOutline((*(each.ranked(rank) for each in variables), *near), marks, extent)
 
 
 def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:

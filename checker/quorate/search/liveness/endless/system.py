@@ -48,22 +48,13 @@ class System(FairSteps):
 
     def with_sizes(self, sizes: Iterable[int], bounds: Bounds | None = None) -> System:
         """The system for orders of other sizes, or with fewer actions. Outlines of both can be compared."""
-        other = System(bounds or self.bounds, sizes, self.detail, self._meter)
+        other = System(bounds or self.bounds, sizes, self.detail)
         other._patterns, other._seen = self._patterns, self._seen
         return other
 
-    def finer(self) -> System:
+    def finer(self, meter: Meter) -> System:
         """The system with longer orders and more detail."""
-        return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, self._meter)
-
-    def longer(self, meter: Meter) -> System:
-        """The system with longer orders and the same detail."""
-        return System(self.bounds, [2 * size for size in self.sizes], self.detail, meter)
-
-    @property
-    def tables(self) -> tuple[str, ...]:
-        """The constants with an entry for each element of an order."""
-        return tuple(c.name for c in self.bounds.spec.constants if self.start.is_table(c.type))
+        return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, meter)
 
     @cached_property
     def _per_step(self) -> int:
