@@ -29,6 +29,11 @@ def counter_of(type_: ty.Type) -> str | None:
             return None
 
 
+def is_broadcast(expr: ir.Expr) -> bool:
+    """Whether it is a `forall` that sends into a bag. Unlike in other folds, no element sees what the others add."""
+    return isinstance(expr, ir.Fold) and expr.kind == "forall" and isinstance(expr.type, ty.Bag)
+
+
 class _Term(NamedTuple):
     """The integers in a value: one of the unbounded kind `plus`, minus one of the kind `minus`, give or take `most`."""
 
@@ -174,7 +179,7 @@ class Numbers:
             case ir.At(whole, key) | ir.WithAt(whole, key) | ir.Prefix(whole, key) | ir.Suffix(whole, key):
                 self._meet(self._term(key), self._of_type(ty.component_types(whole.type, self._spec)[0]))
                 return self._all(each for each in children(expr) if each is not key)
-            case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur() | ir.Positions():
+            case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur() | ir.Positions() if not is_broadcast(expr):
                 self._bind(binders(expr))
                 terms = [self._all(children(expr)), *(self._size(each.type) for each in binders(expr))]
                 is_growing = any(term.is_unbounded for term in terms)

@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.traverse import binders, children, subterms
-from quorate.search.liveness.longer.numbers import counter_of
+from quorate.search.liveness.longer.numbers import counter_of, is_broadcast
 
 
 class Reach:
@@ -127,6 +127,8 @@ class Reach:
                 return math.inf if self._arity(expr.type) else inner
             case ir.SizeOf():
                 return math.inf if self._arity(expr.of) else inner
+            case ir.Fold(binders=(each, _)) if is_broadcast(expr) and not self._arity(each.type):
+                return inner
             case ir.InTransit() | ir.Suffix() | ir.Concat() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets():
                 types = (expr.type, *(binder.type for binder in binders(expr)))
                 return math.inf if any(map(self._arity, types)) else inner
