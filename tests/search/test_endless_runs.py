@@ -421,3 +421,115 @@ instance i
 def test_a_run_saves_its_only_crash_for_the_step_that_needs_it() -> None:
     (found,) = verdict_of(LATER_CRASH).violations
     assert [step.kind for step in found.trace.steps].count("crash") == 1
+
+
+BROADCAST = """
+sort Cache
+type Time = 0..
+message Beat(at: Time, is_last: Bool) from Origin to Cache
+message Ack from Cache to Origin
+network reordering
+single role Origin
+    durable now: Time = 0
+    durable waiting: Set[Cache] = {}
+    action tick
+        fair
+        require waiting == {}
+        now := now + 1
+        waiting := {c in Cache | true}
+        forall c in Cache where now > 0: send Beat(now, false) to c
+    on Ack(m)
+        fair
+        waiting := waiting minus {m.from}
+role Cache
+    durable done: Bool = false
+    on Beat(m)
+        fair
+        done := m.is_last
+        send Ack to Origin
+liveness L
+    eventually exists c in Cache: c.done
+instance two
+    Cache = 2
+    Time <= 3
+    messages <= 2
+    allow deadlock
+"""
+
+
+def test_a_livelock_can_broadcast_a_growing_number() -> None:
+    assert result(verdict_of(BROADCAST), "L").trace.repeats.forever
+
+
+@pytest.mark.parametrize("is_last", ["now > 20", "now / 7 > 2"])
+def test_a_broadcast_can_end_a_loop_after_many_rounds(is_last: str) -> None:
+    found = result(verdict_of(replaced(BROADCAST, ("Beat(now, false)", f"Beat(now, {is_last})"))), "L")
+    assert found.status is Status.UNKNOWN and found.trace is None  # the goal is beyond the bound of the instance
+
+
+THREE_LOOPS = """
+order Ballot from zero
+message Ping from R to R
+network reordering
+single role R
+    fault crash
+    durable ballot: Ballot = zero
+    volatile turn: Bool = false
+    action ping
+        require turn
+        turn := false
+        send Ping to R
+    action prepare
+        require turn
+        turn := false
+        ballot := ballot.next
+    action wait
+        fair
+        turn := true
+    on Ping
+        require false
+state done: Bool = false
+action finish
+    fair
+    require R.turn
+    done := true
+liveness L
+    eventually done
+instance two
+    Ballot = 2
+    messages <= 1
+    crashes <= 1
+    allow deadlock
+"""
+
+
+def test_higher_ballots_come_before_a_flood_of_messages_and_endless_crashes() -> None:
+    repeats = result(verdict_of(THREE_LOOPS, stop_at_first=False), "L").trace.repeats
+    assert repeats == Repetition(repeats.start, "a higher Ballot", forever=True)
+
+
+def test_a_strongly_fair_step_can_be_about_another_ballot_in_each_round() -> None:
+    text = """
+order Ballot from zero
+state ballot: Ballot = zero
+state open: Bool = false
+state chosen: Bool = false
+action begin
+    fair
+    require not open
+    ballot := ballot.next
+    open := true
+action give_up
+    fair
+    open := false
+action accept(b in Ballot)
+    strongly fair
+    require open and b == ballot
+    chosen := true
+liveness L
+    eventually chosen
+instance two
+    Ballot = 2
+    allow deadlock
+"""
+    assert result(verdict_of(text), "L").trace.repeats.forever

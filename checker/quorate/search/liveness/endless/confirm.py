@@ -159,7 +159,7 @@ class _Confirmation:
                 self.check_fair(longer, _loop_start(longer), None)
         found = self.shown(run, _loop_start(run), len(run.steps), "exactly", hint)
         given = found.interpreter.instance.worlds[0].domains.sizes.items() >= bounds.orders.items()
-        invented = tuple(c.name for c in bounds.spec.constants if not given and run.system.start.is_table(c.type))
+        invented = () if given else run.system.tables
         return replace(found, is_fair_with_more=more is not None and not bounds.counted, invented=invented)
 
     def forever(self, short: RepeatedRun, guess: Period) -> EndlessRun | None:

@@ -47,6 +47,8 @@ def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> EndlessR
             found = _in_turns(graphs[0].system.finer(meter), [each.view.target for each in graphs], attempt, _BEYOND)
             if isinstance(found, EndlessRun):
                 return found
+            if graphs[0].system.tables:  # no run can be shown to repeat with them, and they grow fast
+                break
             graphs = [new for old, new in zip(graphs, found, strict=False) if len(new.nodes) > len(old.nodes)]
     return None
 

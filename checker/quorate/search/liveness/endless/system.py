@@ -56,6 +56,11 @@ class System(FairSteps):
         """The system with longer orders and more detail."""
         return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, meter)
 
+    @property
+    def tables(self) -> tuple[str, ...]:
+        """The constants with an entry for each element of an order."""
+        return tuple(c.name for c in self.bounds.spec.constants if self.start.is_table(c.type))
+
     @cached_property
     def _per_step(self) -> int:
         """The metered work for a step. Its state is hashed several times, with all entries of its maps."""
