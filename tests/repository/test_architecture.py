@@ -124,7 +124,7 @@ def test_imports_have_one_direction() -> None:
 
 SINGLE_PASSES = {
     "without_guessed_cuts": {"search/interpreted/greater_choices.py"},
-    "with_limits": {"search/liveness/fair_steps.py", "search/liveness/graphs.py", "export/tla.py"},
+    "with_limits": {"search/liveness/fair_steps.py", "export/tla.py"},
     "without_counters": {"search/liveness/wider.py"},
     "with_reused_tokens": {"search/liveness/wider.py"},
     "with_duplicates": {"search/liveness/wider.py"},
