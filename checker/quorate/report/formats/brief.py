@@ -18,7 +18,7 @@ from quorate.report.text import conform, exploration, proof, repair
 from quorate.report.text.state_changes import brief as value_text
 from quorate.report.text.summary import result_answer
 from quorate.report.text.trace import DEFAULT_VIEW, changed, event, forever, sends
-from quorate.report.text.verdicts import is_proof
+from quorate.report.text.verdicts import status_cell
 from quorate.report.text.watches import watch_lines
 from quorate.source import Diagnostic
 from quorate.verdict import (
@@ -125,9 +125,8 @@ def _scope(verdict: Verdict) -> JsonObject:
 
 def _properties(verdict: Verdict) -> dict[str, str]:
     """The answer for each property. A spec can have hundreds of lemmas, so only violated ones are listed."""
-    cell = proof.status_cell if is_proof(verdict) else exploration.status_cell
     listed = (p for p in verdict.properties if not p.is_error and (p.kind != "lemma" or p.status is Status.VIOLATED))
-    return {p.name: cell(p, verdict)[0] for p in listed}
+    return {p.name: status_cell(p, verdict)[0] for p in listed}
 
 
 def _obligations(verdict: Verdict) -> JsonObject:
