@@ -6,7 +6,9 @@ import json
 from pathlib import Path
 
 import pytest
+import quorate
 
+from bench.imported_proofs import has_open_size
 from bench.imports import Standing, standing
 from bench.tla_models import Answer, Model, Result, models
 from bench.tla_mutants import KINDS, Edits
@@ -77,3 +79,17 @@ def test_edits_change_only_used_guards_invariants_and_fairness(tmp_path: Path) -
     ]
     edits[1].apply(model)
     assert "Up == /\\ ~(\\/ x = 0\n           \\/ x = 1)\n" in (tmp_path / "Lamp.tla").read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize(
+    ("declarations", "is_open"),
+    [
+        ("sort Node", True),
+        ("constant N: Int\nassume N > 2", True),
+        ("sort Node\nassume size(Node) == 3\nconstant N: Int\nassume N == 2", False),
+        ("type Natural = 0..\nconstant Strict: Bool", False),
+    ],
+)
+def test_a_module_counts_for_proofs_only_with_an_open_size(declarations: str, is_open: bool) -> None:
+    text = f"spec Lamp\n{declarations}\nstate on: Bool = false\naction switch\n    on := not on\n"
+    assert has_open_size(quorate.loads(text).typed) is is_open
