@@ -86,7 +86,6 @@ _TABLES = {
         <<SumBag({_BAG}), ProductBag({_BAG})>> ==> <<17, 175>>
     """,
     "IOUtils": r"""
-        "NO_SUCH_VARIABLE" \in DOMAIN IOEnv ==> FALSE
         <<atoi("0"), atoi("1203"), atoi("-45"), atoi("+007")>> ==> <<0, 1203, -45, 7>>
     """,
     "Bitwise": r"""

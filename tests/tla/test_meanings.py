@@ -2,13 +2,21 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
 from quorate.check.instance import check_instance
 from quorate.search.problem import Options
-from quorate.source import SpecError
+from quorate.source import Source, SpecError
+from quorate.tla.comparison import Difference
+from quorate.tla.configuration import configuration
+from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.importer import Import, Request
+from quorate.tla.modules import Modules
+from quorate.tla.reference import Evaluator
+from quorate.tla.translate.initial import _Extremes
+from quorate.tla.values import Function, Order, is_same
 from quorate.verdict import Verdict
 
 from tests.tla.importing import result_of, verdict_of, written
@@ -143,8 +151,8 @@ def test_enabled_assumes_nothing_about_an_open_variable(formula: str, result: st
     [
         (r"ENABLED (b' = b + 1 /\ b < 1)", "1"),
         ("ENABLED <<b' = b>>_<<a, b>>", "1"),
-        (r"Can(b' = 1 /\ b > 0)", "violated"),
-        ("Can(a' = a)", "refused: A"),
+        (r"Can(b' = 1 /\ b > 0)", "refused: ENABLED A"),
+        ("Can(a' = a)", "refused: ENABLED A"),
     ],
 )
 def test_enabled_in_an_instance_with_a_parameter(formula: str, result: str, tmp_path: Path) -> None:
@@ -178,6 +186,30 @@ def test_only_its_own_enabled_can_be_within_that_of_an_instance(inner: str, resu
     text = f"{COUNTER}I == INSTANCE Part WITH a <- x\nInv == I!It\n-- INVARIANT Inv\n"
     text += f"++ Part\nVARIABLE a\nK == INSTANCE Other WITH b <- a\nIt == ENABLED (a' = 7 /\\ {inner})\n"
     assert outcome(tmp_path, text + "++ Other\nVARIABLE b\nCan(p) == ENABLED p") == result
+
+
+@pytest.mark.parametrize(
+    ("formula", "place"),
+    [
+        ("I!Helped", "ENABLED B"),
+        ("I!Fair", "WF_v(B)"),
+        ("I!Can(I!A)", "ENABLED B"),
+        ("I!Can(x' = 1)", "ENABLED B"),
+        ("I!Passed(x)", "ENABLED B"),
+        (r"I!Direct /\ I!Passed(1)", "ENABLED B"),
+        (r"I!Direct /\ I!Reaches(1)", None),
+    ],
+)
+def test_an_instance_has_only_its_own_enabled(formula: str, place: str | None, tmp_path: Path) -> None:
+    text = f"{COUNTER}I == INSTANCE Part WITH a <- x, b <- x\nP == {formula}\n-- PROPERTY P\n"
+    text += "++ Part\nVARIABLES a, b\nLOCAL INSTANCE Tools\nA == a' = 1 /\\ b' = 2\nDirect == ENABLED A\n"
+    text += "Helped == En(A)\nFair == Weak(A, a)\nCan(B) == ENABLED B\nPassed(v) == Can(a' = v)\n"
+    text += "Reaches(v) == ENABLED (a' = v /\\ b' = 2)\n++ Tools\nEn(B) == ENABLED B\nWeak(B, v) == WF_v(B)"
+    assert outcome(tmp_path, text) == (f"refused: {place}" if place else "3")
+    modules = Modules(str(tmp_path / "Main.tla"))
+    reference = Evaluator(modules, configuration(Source("Main.cfg", ""), {}), Order([]))
+    with pytest.raises(Unsupported, match="within an instance") if place else nullcontext():
+        assert reference.satisfies("P", [{"x": 0}], 0)
 
 
 # --- CHOOSE -----------------------------------------------------------------------------------------
@@ -222,26 +254,148 @@ def test_choose_among_all_functions_takes_the_least(tmp_path: Path) -> None:
 
 # --- the environment --------------------------------------------------------------------------------
 
-LIMITED = """EXTENDS IOUtils
+LIMITED = """EXTENDS Integers, {}
 VARIABLE x
 Env == [LIMIT |-> "12"]
-Limit == IF "LIMIT" \\in DOMAIN IOEnv THEN atoi(IOEnv.LIMIT) ELSE 2
+IO == INSTANCE IOUtils
 Init == x = 0
-Next == x < Limit /\\ x' = x + 1
+Next == x < {} /\\ x' = x + 1
+++ Setup
+LOCAL INSTANCE IOUtils
+Limit == IF "LIMIT" \\in DOMAIN IOEnv THEN atoi(IOEnv.LIMIT) ELSE 2
 """
 
 
 @pytest.mark.parametrize(
-    ("variable", "config", "result"),
-    [("OTHER", "", "3"), ("LIMIT", "", 'refused: "LIMIT"'), ("LIMIT", "-- CONSTANT IOEnv <- Env", "13")],
+    ("modules", "limit", "place"),
+    [
+        ("IOUtils", "atoi(IOEnv.LIMIT)", "IOEnv"),
+        ("Setup", "Limit", "IOEnv"),
+        ("Setup, IOUtils", "Limit", "IOEnv"),
+        ("IOUtils", "atoi(IO!IOEnv.LIMIT)", "IO!IOEnv"),
+    ],
 )
-def test_the_environment_is_not_ignored(variable: str, config: str, result: str, tmp_path: Path, monkeypatch) -> None:
-    monkeypatch.delenv("LIMIT", raising=False)
-    monkeypatch.setenv(variable, "5")
-    assert outcome(tmp_path, LIMITED + config) == result
+def test_the_environment_needs_a_value(modules: str, limit: str, place: str, tmp_path: Path) -> None:
+    text = LIMITED.format(modules, limit)
+    assert outcome(tmp_path, text) == f"refused: {place}"
+    assert outcome(tmp_path, text + "-- CONSTANT IOEnv <- Env") == "13"
+
+
+def test_an_unused_environment_needs_no_value(tmp_path: Path) -> None:
+    assert outcome(tmp_path, LIMITED.format("Setup", "2")) == "3"
+
+
+# --- numbers and Booleans ---------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Init == x = <<>> /\\ n = 0\nTick == n < 300 /\\ n' = n + 1 /\\ x' = x\n"
+        "A == n = 300 /\\ n' = n /\\ x' = <<1>>\nB == n = 300 /\\ n' = n /\\ x' = <<TRUE>>\n"
+        "Next == Tick \\/ A \\/ B\nSpec == Init /\\ [][Next]_<<n, x>> /\\ WF_n(Tick) /\\ WF_x(B)\n"
+        "Live == <>(x = <<1>>)\n-- SPECIFICATION Spec PROPERTY Live",
+        "Init == n = 0 /\\ x \\in {TRUE, 1, 5}\nNext == UNCHANGED <<n, x>>",
+        "Init == n = 0 /\\ (x = FALSE \\/ x = 0 \\/ x = 5)\nNext == UNCHANGED <<n, x>>",
+    ],
+)
+def test_a_number_is_not_taken_for_a_boolean(text: str, tmp_path: Path) -> None:
+    with pytest.raises(Unsupported, match="Boolean"):
+        verdict_of(written(tmp_path, f"VARIABLES n, x\n{text}"))
+
+
+@pytest.mark.parametrize("values", ["S = {1, TRUE}", "S = {{0}, {FALSE}}", "S = 1 S = TRUE"])
+def test_a_configuration_does_not_merge_a_number_and_a_boolean(values: str, tmp_path: Path) -> None:
+    with pytest.raises(BadConfiguration):
+        verdict_of(written(tmp_path, f"CONSTANT S\n{COUNTER}-- CONSTANT {values}"))
+
+
+@pytest.mark.parametrize("one", [lambda v: v, lambda v: (2, v), lambda v: frozenset({v}), lambda v: Function({v: 5})])
+def test_the_same_values_have_the_same_kinds(one) -> None:
+    assert is_same(one(1), one(1)) and not is_same(one(1), one(True)) and not is_same(one(False), one(0))
+
+
+# --- fairness outside of the next-state action ------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("next_", "fairness", "warns"),
+    [
+        (r"(x = 0 /\ Inc) \/ (x = 1 /\ x' = 3)", "WF_x(Inc)", True),
+        (r"x = 0 /\ Inc", "SF_x(Inc)", True),
+        ("Inc", "WF_x(Inc)", False),
+        ("Inc", r"WF_x(x = 0 /\ Inc)", False),
+        ("Inc", "Renamed!Fair", False),
+        ("Doubled!Step", "Doubled!Fair", True),
+    ],
+)
+def test_an_import_warns_about_weaker_fairness(next_: str, fairness: str, warns: bool, tmp_path: Path) -> None:
+    text = "VARIABLE x\nRenamed == INSTANCE One WITH a <- x\nDoubled == INSTANCE Two WITH a <- x, b <- x\n"
+    text += f"Inc == Renamed!Step\nNext == {next_}\nSpec == x = 0 /\\ [][Next]_x /\\ {fairness}\nLive == <>(x = 3)\n"
+    text += "-- SPECIFICATION Spec PROPERTY Live\n++ One\nEXTENDS Integers\nVARIABLE a\n"
+    text += "Step == a < 2 /\\ a' = a + 1\nFair == WF_a(Step)\n++ Two\nVARIABLES a, b\n"
+    module = Import(Request(written(tmp_path, text + "Step == a' = 1 /\\ b' = 2\nFair == WF_a(Step)"), is_kept=True))
+    assert [each.code for each in module.warnings] == ["Q1111"] * warns
+    assert ("# This may be weaker" in module.loaded.spec.span.source.text) == warns
 
 
 # --- guessed ranges ---------------------------------------------------------------------------------
+
+MANY = "VARIABLE x\nInit == x \\in {}\nNext == x' = x\nInv == {} < 1400\n-- INVARIANT Inv"
+
+
+@pytest.mark.parametrize(
+    ("among", "part"),
+    [
+        (r"(0..1500) \X [{} -> {}]", "x[1]"),
+        (r"[c : 0..1500, q : UNION {[1..n -> {}] : n \in 0..2}]", "x.c"),
+        (r"[c : 0..1500, q : UNION {[1..n -> SUBSET {}] : n \in 1..1}]", "x.c"),
+        (r"{p \in (0..1500) \X (SUBSET [{} -> 1..0]) : p[2] # {}}", "x[1]"),
+    ],
+)
+def test_an_empty_part_hides_no_initial_value(among: str, part: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, MANY.format(among, part)) == "violated"
+
+
+@pytest.mark.parametrize(
+    ("among", "part"),
+    [("0..1500", "x"), (r"[c : 0..1500, d : BOOLEAN]", "x.c"), (r"{p \in [1..2 -> 0..1500] : p[2] < 2}", "x[1]")],
+)
+def test_the_last_initial_states_must_fit(among: str, part: str, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(_Extremes, "of", lambda self, among: [])
+    with pytest.raises(Difference, match="lacks an initial value"):
+        verdict_of(written(tmp_path, MANY.format(among, part)))
+
+
+@pytest.mark.parametrize(
+    ("among", "part", "states"),
+    [
+        ("[0..y -> BOOLEAN]", "f", "6"),
+        ("[a : [0..y -> BOOLEAN]]", "f.a", "6"),
+        ("[1..1 -> [0..y -> BOOLEAN]]", "f[1]", "6"),
+        ("[{<<i, 0>> : i \\in 0..y} -> BOOLEAN]", "f", "6"),
+        ("[0..y -> BOOLEAN] \\X {7}", "f[1]", "6"),
+        ("UNION {[1..n -> [0..y -> BOOLEAN]] : n \\in {1}}", "f[1]", "6"),
+        ("(SUBSET [0..y -> {TRUE}]) \\ {{}}", "(CHOOSE g \\in f : TRUE)", "2"),
+    ],
+)
+def test_an_initial_function_has_its_whole_domain(among: str, part: str, states: str, tmp_path: Path) -> None:
+    init = f"y \\in 0..3 /\\ f \\in {among} /\\ Cardinality(DOMAIN {part}) <= 2"
+    assert outcome(tmp_path, f"VARIABLES y, f\nInit == {init}\nNext == UNCHANGED <<y, f>>") == states
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        r"f' \in [0..y -> BOOLEAN]",
+        r"\E g \in [0..y -> BOOLEAN] : f' = g",
+        r"\E r \in [a : [0..y -> BOOLEAN]] : f' = r.a",
+        r"\E s \in [1..1 -> [0..y -> BOOLEAN]] : f' = s[1]",
+    ],
+)
+def test_a_new_function_has_its_whole_domain(step: str, tmp_path: Path) -> None:
+    text = "VARIABLES n, f\nInit == n = 0 /\\ f = (0 :> TRUE)\nNext == n < 300 /\\ n' = n + 1 /\\ "
+    assert outcome(tmp_path, f"{text}LET y == 5 * (n \\div 299) IN {step}") == str(1 + 2 * 299 + 2**6)
 
 
 @pytest.mark.parametrize("start", [0, 70])

@@ -19,7 +19,7 @@ from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import Span, SpecError
 from quorate.support.waiting import on_wait
 from quorate.tla.decoding import Decoder
-from quorate.tla.errors import Undefined, Unsupported
+from quorate.tla.errors import Undefined
 from quorate.tla.lassos import Lasso
 from quorate.tla.samples import MOST_INITIAL, Row, Samples
 from quorate.tla.translate.translation import Translation
@@ -85,9 +85,6 @@ class Comparison:
             values[name] = self._decoded[number, value]
         row = tuple(values[name] for name in self._reference.variables)
         if self._states.setdefault(row, state) != state:
-            if any(isinstance(each, bool) for each in self._written.types.atoms.values()):
-                message = "two states differ only in that one has a number where the other has a Boolean"
-                raise Unsupported(message, None, "use a string or a model value instead of the Boolean")
             raise self._difference("two states of the spec stand for one", row)
         return row
 

@@ -10,7 +10,7 @@ from quorate.source import Source, Span, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadConfiguration
 from quorate.tla.lexical import Places, separated
-from quorate.tla.values import ModelValue, Value
+from quorate.tla.values import ModelValue, Value, mixes_kinds
 
 
 @frozen
@@ -129,10 +129,13 @@ class _Reader:
     def _value(self, depth: int) -> Value:
         if depth and self._skip("{"):
             items: list[Value] = []
+            span = self.words[-1].span if self.words else self._end
             while not self._skip("}"):
                 if items:
                     self._take(",", "`,` or `}`")
                 items.append(self._value(depth - 1))
+            if mixes_kinds(items):
+                raise BadConfiguration("this set mixes numbers and Booleans", span, "use a model value for a Boolean")
             return frozenset(items)
         wanted = "a number, a string, a model value or a set; for another value, write `<-` and name a definition"
         text = self._take(r'-?[0-9]{1,18}|".*"|\w*[A-Za-z]\w*', wanted).text

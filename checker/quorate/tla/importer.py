@@ -38,6 +38,7 @@ _LIMITS = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 """The codes of the limits of the language that a translation can exceed."""
 _AMBIGUOUS = "Q1108", "this result depends on the order of values, so TLC may get another", "make the choice unique"
 _HIDING = "Q1110", "this replaces an operator of a library, so TLC may get another result", "use a name of your own"
+_WEAKER = "Q1111", "the spec may have weaker fairness than this", "confirm a violation of liveness with the module"
 _UNCHECKED = "Q1109", "this assumption cannot be evaluated, so it is not checked", "make sure that it is true"
 
 
@@ -67,8 +68,6 @@ class Import:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
         with self._working():
             modules, config = Modules(request.path, request.libraries), _configuration(request)
-            if all(each.name.text != "IOEnv" for each in config.settings):
-                modules.refuse_environment()
             order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
             self._model = Model(modules, config, order)
             self._samples = Samples(Evaluator(modules, config, order), config, order)
@@ -89,6 +88,8 @@ class Import:
         found = [(each, *_UNCHECKED) for each in self._unchecked]
         found += ((each, *_HIDING) for each in self._model.hiding)
         found += ((each, *_AMBIGUOUS) for each in self._samples.reference.ambiguous)
+        weaker = dict.fromkeys(each.span for each in self._translation.fairness if not each.is_exact)
+        found += ((each, *_WEAKER) for each in weaker if each and self._request.is_kept)
         return tuple(Diagnostic(code, text, span, hint, severity=Severity.WARNING) for span, code, text, hint in found)
 
     def checked(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
@@ -148,6 +149,8 @@ class Import:
             if next(states, None):
                 span = self._model.variables[chosen[0]]
                 raise TooLarge(f"there are more than {_ALL_INITIAL:,} initial states", span, "use smaller constants")
+        for name in (name for state in samples.last_initial for name in ranges.misfits(state)):
+            raise Difference(f"the range of `{name}` in the translation lacks an initial value of the module")
         return ranges
 
     def _settle(self) -> None:
@@ -247,6 +250,10 @@ class Import:
             if error.__cause__ is None and (places := self._samples.reference.ambiguous):
                 message = "this result depends on the order of values, and the translation may get another than TLC"
                 raise Unsupported(message, places[0], "make the choice unique") from error
+            for name, span in self._model.variables.items() if error.__cause__ is None else ():
+                if (ty := self._translation.ty).mixes_kinds(ty.variable(name)):
+                    message = f"`{name}` can have a number or a Boolean in one place, and the import confuses them"
+                    raise Unsupported(message, span, "use a string or a model value instead of the Boolean") from error
             raise
         finally:
             sys.setrecursionlimit(limit)

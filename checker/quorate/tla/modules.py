@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import warnings
 from collections.abc import Iterator, Sequence
@@ -15,7 +14,7 @@ from tree_sitter import Language, Node, Parser
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
-from quorate.tla.errors import BadModule, TooLarge, Unsupported
+from quorate.tla.errors import BadModule, TooLarge
 from quorate.tla.lexical import Text, module_start, read, separated
 
 DEEPEST = 500
@@ -72,17 +71,6 @@ class Modules:
         rows = text.code.split("\n")[span.line - 1 : span.end_line]
         rows[-1] = rows[-1][: span.end_column - 1]
         return " ".join(" ".join(rows)[span.column - 1 :].split())
-
-    def refuse_environment(self) -> None:
-        """The library's `IOEnv` is empty. So no string or field may name a variable that TLC would find in it."""
-        own = [each.text for each in self.by_name.values() if not each.in_library]
-        for text in own if "IOUtils" in self.by_name and any("IOEnv" in each.code for each in own) else ():
-            for found in re.finditer(r'"([^"\n]*)"|\. *(\w+)', text.code):
-                if (name := found[1] or found[2]) and name in os.environ:
-                    line, column = text.code.count("\n", 0, at := found.start()) + 1, at - text.code.rfind("\n", 0, at)
-                    message = f"the environment variable `{name}` is set, but Quorate does not read the environment"
-                    hint = "unset it, or give its value in a record `Env`, with `IOEnv <- Env` in the configuration"
-                    raise Unsupported(message, Span(text.source, line, column, line, column + len(found[0])), hint)
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
         starts = (module_start(source, re.escape(name)), module_start(source))

@@ -6,6 +6,7 @@ import itertools
 import random
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import TypeAlias
 
 from quorate.support.waiting import on_wait
@@ -22,6 +23,7 @@ MOST_INITIAL = 1000
 """With more initial states, only some are compared."""
 
 _FIRST, _WALKS, _LONGEST = 12, 40, 60
+_WORK_FOR_LAST = 100_000
 _MOST_STATES, _EFFORT = 200, 2_000_000
 """The samples end at so many states, or at this product of their number and the evaluator's work."""
 
@@ -54,6 +56,12 @@ class Samples:
             self.seen |= found
             self._initial = [*found]
         return self._initial
+
+    @cached_property
+    def last_initial(self) -> list[State]:
+        """Some of those that `initial` leaves out."""
+        is_all = len(self.initial()) <= MOST_INITIAL
+        return [] if is_all else self.reference.last_initial_states(_MOST_STATES, _WORK_FOR_LAST)
 
     def successors(self, row: Row) -> list[Row]:
         if row not in self._successors:

@@ -1,4 +1,4 @@
-"""The values of TLA+. Each has one form, so Python's equality is that of TLA+."""
+"""The values of TLA+. Each has one form, so Python's equality is that of TLA+, but see `is_same`."""
 
 from __future__ import annotations
 
@@ -56,6 +56,23 @@ def function(table: Mapping[Any, Value]) -> Value:
 
 def entries(value: tuple[Value, ...] | Function) -> Mapping[Value, Value]:
     return dict(enumerate(value, 1)) if isinstance(value, tuple) else value
+
+
+def is_same(first: Any, second: Any) -> bool:
+    """Equality that tells 1 from TRUE, and 0 from FALSE, also within a value. That of Python does not."""
+    if first != second or type(first) is not type(second):
+        return False
+    if isinstance(first, frozenset | Function) and mixes_kinds([*first, *second]):
+        return False
+    return not isinstance(first, tuple | Function) or all(
+        is_same(item, entries(second)[key]) for key, item in entries(first).items()
+    )
+
+
+def mixes_kinds(values: Iterable[Value]) -> bool:
+    """Whether a set of Python would merge two different ones."""
+    seen: dict[Value, Value] = {}
+    return any((first := seen.setdefault(each, each)) is not each and not is_same(first, each) for each in values)
 
 
 def word(atom: Atom) -> str:

@@ -1,7 +1,5 @@
 ---- MODULE IOUtils ----
 EXTENDS Integers
-\* The import refuses a module that names a variable of the real environment.
-IOEnv == <<>>
 atoi(text) ==
     LET sign == SubSeq(text, 1, 1)
         first == IF sign = "-" \/ sign = "+" THEN 2 ELSE 1

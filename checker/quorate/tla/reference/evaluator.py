@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import islice
 
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
@@ -81,6 +82,17 @@ class Evaluator:
 
     def initial_states(self) -> Iterator[State]:
         return self._states(self._specification.init, None)
+
+    def last_initial_states(self, count: int, work: int) -> list[State]:
+        """Up to so many from the other end of each choice, as far as they are found with this work."""
+        m, found = self._machine, list[State]()
+        most, m.most_work, m.is_backwards = m.most_work, m.work + work, True
+        try:
+            with suppress(Refusal):
+                found.extend(islice(self.initial_states(), count))
+        finally:
+            m.most_work, m.is_backwards = most, False
+        return found
 
     def is_initial(self, state: State) -> bool:
         conjuncts = self._specification.init

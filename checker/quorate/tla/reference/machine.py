@@ -29,14 +29,14 @@ class Machine:
     """`now` and `after` can lack variables. They are replaced and never changed, so caches compare their identity.
 
     `reads` says which of them an evaluation has used. `caller` is the user's term that has called the library.
-    `enabling` is the instance whose `ENABLED` is being evaluated.
+    `enabling` is the instance whose `ENABLED` is being evaluated. If it `is_backwards`, `x \\in S` begins at the end.
     """
 
     def __init__(self, order: Order, rules: Mapping[str, Rule]) -> None:
         self.order, self._rules = order, rules
         self.now: State = {}
         self.after: State = {}
-        self.is_initial, self.reads = False, 0
+        self.is_initial, self.is_backwards, self.reads = False, False, 0
         self.run: Sequence[State] = ()
         self.loop_from = self.position = 0
         self.work, self.most_work = 0, sys.maxsize
@@ -105,6 +105,9 @@ class Machine:
 
     def each(self, items: AnySet) -> Iterable[Any]:
         return self.sorted(items) if isinstance(items, frozenset) else items
+
+    def backwards(self, items: AnySet) -> Iterable[Any]:
+        return reversed(self.sorted(items)) if isinstance(items, frozenset) else (items.backwards or items.elements)()
 
     def counted(self, items: Iterable[Any]) -> Iterable[Any]:
         for item in items:

@@ -177,6 +177,15 @@ class Context:
         self.assumptions: list[tuple[Scope, Node]] = []
         self._scopes: dict[str, Scope] = {}
 
+    @property
+    def has_mapped(self) -> bool:
+        return any(isinstance(each, Mapped) for each in self.declared.values())
+
+    @property
+    def substitutes(self) -> bool:
+        """Whether it is an instance with variables, or is written within one."""
+        return self._outer is not None and (self.has_mapped or self._outer.context.substitutes)
+
     def scope(self, name: str) -> Scope:
         if name not in self._scopes:
             module, outer = self.names.modules.by_name[name], self._outer
@@ -211,6 +220,7 @@ class Names:
         self._apart = Context(self, None, {})
 
     def configured(self, scope: Scope, name: str, found: Binding | None, is_copy: bool) -> Binding | None:
+        is_copy &= (name, found) != ("IOEnv", None)
         for setting in self._settings.get(name, ()):
             if (is_copy and not setting.module) or not self._applies(setting, scope, found):
                 continue

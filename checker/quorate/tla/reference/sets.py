@@ -83,11 +83,11 @@ def contains(items: AnySet, value: Any) -> bool:
 def _product(m: Machine, sets: Sequence[AnySet], has: Callable[[Any], bool], make: Callable[[Any], Any]) -> UnlistedSet:
     sizes = [len(each) if isinstance(each, frozenset) else each.size for each in sets]
 
-    def elements() -> Iterable[Any]:
-        return () if 0 in sizes else map(make, product(*[m.sorted(listed(each)) for each in sets]))
+    def elements(way: int = 1) -> Iterable[Any]:
+        return () if 0 in sizes else map(make, product(*[m.sorted(listed(each))[::way] for each in sets]))
 
     size = None if None in sizes else prod(each or 0 for each in sizes)
-    return UnlistedSet(has, elements, size, 0 not in sizes and any(map(_is_infinite, sets)))
+    return UnlistedSet(has, elements, size, 0 not in sizes and any(map(_is_infinite, sets)), lambda: elements(-1))
 
 
 def _functions(m: Machine, ranges: dict[Any, AnySet]) -> UnlistedSet:
@@ -126,12 +126,15 @@ def _sequences(m: Machine, items: AnySet) -> AnySet:
 
 
 def _subsets(m: Machine, items: AnySet) -> AnySet:
-    def elements() -> Iterator[Any]:
+    def has(value: Any) -> bool:
+        return type(value) is frozenset and _is_subset(value, items)
+
+    def elements(way: int = 1) -> Iterator[Any]:
         members = m.sorted(listed(items))
-        return (frozenset(each) for size in range(len(members) + 1) for each in combinations(members, size))
+        return (frozenset(each) for size in range(len(members) + 1)[::way] for each in combinations(members, size))
 
     size = 2 ** len(items) if isinstance(items, frozenset) else None
-    return UnlistedSet(lambda v: type(v) is frozenset and _is_subset(v, items), elements, size, _is_infinite(items))
+    return UnlistedSet(has, elements, size, _is_infinite(items), lambda: elements(-1))
 
 
 def _is_subset(part: AnySet, whole: AnySet) -> bool:
@@ -146,6 +149,7 @@ def _union(m: Machine, *sets: AnySet) -> AnySet:
         lambda value: any(contains(each, value) for each in sets),
         lambda: chain.from_iterable(map(m.each, sets)),
         is_infinite=any(map(_is_infinite, sets)),
+        backwards=lambda: chain.from_iterable(map(m.backwards, sets[::-1])),
     )
 
 
@@ -153,7 +157,11 @@ def _kept(m: Machine, items: AnySet, keeps: Callable[[Any], bool]) -> AnySet:
     if isinstance(items, frozenset):
         m.spend(len(items))
         return frozenset([each for each in m.sorted(items) if keeps(each)])
-    return UnlistedSet(lambda v: items.has(v) and keeps(v), lambda: filter(keeps, m.counted(items)))
+    return UnlistedSet(
+        lambda v: items.has(v) and keeps(v),
+        lambda: filter(keeps, m.counted(items)),
+        backwards=lambda: filter(keeps, m.counted(m.backwards(items))),
+    )
 
 
 def _intersection(m: Machine, a: AnySet, b: AnySet) -> AnySet:
@@ -207,7 +215,10 @@ def _interval(m: Machine, t: Term, loose: bool) -> Code:
             raise mismatch("two numbers", low, high)
         if high - low < _FEW:
             return frozenset(range(low, high + 1))
-        return UnlistedSet(lambda v: type(v) is int and low <= v <= high, lambda: range(low, high + 1), high - low + 1)
+        whole = range(low, high + 1)
+        return UnlistedSet(
+            lambda v: type(v) is int and low <= v <= high, whole.__iter__, high - low + 1, backwards=whole.__reversed__
+        )
 
     return _finished(m, t, loose, run)
 

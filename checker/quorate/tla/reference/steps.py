@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias
 
-from quorate.tla.errors import Refusal
+from quorate.tla.errors import Refusal, Unsupported
 from quorate.tla.reference.calls import TRANSPARENT, entry, primed, unfolded, variable
 from quorate.tla.reference.expressions import branch
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
-from quorate.tla.reference.scopes import Context
+from quorate.tla.reference.scopes import Context, Mapped
 from quorate.tla.reference.sets import bindings
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import State
@@ -138,7 +138,7 @@ def _assignment(m: Machine, t: Term) -> Step:
 
     def choices(name: str, frame: Frame, known: State) -> Iterator[State]:
         try:
-            for each in _resumed(m, m.counted(m.each(code(frame))), known):
+            for each in _resumed(m, m.counted((m.backwards if m.is_backwards else m.each)(code(frame))), known):
                 yield {**known, name: each}
         except Refusal as error:
             raise placed(error, right) from None
@@ -246,13 +246,36 @@ def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling:
 
 
 def _enabled(m: Machine, t: Term, loose: bool) -> Code:
-    action = step(m, t.parts[0])
+    action, substitutes, has_mapped = step(m, t.parts[0]), t.scope.context.substitutes, t.scope.context.has_mapped
 
     def completed(frame: Frame, known: State) -> Iterable[State]:
         states: Iterable[Any] = action(frame, known)
         return (state for state in states if all(_can_change(m, each, state) for each in state[_OWED]))
 
-    return lambda frame: _is_possible(m, completed, frame, {_OWED: ()}, t.scope.context)
+    def run(frame: Frame) -> bool:
+        if substitutes and (not has_mapped or _takes_variable(m, t, frame)):
+            message = "this `ENABLED`, `WF` or `SF` is not supported within an instance that has variables"
+            hint = "write it in the module that declares them, and pass it no action or variable as an argument"
+            raise placed(Unsupported(message, None, hint), t)
+        return _is_possible(m, completed, frame, {_OWED: ()}, t.scope.context)
+
+    return run
+
+
+def _takes_variable(m: Machine, t: Term, frame: Frame) -> bool:
+    """Whether a parameter in a term stands for an expression with variables."""
+    cells = [frame[t.detail.index]] if t.kind == "parameter" and t.detail.index < len(frame) else []
+    return any(
+        _has_variable(m, each.term, set()) or _takes_variable(m, each.term, each.frame) for each in cells
+    ) or any(_takes_variable(m, each, frame) for each in t.parts)
+
+
+def _has_variable(m: Machine, t: Term, seen: set[Term]) -> bool:
+    if t.kind == "variable" or isinstance(t.detail, Mapped):
+        return True
+    seen.add(t)
+    bodies = [m.body(t.detail, len(t.parts))] if t.kind == "definition" else []
+    return any(each not in seen and _has_variable(m, each, seen) for each in (*t.parts, *bodies))
 
 
 def _is_composed(m: Machine, t: Term, loose: bool) -> Code:

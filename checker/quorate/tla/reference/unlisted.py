@@ -20,12 +20,16 @@ _KINDS = {
 
 @dataclass(slots=True)
 class UnlistedSet:
-    """`elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known."""
+    """`elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
+
+    `backwards` gives the elements from the other end, if that is as cheap.
+    """
 
     has: Callable[[Any], bool]
     elements: Callable[[], Iterable[Any]]
     size: int | None = None
     is_infinite: bool = False
+    backwards: Callable[[], Iterable[Any]] | None = None
 
     def __contains__(self, value: object) -> bool:
         return self.has(value)

@@ -11,7 +11,7 @@ from typing import Any
 
 from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Definition, Op
-from quorate.tla.values import Order, Value, entries, function, has_one_text
+from quorate.tla.values import Order, Value, entries, function, has_one_text, is_same, mixes_kinds
 
 _MUCH_WORK, _MOST_WORK, _WORK_OF_A_CHOICE = 1000, 300_000, 3_000_000
 
@@ -22,7 +22,7 @@ _SIGNS: dict[str, Callable[[Any, Any], Any]] = {
 }  # fmt: skip
 _STRICT: dict[Op, Callable[..., Any]] = {
     Op.NOT: operator.not_, Op.IFF: operator.eq, Op.NEGATIVE: operator.neg,
-    Op.EQUAL: lambda first, second: first == second and type(first) is type(second),
+    Op.EQUAL: is_same,
     Op.SET: lambda *items: frozenset(items), Op.UNION: frozenset.union, Op.INTERSECTION: frozenset.intersection,
     Op.DIFFERENCE: frozenset.difference, Op.SUBSET_EQ: frozenset.issubset, Op.IN: lambda item, among: item in among,
     Op.FLATTEN: lambda sets: frozenset().union(*sets), Op.CARDINALITY: len, Op.LENGTH: len, Op.CONCAT: operator.add,
@@ -33,10 +33,22 @@ _STRICT: dict[Op, Callable[..., Any]] = {
     Op.SINGLETON: lambda key, value: function({key: value}),
     Op.MERGE: lambda first, second: function({**entries(second), **entries(first)}),
 }  # fmt: skip
+_COMPARED: dict[Op, Callable[..., Iterable[Value]]] = {
+    **dict.fromkeys((Op.UNION, Op.INTERSECTION, Op.DIFFERENCE, Op.SUBSET_EQ), itertools.chain),
+    Op.SET: lambda *items: items, Op.IN: lambda item, among: (item, *among), Op.FLATTEN: itertools.chain.from_iterable,
+    Op.APPLY: lambda whole, key: (key, *entries(whole)) if key in (0, 1) or not isinstance(key, int) else (),
+    Op.MERGE: lambda first, second: (*entries(first), *entries(second)),
+}  # fmt: skip
+"""The values that an operator compares as Python does."""
 
 
 def _fail() -> Any:
     raise ValueError
+
+
+def _distinct(values: Iterable[Value]) -> None:
+    if mixes_kinds(values):
+        _fail()
 
 
 class Constants:
@@ -76,7 +88,9 @@ class Constants:
         if op is Op.IN and parts[1].op in (Op.NAT, Op.INT):
             return type(item := value(parts[0])) is int and (item >= 0 or parts[1].op is Op.INT)
         if op in _STRICT:
-            return _STRICT[op](*map(value, parts))
+            operands = [*map(value, parts)]
+            _distinct(_COMPARED[op](*operands) if op in _COMPARED else ())
+            return _STRICT[op](*operands)
         match op:
             case Op.LITERAL:
                 return data
@@ -102,6 +116,7 @@ class Constants:
                 return function(dict(zip(data, map(value, parts), strict=True)))
             case Op.EXCEPT:
                 table, key = entries(value(parts[0])), value(parts[1])
+                _distinct([key, *table])
                 return function({**table, key: value(closure.inside(known(table[key])))} if key in table else table)
             case Op.SELECT:
                 return tuple(item for item in value(parts[0]) if value(parts[1].applied(known(item))))
@@ -142,7 +157,8 @@ class Constants:
             case Op.FILTER:
                 return frozenset(item for item, fits in results if fits)
             case Op.IMAGE:
-                return frozenset(result for _, result in results)
+                _distinct(items := [result for _, result in results])
+                return frozenset(items)
             case _:
                 return function(dict(results))
 

@@ -34,7 +34,7 @@ class Op(Enum):
     EXCEPT = auto()  # one key of one clause; it binds `@`
     LENGTH, APPEND, HEAD, TAIL, CONCAT, SUBSEQUENCE, SELECT = auto(), auto(), auto(), auto(), auto(), auto(), auto()
     PRIME, UNCHANGED, COMPOSITION = auto(), auto(), auto()
-    ENABLED = auto()  # in an instance, the definitions that its variables stand for
+    ENABLED = auto()  # in an instance, its Instantiation
     BOX, ANGLE = auto(), auto()  # `[A]_v` and `<<A>>_v`, with the operands A and `UNCHANGED v`
     ALWAYS, EVENTUALLY, LEADS_TO = auto(), auto(), auto()
     WEAK_FAIRNESS, STRONG_FAIRNESS = auto(), auto()  # like ENABLED, with the operand `<<A>>_v`
@@ -116,6 +116,19 @@ class Definition:
     @property
     def is_recursive(self) -> bool:
         return self in self.facts.recursions
+
+
+@dataclass(eq=False)
+class Instantiation:
+    """The definitions that the `variables` of an instance stand for. It is written in the `outer` instance."""
+
+    outer: Instantiation | None
+    variables: list[Definition] = field(default_factory=list)
+
+    @property
+    def substitutes(self) -> bool:
+        """Whether it, or an instance around it, has variables."""
+        return bool(self.variables or (self.outer and self.outer.substitutes))
 
 
 _LEVELS = {

@@ -12,10 +12,10 @@ from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
 from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of
-from quorate.tla.values import Order, Value
+from quorate.tla.values import Order, Value, is_same
 
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 """Gives a meaning to a constant or, if the last argument is true, to a variable."""
@@ -100,6 +100,8 @@ class Model(Reader):
         found = scope.find(name) or name
         if isinstance(found, Alias):
             return self.meaning(found.name, found.scope)
+        if found == "IOEnv":  # it has no value of its own that a copy could keep
+            return self._replaced.get(name, name)
         replaced = self._replaced.get(_origin(found, name)) if isinstance(found, Definition | str) else None
         if replaced is None or scope.module.in_library:
             return found
@@ -112,7 +114,7 @@ class Model(Reader):
         if setting.module is not None:
             if setting.module not in self.modules.by_name:
                 raise BadConfiguration(f"there is no module `{setting.module}`", setting.name.span, "correct its name")
-            home = self._load(self.modules.by_name[setting.module], self._constant, extended, [])
+            home = self._load(self.modules.by_name[setting.module], self._constant, extended, Instantiation(None))
         old = home.find(name) or name
         if not (isinstance(old, Definition) or name in _REPLACEABLE):
             if setting.replacement or old != name or setting.name.span.source is not self.config.source:
@@ -125,7 +127,7 @@ class Model(Reader):
             raise BadConfiguration(message, setting.name.span, "name the module that defines it")
         self.hiding |= {span: None} if is_of_library(old) and name not in _USUALLY_REPLACED else {}
         given = setting.value, setting.replacement.text if setting.replacement else None
-        if self._given.setdefault(_origin(old, name), given) != given:
+        if not is_same(self._given.setdefault(_origin(old, name), given), given):
             raise BadConfiguration(f"`{name}` has two settings", setting.name.span, "delete one of them")
         if setting.replacement is None:
             assert setting.value is not None
@@ -165,9 +167,7 @@ class Model(Reader):
         parameters = tuple(Binder("argument") for each in children(node) if each.type == "placeholder")
         return Definition(name, parameters, lambda: refused(error), span)
 
-    def _load(
-        self, module: Module, declare: _Declare, loaded: dict[str, Scope], mapped: list[Definition] | None
-    ) -> Scope:
+    def _load(self, module: Module, declare: _Declare, loaded: dict[str, Scope], mapped: Instantiation | None) -> Scope:
         if module.name in loaded:
             return loaded[module.name]
         loaded[module.name] = scope = Scope(
@@ -264,13 +264,13 @@ class Model(Reader):
         name, *substitutions = children(node)
         given = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
 
-        mapped: list[Definition] = []
+        mapped = Instantiation(scope.mapped)
 
         def declare(item: Node, _: Scope, is_variable: bool) -> Meaning:
             word = name_of(item)
             if is_variable:
                 span = scope.span(given.get(word, name))
-                mapped.append(
+                mapped.variables.append(
                     Definition(
                         word,
                         (),
@@ -279,7 +279,7 @@ class Model(Reader):
                         is_variable=True,
                     )
                 )
-                return mapped[-1]
+                return mapped.variables[-1]
             if (new := given.get(word)) is None or new.type == "identifier_ref" or new.type.endswith("_op_symbol"):
                 return Alias(word if new is None else name_of(new), scope)
             if new.type == "lambda":

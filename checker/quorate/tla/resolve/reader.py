@@ -45,6 +45,7 @@ _BASES = {"binary_number": 2, "octal_number": 8, "hex_number": 16}
 _HINTS = {
     "TLCGet": "delete it; to limit the depth of a search, use `--depth`",
     "TLCSet": "delete it",
+    "IOEnv": 'define its value, such as `Env == [N |-> "4"]` or `Env == <<>>`, and add `IOEnv <- Env` to the constants',
     "RandomElement": "choose with `\\E`; `quorate hunt` takes random runs",
     "RandomSubset": "choose with `\\E`; `quorate hunt` takes random runs",
 }

@@ -11,7 +11,7 @@ from tree_sitter import Node
 
 from quorate.source import Span
 from quorate.tla.modules import Module, text_of
-from quorate.tla.resolve.expressions import Binder, Definition, Expr
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation
 
 
 @dataclass(eq=False)
@@ -46,7 +46,7 @@ class Scope:
     """
 
     module: Module
-    mapped: list[Definition] | None
+    mapped: Instantiation | None
     parent: Scope | None = None
     names: dict[str, Meaning] = field(default_factory=dict)
     private: set[str] = field(default_factory=set)

@@ -13,12 +13,13 @@ from typing import Any
 from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Level, Op
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.translate import logic, sets
 from quorate.tla.translate.cases import Case, cases
-from quorate.tla.translate.formulas import Formulas
+from quorate.tla.translate.formulas import Formulas, enabling
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import TRUE, Form, Local, Term, same
+from quorate.tla.values import is_same
 
 Bounds = tuple[tuple[Local, Term], ...]
 
@@ -34,12 +35,16 @@ class Pattern:
 
 @frozen
 class Fairness:
-    """For all values of the bound names, the choice among some steps is fair."""
+    """For all values of the bound names, the choice among some steps is fair.
+
+    Unless it `is_exact`, the module's condition can be enabled in more states, and so exclude more runs.
+    """
 
     is_strong: bool
     bounds: Bounds
     patterns: tuple[Pattern, ...]
     span: Span | None
+    is_exact: bool
 
 
 @frozen
@@ -93,6 +98,13 @@ class Matcher:
         self._formulas, self._actions, self._whole, self._variables = formulas, actions, whole, variables
 
     def matched(self, conjunct: Conjunct) -> Fairness | None:
+        patterns = self._patterns(conjunct)
+        if patterns is None or len({each.action for each in patterns}) < len(patterns):
+            return None
+        return self._fairness(conjunct, patterns, is_within=True)
+
+    def _patterns(self, conjunct: Conjunct) -> list[Pattern] | None:
+        """Its steps, if all are known to be steps of the actions."""
         action, changes = self._step(conjunct)
         patterns: list[Pattern] = []
         for case in cases(self._formulas, action, self._whole):
@@ -100,20 +112,22 @@ class Matcher:
             if (pattern := min(filter(None, found), key=lambda each: each.condition.size, default=None)) is None:
                 return None
             patterns.append(pattern)
-        if len({each.action for each in patterns}) < len(patterns):
-            return None
-        return self._fairness(conjunct, patterns)
+        return patterns
 
     def added(self, conjunct: Conjunct, next_: Closure, number: int) -> tuple[Case, Fairness]:
         """One more action, with this number, for a condition that is not `matched`. It adds no step."""
         action, changes = self._step(conjunct)
         word = conjunct.names[-1] if action.op is Op.CALL else self._whole
         case = Case(word, action.expr.span, conjunct.bounds, (action, next_, *changes))
-        return case, self._fairness(conjunct, [Pattern(number, tuple(name for name, _ in conjunct.bounds), TRUE)])
+        pattern = Pattern(number, tuple(name for name, _ in conjunct.bounds), TRUE)
+        return case, self._fairness(conjunct, [pattern], is_within=self._patterns(conjunct) is not None)
 
-    def _fairness(self, conjunct: Conjunct, patterns: Sequence[Pattern]) -> Fairness:
-        formula = conjunct.formula
-        return Fairness(formula.op is Op.STRONG_FAIRNESS, conjunct.bounds, tuple(patterns), formula.expr.span)
+    def _fairness(self, conjunct: Conjunct, patterns: Sequence[Pattern], *, is_within: bool) -> Fairness:
+        """That of an instance is exact only if its variables stand for different variables."""
+        formula, span = conjunct.formula, conjunct.formula.expr.span
+        names = [Closure(Expr(Op.CALL, (), span, each), formula.env).variable() for each in enabling(formula)]
+        is_exact = is_within and len({*names} - {None}) == len(names)
+        return Fairness(formula.op is Op.STRONG_FAIRNESS, conjunct.bounds, tuple(patterns), span, is_exact)
 
     def _step(self, conjunct: Conjunct) -> tuple[Closure, list[Closure]]:
         """The action, and the condition that its subscript changes. Only steps that change the state count anyway."""
@@ -181,7 +195,9 @@ class Matcher:
         if one is other:
             return all(self._unifies(first.env[name], second.env[name], given) for name in one.facts.free)
         captures = isinstance(one.data, Binder) or (isinstance(one.data, Definition) and one.data.facts.free)
-        if one.binds or captures or (one.op, one.data, len(one.args)) != (other.op, other.data, len(other.args)):
+        if one.binds or captures or (one.op, len(one.args)) != (other.op, len(other.args)):
+            return False
+        if not is_same(one.data, other.data):
             return False
         return all(self._unifies(mine, theirs, given) for mine, theirs in zip(first.parts, second.parts, strict=True))
 

@@ -24,6 +24,21 @@ _TEXT = Gap("a string is computed from the state", "use a tuple or a record inst
 _INFINITE = {Op.NAT: "Nat", Op.INT: "Int", Op.STRINGS: "STRING", Op.SEQUENCES: "Seq"}
 
 
+def enabling(formula: Closure) -> Sequence[Definition]:
+    """The variables of an instance for which an `ENABLED`, `WF` or `SF` chooses values.
+
+    Within an instance with variables, only one form is supported: the module that has the variables writes the formula,
+    and no parameter in it stands for an expression with variables.
+    """
+    if (instance := formula.expr.data) is None or not instance.substitutes:
+        return ()
+    if not instance.variables or any(each.level > Level.CONSTANT for each in formula.arguments()):
+        message = "this `ENABLED`, `WF` or `SF` is not supported within an instance that has variables"
+        hint = "write it in the module that declares them, and pass it no action or variable as an argument"
+        raise Unsupported(message, formula.expr.span, hint)
+    return [*instance.variables]
+
+
 class Formulas(Context):
     """One pass of the translation. If it is the last one, its `doubts` are errors."""
 
@@ -76,11 +91,12 @@ class Formulas(Context):
                 return primed(self.term(parts[0]), closure)
             case Op.UNCHANGED:
                 return self.unchanged(parts[0])
-            case Op.ENABLED if self.mapped and self.mapped.keys() != {*(data or ())}:
+            case Op.ENABLED if self.mapped and self.mapped.keys() != {*enabling(closure)}:
                 message = "an `ENABLED` of another module is not supported within an `ENABLED` of an instance"
                 raise Unsupported(message, closure.expr.span, "write its condition without `ENABLED`")
             case Op.ENABLED:
-                return self._enabled_in_instance(parts[0], data) if data else self.actions.enabled(parts[0])
+                mapped = enabling(closure)
+                return self._enabled_in_instance(parts[0], mapped) if mapped else self.actions.enabled(parts[0])
             case Op.NOT:
                 return logic.negation(self.formula(parts[0]))
             case Op.AND:

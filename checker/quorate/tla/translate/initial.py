@@ -15,7 +15,20 @@ from quorate.tla.translate import functions, logic, membership, sets
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import TRUE, Form, Term
-from quorate.tla.translate.types import BOOL, Boolean, Enum, Integer, Map, Record, Seq, SetOf, Sort, Type, Types
+from quorate.tla.translate.types import (
+    BOOL,
+    Boolean,
+    Enum,
+    Integer,
+    Map,
+    Record,
+    Seq,
+    SetOf,
+    Sort,
+    Type,
+    Types,
+    components,
+)
 from quorate.tla.values import Value, function
 
 
@@ -70,8 +83,11 @@ class _Extremes:
         self._has_ends = not (unbounded and _loses_its_ends(ty, ty.variable(variable)))
 
     def of(self, among: Closure) -> list[Any]:
-        """Raises LookupError if the set depends on the state."""
-        parts = (among := self._parameters.unfolded(among)).parts
+        """At least one value, so that an empty part hides no other. Raises LookupError if the set reads the state."""
+        return self._listed(self._parameters.unfolded(among)) or [()]
+
+    def _listed(self, among: Closure) -> list[Any]:
+        parts = among.parts
         match among.op:
             case Op.FILTER | Op.DIFFERENCE:
                 return self.of(parts[0])
@@ -126,6 +142,8 @@ def _choice(formulas: Formulas, place: Term, choices: Closure) -> Term:
     member, parts = place.type[0] if len(place.type) == 1 else None, among.parts
     if choices.is_unlisted():
         formulas.parameters.fix_others(choices)
+    if isinstance(member, Seq | Map) and not all(all(components(each)) for each in ty.parts(place.type)):
+        member = None if isinstance(member, Seq) or not ty.is_total(member) else member  # `any` also fills empty parts
     match among.op, member:
         case Op.FILTER, _ if parts[0].is_unlisted():
             return logic.conjunction(
@@ -155,5 +173,9 @@ def _choice(formulas: Formulas, place: Term, choices: Closure) -> Term:
                     ty, sets.contains(ty, formulas.set(parts[0]), key), is_right, logic.negation(has_key)
                 )
 
-            return sets.for_all(Term(Form.KEY_TYPE, (SetOf(member.key),), data=member), entry, "k")
+            entries = sets.for_all(Term(Form.KEY_TYPE, (SetOf(member.key),), data=member), entry, "k")
+            if not any(isinstance(each, Integer) for each in ty.parts(member.key)):
+                return entries
+            keys = functions.keys(ty, place)  # a guessed range of keys can lack some of the domain
+            return logic.conjunction([entries, sets.related(ty, Form.SUBSET, formulas.set(parts[0]), keys)])
     return sets.contains(ty, formulas.set(choices), place)

@@ -166,6 +166,7 @@ class _Pass:
             self._result.is_machine_closed = False
         if conjunct.is_fairness and found and found.patterns:
             self._result.fairness.append(found)
+            self._result.is_machine_closed &= found.is_exact
 
     def _assumptions(self) -> None:
         """Those that a proof can use. To leave one out only makes a proof more general."""

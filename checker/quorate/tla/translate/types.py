@@ -293,6 +293,14 @@ class Types:
             found += {member for name in record.fields for member in members_in(self.field(record, name))} - {*found}
         return set(found)
 
+    def mixes_kinds(self, type_: Type) -> bool:
+        """Whether some part can be a number or a Boolean."""
+        inner = [each for member in self.parts(type_) for each in components(member)]
+        inner += (
+            self.field(each, name) for each in self.parts(type_) if isinstance(each, Record) for name in each.fields
+        )
+        return any({*BOOL, *INT} <= {*each} for each in (type_, *inner))
+
     def has_ranges(self, type_: Type) -> bool:
         """Whether it has numbers or lengths for which a range must be guessed."""
         return any(self._has_range(each) for each in type_)

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterable, Iterator
 from enum import Enum, auto
 from typing import Any
 
-from quorate.tla.translate.types import Indexed, Interval, Map, Record, Seq, SetOf, Tuple, Type, Types, find
+from quorate.tla.translate.types import Indexed, Integer, Interval, Map, Record, Seq, SetOf, Tuple, Type, Types, find
 from quorate.tla.values import Function, State, Value, entries
 
 
@@ -79,8 +79,8 @@ class Ranges:
 
     def _numbers(self, value: Any, type_: Type, slot: Hashable, done: set[Hashable]) -> Iterator[tuple[Hashable, int]]:
         slot = union if len(type_) > 1 and len(union := without_sentinel(self._ty, type_)) > 1 else slot
-        if type(value) is int:
-            yield slot, value
+        if isinstance(value, int) and find(type_, Integer):  # among samples, TRUE hides 1, which Python takes as equal
+            yield slot, int(value)
         if not isinstance(value, frozenset | tuple | Function) or (key := (id(type_), slot, value)) in done:
             return
         done.add(key)

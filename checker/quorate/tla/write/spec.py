@@ -31,6 +31,7 @@ from quorate.tla.write.ranges import Ranges
 from quorate.tla.write.scope import Precedence
 
 _GUESSES = "# Ranges such as `0..3` are guesses from sampled states. If a step leaves one, that is an error: widen it."
+_WEAKER = "# This may be weaker than the module's fairness, which can also ask for steps that no action here takes."
 
 _Line = tuple[str, Span | None]
 
@@ -283,6 +284,8 @@ class _Writer:
     def _fairness(self, fairness: Fairness, actions: Sequence[str], alone: set[int]) -> None:
         word, first = "strongly fair" if fairness.is_strong else "fair", fairness.patterns[0]
         parameters, bounds = self._translation.actions[first.action][0].parameters, dict(fairness.bounds)
+        if not fairness.is_exact:
+            self._add(_WEAKER)
         pairs = zip(first.arguments, parameters, strict=True)
         is_whole = all(name in bounds and same(bounds[name], among) for name, (_, among) in pairs)
         if len(fairness.patterns) == 1 and is_whole and first.condition is TRUE and first.action not in alone:
