@@ -77,6 +77,13 @@ def test_a_premise_is_vacuous_only_without_its_step(formula: str, is_vacuous: bo
     assert (result_of(verdict), bool(verdict.census.vacuous)) == ("3", is_vacuous)
 
 
+@pytest.mark.parametrize(("formula", "is_vacuous"), [("WF_x(Next)", False), ("[]<>(x = 7) => []<>(x = 0)", True)])
+def test_fairness_that_holds_is_not_vacuous(formula: str, is_vacuous: bool, tmp_path: Path) -> None:
+    text = f"{COUNTER}Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P"
+    verdict = verdict_of(written(tmp_path, text))
+    assert (result_of(verdict), any(each.vacuous for each in verdict.properties)) == ("3", is_vacuous)
+
+
 # --- conjuncts of the specification -----------------------------------------------------------------
 
 SPEC = COUNTER + "Can(A) == ENABLED A\nMore == {}\nSpec == Init /\\ [][Next]_x /\\ More\n-- SPECIFICATION Spec"

@@ -36,7 +36,8 @@ class Runs:
     def confirmed(self, verdict: Verdict) -> Verdict:
         """Raises Misfit or Difference. A run that the module does not confirm for a known reason decides nothing."""
         results = tuple(
-            self._confirmed(each) if each.status is Status.VIOLATED else each for each in verdict.properties
+            self._confirmed(each) if each.status is Status.VIOLATED else self._plain(each)
+            for each in verdict.properties
         )
         doubts = [
             new.message for old, new in zip(verdict.properties, results, strict=True) if new.status is not old.status
@@ -45,6 +46,12 @@ class Runs:
         if doubts and not verdict.violations:
             return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=doubts[0])
         return verdict
+
+    def _plain(self, result: PropertyResult) -> PropertyResult:
+        """A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous."""
+        own = self._written.properties.get(result.name)
+        is_whole = result.vacuous and not result.only_within_bounds and not self._translation.has_temporal_assumptions
+        return replace(result, vacuous=False, message="") if own and own.is_fairness and is_whole else result
 
     def _confirmed(self, result: PropertyResult) -> PropertyResult:
         assert result.trace is not None

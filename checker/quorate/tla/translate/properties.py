@@ -43,7 +43,8 @@ class Property:
     """The part of the module's property `origin` that has one kind, and the same assumptions.
 
     One that `is_initial` is an invariant which is false only in initial states. A finite run violates one that
-    `needs_behaviour` only if it can be continued to a behaviour of the specification.
+    `needs_behaviour` only if it can be continued to a behaviour of the specification. One that `is_fairness`
+    assumes that an action stays enabled, which the module does not write as a premise.
     """
 
     kind: Kind
@@ -54,6 +55,7 @@ class Property:
     assumptions: list[Literal] = field(default_factory=list)
     is_initial: bool = False
     needs_behaviour: bool = False
+    is_fairness: bool = False
 
 
 def invariant(formulas: Formulas, name: str, formula: Closure) -> Property:
@@ -75,6 +77,7 @@ def temporal(formulas: Formulas, name: str, formula: Closure, init: Sequence[Clo
             target = Property(kind, name + suffix, name, formula.expr.span, [], assumptions, suffix == _INITIAL)
             found.append(target)
         target.goals.append(goal)
+        target.is_fairness = clause.is_fairness
         target.needs_behaviour |= kind is not Kind.LIVENESS and not _is_written_as_safety(conjunct)
     if len(found) == 1:
         found[0].word = name

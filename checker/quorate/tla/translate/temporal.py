@@ -43,11 +43,12 @@ class Literal:
 
 @frozen
 class Clause:
-    """For all values of the bound names, one of the literals is true."""
+    """For all values of the bound names, one of the literals is true. One that `is_fairness` is a `WF` or an `SF`."""
 
     bounds: tuple[tuple[Local, Term], ...]
     literals: tuple[Literal, ...]
     span: Span | None
+    is_fairness: bool = False
 
     def having(self, *modes: Mode) -> list[Literal]:
         return [each for each in self.literals if each.mode in modes]
@@ -94,9 +95,8 @@ class NormalForm:
                 made, modes = formula.expr.derived, [Op.ALWAYS, Op.EVENTUALLY]
                 outer, inner = modes if op is Op.STRONG_FAIRNESS else modes[::-1]
                 enabled = made(outer, made(inner, Expr(Op.ENABLED, args, span, formula.expr.data)))
-                return self.of(
-                    formula.derived(Op.IMPLIES, enabled, made(Op.ALWAYS, made(Op.EVENTUALLY, *args))), positive
-                )
+                whole = formula.derived(Op.IMPLIES, enabled, made(Op.ALWAYS, made(Op.EVENTUALLY, *args)))
+                return [replace(each, is_fairness=positive) for each in self.of(whole, positive)]
         raise _nested(span)
 
     def _without_time(self, formula: Closure, positive: bool) -> list[Clause]:
