@@ -94,10 +94,10 @@ X, Y = (t.var(s.LogicVariable("v", i), t.INT) for i in range(2))
 NOTHING = s.Vocabulary({}, {}, frozenset())
 
 
-def answer(facts, goal):
+def answer(facts, goal, vocabulary=NOTHING):
     solver = z3.Solver()
     solver.set("rlimit", 300_000)
-    solver.from_string(Writer(NOTHING, Style(marks=False)).script([Assumption("fact", f) for f in facts], goal).text)
+    solver.from_string(Writer(vocabulary, Style(marks=False)).script([Assumption("fact", f) for f in facts], goal).text)
     return solver.check()
 
 
@@ -109,6 +109,39 @@ def answer(facts, goal):
 def test_the_axiom_of_an_undefined_max_contradicts_nothing(member, key):
     (greatest,) = choice((X,), member, t.Rank("max", t.TRUE, key)).values
     assert answer([t.eq(greatest, t.integer(7))], t.FALSE) != z3.unsat
+
+
+@pytest.mark.parametrize(
+    ("item", "test"),
+    [
+        ("Map[Node, Reply]", "forall r in Reply: [n in Node -> r] not in seen"),
+        ("Seq[0..1, Reply]", "forall r in Reply: [r] not in seen"),
+        ("Map[Node, Row]", "forall r in Row: [n in Node -> r] not in seen"),
+        ("Map[Node, Seq[0..1, Row?]]", "forall r in Row?: [n in Node -> [r]] not in seen"),
+        ("Map[Node, Reply]", "forall m in Node: [n in Node -> if flags[m] then last else waiting] not in seen"),
+    ],
+)
+def test_the_element_that_represents_a_value_with_cases_contradicts_nothing(item, test):
+    """A finite scope would refute the obligation first, so the solver gets it directly."""
+    plan = planned(
+        spec(f"""
+spec Replies
+sort Node
+enum Reply = waiting, answer(a: Bool, b: Bool, c: Bool, d: Bool)
+record Row(a: Bool, b: Bool, c: Bool, owner: Node?)
+state seen: Set[{item}] = {{}}
+state flags: Map[Node, Bool] = any
+state last: Reply = any
+state done: Bool = false
+action finish
+    require {test}
+    done := true
+invariant Never
+    not done
+""")
+    )
+    (o,) = (o for o in plan.obligations if o.name == "Never by finish")
+    assert answer([fact.formula for fact in o.facts], o.goal, plan.vocabulary) != z3.unsat
 
 
 def test_a_bounded_set_of_integers_has_its_greatest_element():

@@ -163,8 +163,6 @@ class _Lifting:
     def is_argument(self, x: Term) -> bool:
         if x.op == "var":
             return True
-        if x.op == "ite" and isinstance(x.sort, ty.Enum):
-            return False  # the case of an enum must agree with its fields, or no element represents the value
         if x.sort == t.INT and self.counts:
             return False  # counting has to see which bounds are constant
         is_literal = x.op == "int" or (isinstance(x.name, BuiltIn | Element) and not x.args)

@@ -305,7 +305,28 @@ class Signature:
         keys = (part.key for part in ty.types_in(type_, self.spec) if isinstance(part, ty.Map))
         ranges = (part for key in keys for part in ty.types_in(key, self.spec) if isinstance(part, ty.Range))
         bounds = (self.bound(limit) for each in ranges for limit in (each.low, each.high))
-        return representative(variable, self.equal(type_, self.symbol_of(type_, variable), value), bounds)
+        same = self.equal(type_, self.symbol_of(type_, variable), self._always_valid(type_, value))
+        return representative(variable, same, bounds)
+
+    def _always_valid(self, type_: ty.Type, value: SymbolicValue) -> SymbolicValue:
+        """An equal value that is one of the type whatever its scalars are, as the axiom of a representative needs.
+
+        The flags and blanks of a `row_pattern` fit only under its condition.
+        """
+        match type_, value:
+            case ((ty.Record() | ty.Message()), RecordV(fields)):
+                parts = {name: self._always_valid(part, fields[name]) for name, part in self.fields(type_)}
+                return valid_case(union, parts) if (union := ty.union(self.spec, type_)) else RecordV(parts)
+            case ty.Option(item), OptionV(some, inside):
+                return OptionV(some, self._always_valid(item, inside))
+            case ty.Map(_, item), MapV(entry):
+                return MapV(lambda key: self._always_valid(item, entry(key)))
+            case ty.Seq(_, item), SeqV(length, at):
+                return SeqV(length, lambda position: self._always_valid(item, at(position)))
+            case _, (Term() | SetV()):  # each predicate is a set
+                return value
+            case _:
+                raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
     def symbol_of(self, type_: ty.Type, object_: Term) -> SymbolicValue:
         """The set, map or sequence that an element represents."""
