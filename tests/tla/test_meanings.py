@@ -9,9 +9,10 @@ import pytest
 from quorate.check.instance import check_instance
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
+from quorate.tla import samples
 from quorate.tla.comparison import Difference
 from quorate.tla.configuration import configuration
-from quorate.tla.errors import BadConfiguration, Unsupported
+from quorate.tla.errors import BadConfiguration, TooLarge, Unsupported
 from quorate.tla.importer import Import, Request
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
@@ -348,6 +349,12 @@ def test_an_import_warns_about_weaker_fairness(next_: str, fairness: str, warns:
 
 # --- guessed ranges ---------------------------------------------------------------------------------
 
+
+@pytest.fixture
+def few_listed(monkeypatch) -> None:
+    monkeypatch.setattr(samples, "_MOST_INITIAL", 20)
+
+
 MANY = "VARIABLE x\nInit == x \\in {}\nNext == x' = x\nInv == {} < 1400\n-- INVARIANT Inv"
 
 
@@ -360,18 +367,80 @@ MANY = "VARIABLE x\nInit == x \\in {}\nNext == x' = x\nInv == {} < 1400\n-- INVA
         (r"{p \in (0..1500) \X (SUBSET [{} -> 1..0]) : p[2] # {}}", "x[1]"),
     ],
 )
+@pytest.mark.usefixtures("few_listed")
 def test_an_empty_part_hides_no_initial_value(among: str, part: str, tmp_path: Path) -> None:
     assert outcome(tmp_path, MANY.format(among, part)) == "violated"
 
 
 @pytest.mark.parametrize(
     ("among", "part"),
-    [("0..1500", "x"), (r"[c : 0..1500, d : BOOLEAN]", "x.c"), (r"{p \in [1..2 -> 0..1500] : p[2] < 2}", "x[1]")],
+    [("0..1500", "x"), (r"[c : 0..1500, d : BOOLEAN]", "x.c"), (r"{p \in [1..2 -> 0..50] : p[2] < 2}", "x[1]")],
 )
+@pytest.mark.usefixtures("few_listed")
 def test_the_last_initial_states_must_fit(among: str, part: str, tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr(_Extremes, "of", lambda self, among: [])
-    with pytest.raises(Difference, match="lacks an initial value"):
+    with pytest.raises(Difference, match="only one of them starts"):
         verdict_of(written(tmp_path, MANY.format(among, part)))
+
+
+CHOICES = "VARIABLES x, y\nInit == x \\in 1..30 /\\ ({})\nNext == UNCHANGED <<x, y>>\n"
+PICK = 'RECURSIVE Pick(_)\nPick(n) == IF n = 0 THEN y = "none" ELSE y = n \\/ Pick(n - 1)\n'
+EVEN = "RECURSIVE Even(_)\nEven(n) == IF n < 2 THEN n = 0 ELSE Even(n - 2)\n"
+TWO = '[{"a", "b"} -> BOOLEAN]'
+
+
+@pytest.mark.parametrize(
+    ("init", "result"),
+    [
+        ("Pick(6)", "210"),
+        ("Pick(x)", "refused: Pick(n - 1)"),
+        (r"Even(x) /\ y = 0", "15"),
+        (r'y = 0 \/ \A i \in {1} : y = "none"', "60"),
+        (rf'IF x = 25 THEN y \in {TWO} ELSE y = [k \in {{"a", "b"}} |-> FALSE]', "33"),
+        (rf"y \in {TWO} \/ FALSE", "120"),
+        (rf"y \in [f : {TWO}] \/ y = 0", "150"),
+        (rf"y \in {TWO} \X {{1}} \/ y = 0", "150"),
+        (rf"y \in UNION {{[1..n -> {TWO}] : n \in 0..1}}", "150"),
+        (r"IF x = 25 THEN y \in SUBSET {} ELSE y = {}", "30"),
+        (r"y \subseteq {}", "30"),
+        (r"y \subseteq {{}}", "60"),
+        (r'y \in [next : {"nil"} \cup [next : {"nil"}]]', r'refused: y \in [next : {"nil"} \cup [next : {"nil"}]]'),
+        (r"y = 0 \/ y \in [val : {{}, {[val |-> {}]}}]", r"refused: y \in [val : {{}, {[val |-> {}]}}]"),
+    ],
+)
+@pytest.mark.usefixtures("few_listed")
+def test_the_initial_states_are_those_of_the_module(init: str, result: str, tmp_path: Path) -> None:
+    text = CHOICES.format(init).replace("Init ==", f"{PICK}{EVEN}Init ==")
+    text += 'Inv == {"a", "c"} # {IF x = 0 THEN "b" ELSE "c"}\n-- INVARIANT Inv'  # `c` joins the enum of the keys
+    assert outcome(tmp_path, text) == result
+
+
+@pytest.mark.parametrize(
+    ("init", "is_plain"),
+    [
+        (r'y \in [a : SUBSET {"p", "q"}, b : [1..2 -> {0, "none"}] \X BOOLEAN] /\ x # 7', True),
+        (r"y \in {x = 3, FALSE}", True),
+        (r"y = x + 1", False),
+        (r"y = 0 \/ y = 1", False),
+        (r"y \in UNION {[1..n -> BOOLEAN] : n \in 0..1}", False),
+    ],
+)
+@pytest.mark.usefixtures("few_listed")
+def test_only_a_plain_init_is_sampled(init: str, is_plain: bool, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(samples, "_ALL_INITIAL", 25)
+    with nullcontext() if is_plain else pytest.raises(TooLarge, match="initial states"):
+        assert int(result_of(verdict_of(written(tmp_path, CHOICES.format(init))))) > 25
+
+
+@pytest.mark.parametrize(("init", "wrong"), [(r"y = 0 \/ y = 1", "x != 25"), (r"y \in BOOLEAN", "x != 30")])
+@pytest.mark.usefixtures("few_listed")
+def test_a_lost_initial_state_is_noticed(init: str, wrong: str, tmp_path: Path, monkeypatch) -> None:
+    def changed(source: Source, _: object) -> Source:
+        return Source(source.name, source.text.replace("initially\n", f"initially\n    {wrong}\n"))
+
+    monkeypatch.setattr("quorate.tla.importer.with_invariants", changed)
+    with pytest.raises(Difference, match="only one of them starts"):
+        Import(Request(written(tmp_path, CHOICES.format(init))))
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import islice
@@ -21,14 +22,14 @@ from quorate.support.waiting import on_wait
 from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Undefined
 from quorate.tla.lassos import Lasso
-from quorate.tla.samples import MOST_INITIAL, Row, Samples
+from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation
 from quorate.tla.values import Value
 from quorate.tla.write.spec import Written
 
 _T = TypeVar("_T")
 
-_STEPS_PER_STATE, _SOME_INITIAL = 3, 20
+_STEPS_PER_STATE, _SOME_INITIAL = 3, 200
 _POSITIONS = 80
 """The total length of the behaviours on which temporal properties are compared."""
 _TOO_SMALL = ("Q0608", "Q0609")
@@ -94,24 +95,39 @@ class Comparison:
         return Difference(f"the translation differs from the module: {what}, in the state {state[:2000]}")
 
     def _initial(self) -> Sequence[Row]:
-        expected, interpreter = self._samples.initial(), self._interpreter
+        """Samples are enough only for many states of a plain `Init`, and only if those of both sides agree."""
+        samples, interpreter = self._samples, self._interpreter
         try:
-            if is_all := len(expected) <= MOST_INITIAL:
-                found = [*map(self._row, islice(interpreter.initial(), MOST_INITIAL + 1))]
-            else:
-                found = [*map(self._row, interpreter.some_initial(_SOME_INITIAL, random.Random(0)))]
+            if not samples.has_all_initial and self._translation.start.is_plain:
+                some = interpreter.some_initial(_SOME_INITIAL, random.Random(0))
+                rows = [*map(self._row, some)]
+                is_sound = all(self._reference.is_initial(samples.state(row)) for row in rows)
+                if is_sound and all(self._starts(row, some[0]) for row in samples.outer_initial):
+                    return rows
+            expected = samples.all_initial(self._translation.model.behaviour()[0][0].expr.span)
+            found = set()
+            for state in islice(interpreter.initial(), len(expected) + 1):
+                on_wait.get()("comparing the initial states")
+                found.add(self._row(state))
         except SpecError as error:
             if (first := error.diagnostics[0]).code.startswith("Q06") and first.code != "Q0612":
                 raise Misfit(None, first.code, first.message, first.span) from None
             raise
-        wrong = (
-            {*found} ^ {*expected}
-            if is_all
-            else [row for row in found if not self._reference.is_initial(self._samples.state(row))]
-        )
-        for row in wrong:
+        for row in found ^ {*expected}:
             raise self._difference("only one of them starts", row)
-        return expected if is_all else found
+        return expected
+
+    def _starts(self, row: Row, other: State) -> bool:
+        """Whether the spec surely has this initial state. The `other` one gives the values that are not chosen."""
+        spec, domains, values = self._interpreter.spec, self._interpreter.domains(other), [*other]
+        with suppress(LookupError, EvaluationError):
+            for number, variable in enumerate(spec.variables):
+                if variable.initial is None:
+                    name = self._written.variables[variable.name]
+                    value, type_ = self._samples.state(row)[name], self._translation.ty.variable(name)
+                    values[number] = self._decoder.encoded(value, type_, variable.type, domains)
+            return self._interpreter.holds(spec.initially, (*values,)) and self._row((*values,)) == row
+        return False
 
     def _agreed(self, what: str, row: Row, ours: Callable[[], _T], theirs: Callable[[], object]) -> _T | None:
         """The value on which both agree, or None if both are undefined."""

@@ -4,13 +4,31 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
+from functools import partial
 from typing import Any
 
+from quorate.interpret.display import to_value
+from quorate.interpret.domains import Domains
+from quorate.language import types
 from quorate.tla.translate import sets
 from quorate.tla.translate.parameters import elements
 from quorate.tla.translate.translation import Translation
-from quorate.tla.translate.types import EMPTY, Boolean, Indexed, Integer, Interval, Map, Record, Seq, SetOf, Type, find
-from quorate.tla.values import Function, ModelValue, Order, Value, function
+from quorate.tla.translate.types import (
+    EMPTY,
+    Boolean,
+    Indexed,
+    Integer,
+    Interval,
+    Map,
+    Record,
+    Seq,
+    SetOf,
+    Tuple,
+    Type,
+    components,
+    find,
+)
+from quorate.tla.values import Function, ModelValue, Order, Value, entries, function
 from quorate.tla.write.spec import Written
 from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue
 
@@ -18,12 +36,14 @@ _DEFAULTS: Mapping[type, ShownValue] = {
     Boolean: False, Integer: 0, SetOf: SetValue(()), Seq: SeqValue(()), Map: MapValue((), sparse=True),
 }  # fmt: skip
 """The values that a sparse map leaves out."""
+_LARGEST_TABLE = 10_000
 
 
 class Decoder:
     def __init__(self, written: Written, translation: Translation) -> None:
         self._ty, self._products, self._sorts = translation.ty, written.types.products, translation.parameters.sorts
         self._names: Mapping[str, Value] = {**written.types.atoms, **written.elements}
+        self._tables: dict[tuple[Type, types.Type], dict[Value, object]] = {}
 
     def value(self, shown: ShownValue, type_: Type) -> Value:
         """Without a type, the sentinel that `none` stands for is not known, and the word stays."""
@@ -55,6 +75,32 @@ class Decoder:
             default = None if ty.sentinel(values) else _DEFAULTS[type(values[0])]
             table = dict.fromkeys(self._keys(member), self.value(default, values)) | table
         return function(table)
+
+    def encoded(self, value: Any, type_: Type, written: types.Type, domains: Domains) -> object:
+        """The value of the `written` type that stands for one of the module. Raises LookupError if it finds none."""
+        ty, inner = self._ty, partial(self.encoded, domains=domains)
+        match written, type_, value:
+            case types.Range() | types.Int(), _, int() if domains.has(written, value):
+                return value
+            case types.Set(item), (SetOf(own),), frozenset():
+                return frozenset(inner(each, own, item) for each in value)
+            case types.Seq(_, item), (Seq(own),), tuple() if len(value) <= domains.longest(written):
+                return tuple(inner(each, own, item) for each in value)
+            case types.Map(key, item), (Map() as member,), tuple() | Function():
+                keys = self._table(member.key, key, domains)
+                return tuple(inner(entries(value)[each], member.value, item) for each in keys)
+            case types.Record(), (Record() | Tuple() as member,), tuple() | Function():
+                parts: dict[Value, Type] = dict(enumerate(components(member), 1))
+                parts |= {name: ty.field(member, name) for name in member.fields} if isinstance(member, Record) else {}
+                pairs = zip(parts, domains.fields(written), strict=True)
+                return tuple(inner(entries(value)[at], parts[at], field) for at, (_, field) in pairs)
+        return self._table(type_, written, domains)[value]
+
+    def _table(self, type_: Type, written: types.Type, domains: Domains) -> dict[Value, object]:
+        if (type_, written) not in self._tables and domains.size(written) <= _LARGEST_TABLE:
+            values = domains.values(written, domains.spec.span)
+            self._tables[type_, written] = {self.value(to_value(domains, written, v), type_): v for v in values}
+        return self._tables[type_, written]
 
     def _keys(self, total: Map) -> Iterable[Value]:
         assert total.domain is not None

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field, replace
-from itertools import combinations, islice
+from itertools import combinations
 from pathlib import Path
 
 from quorate.formatting.formatter import arranged
@@ -23,7 +23,7 @@ from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.resolve.model import Model
 from quorate.tla.runs import Runs
-from quorate.tla.samples import MOST_INITIAL, Row, Samples
+from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
 from quorate.tla.translate.types import TooDeep
 from quorate.tla.values import Function, Order, Value
@@ -33,7 +33,7 @@ from quorate.tla.write.spec import write
 from quorate.verdict import Verdict
 
 _MOST_CALLS = 8000
-_MOST_SLACK, _MOST_OUTLIERS, _ALL_INITIAL = 4, 16, 5_000_000
+_MOST_SLACK, _MOST_OUTLIERS = 4, 16
 _LIMITS = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 """The codes of the limits of the language that a translation can exceed."""
 _AMBIGUOUS = "Q1108", "this result depends on the order of values, so TLC may get another", "make the choice unique"
@@ -132,6 +132,8 @@ class Import:
     def _guessed(self) -> Ranges:
         """An initial value outside of a range would be no error, so the ranges cover all initial states."""
         samples, translation = self._samples, self._translation
+        if not translation.start.is_plain:
+            samples.all_initial(self._model.behaviour()[0][0].expr.span)
         constants = translation.parameters.numbers
         ranges = Ranges(translation.ty, map(samples.state, samples.seen), constants, self._slack)
         for name, values in translation.start.extremes.items():
@@ -139,18 +141,6 @@ class Import:
                 ranges.cover({name: value})
         starts = map(samples.state, samples.initial())
         ranges.tighten({name: each[name] for name in each.keys() - translation.start.values.keys()} for each in starts)
-        known = {*translation.start.values, *translation.start.extremes}
-        ty = translation.ty
-        chosen = [name for name in self._model.variables if name not in known and ty.has_ranges(ty.variable(name))]
-        if chosen and len(samples.initial()) > MOST_INITIAL:
-            states = samples.reference.initial_states()
-            for state in islice(states, _ALL_INITIAL):
-                ranges.cover({name: state[name] for name in chosen})
-            if next(states, None):
-                span = self._model.variables[chosen[0]]
-                raise TooLarge(f"there are more than {_ALL_INITIAL:,} initial states", span, "use smaller constants")
-        for name in (name for state in samples.last_initial for name in ranges.misfits(state)):
-            raise Difference(f"the range of `{name}` in the translation lacks an initial value of the module")
         return ranges
 
     def _settle(self) -> None:

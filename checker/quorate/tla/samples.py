@@ -9,9 +9,10 @@ from contextlib import suppress
 from functools import cached_property
 from typing import TypeAlias
 
+from quorate.source import Span
 from quorate.support.waiting import on_wait
 from quorate.tla.configuration import Configuration
-from quorate.tla.errors import Refusal, Undefined
+from quorate.tla.errors import Refusal, TooLarge, Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.translate.types import Nesting, Record
 from quorate.tla.values import Function, Order, State, Value
@@ -19,8 +20,8 @@ from quorate.tla.values import Function, Order, State, Value
 Row: TypeAlias = "tuple[Value, ...]"
 """A state as the values of the variables, in their order."""
 
-MOST_INITIAL = 1000
-"""With more initial states, only some are compared."""
+_MOST_INITIAL, _ALL_INITIAL = 10_000, 1_000_000
+"""So many initial states are always listed, and so many on demand."""
 
 _FIRST, _WALKS, _LONGEST = 12, 40, 60
 _WORK_FOR_LAST = 100_000
@@ -38,6 +39,7 @@ class Samples:
         self._values: dict[tuple[str, Row], Value] = {}
         self._costs: dict[Row, int] = {}
         self._initial: list[Row] | None = None
+        self.has_all_initial = False
 
     def state(self, row: Row) -> State:
         return dict(zip(self.reference.variables, row, strict=True))
@@ -46,22 +48,34 @@ class Samples:
         return (tuple(each.values()) for each in states)
 
     def initial(self) -> list[Row]:
-        """The initial states, or more than `MOST_INITIAL` of them."""
-        if self._initial is None:
-            found: dict[Row, None] = {}
-            for row in self._rows(self.reference.initial_states()):
-                found[row] = None
-                if len(found) > MOST_INITIAL:
-                    break
-            self.seen |= found
-            self._initial = [*found]
+        """The first initial states. They are all if it then `has_all_initial`."""
+        return self._listed(_MOST_INITIAL) if self._initial is None else self._initial
+
+    def all_initial(self, span: Span | None) -> list[Row]:
+        """Makes `initial` complete."""
+        if not self.has_all_initial:
+            self._listed(_ALL_INITIAL)
+        if not self.has_all_initial:
+            message = f"an `Init` of this form can have at most {_ALL_INITIAL:,} initial states"
+            raise TooLarge(message, span, "use smaller constants, or only conjuncts such as `x = 0` and `y \\in 1..N`")
+        return self.initial()
+
+    def _listed(self, most: int) -> list[Row]:
+        found: dict[Row, None] = {}
+        for row in self._rows(self.reference.initial_states()):
+            on_wait.get()("listing the initial states")
+            found[row] = None
+            if len(found) > most:
+                break
+        self.seen |= found
+        self._initial, self.has_all_initial = [*found], len(found) <= most
         return self._initial
 
     @cached_property
-    def last_initial(self) -> list[State]:
-        """Some of those that `initial` leaves out."""
-        is_all = len(self.initial()) <= MOST_INITIAL
-        return [] if is_all else self.reference.last_initial_states(_MOST_STATES, _WORK_FOR_LAST)
+    def outer_initial(self) -> list[Row]:
+        """Some of the first initial states, and some of the last."""
+        last = self.reference.last_initial_states(_MOST_STATES, _WORK_FOR_LAST)
+        return [*self.initial()[:: 1 + len(self.initial()) // _MOST_STATES], *self._rows(last)]
 
     def successors(self, row: Row) -> list[Row]:
         if row not in self._successors:

@@ -16,6 +16,8 @@ from quorate.tla.translate.statements import Statement, Verb, nested, primed, wr
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Term
 
+_DEEPEST_INITIAL = 40
+
 
 class _Conjunct(NamedTuple):
     """A formula, within so many calls of recursive actions."""
@@ -103,7 +105,11 @@ class Actions:
                 continue
             if closure.op is Op.CALL and assigns and closure.operator()[0].is_recursive:
                 depth += 1
-            if depth > self._deepest:
+                assigns = not (self._is_initial and closure.variables({}, primed=False) <= block.assigned)
+            if self._is_initial and assigns and depth > _DEEPEST_INITIAL:
+                message = f"this recursion gives initial values, and may be more than {_DEEPEST_INITIAL} calls deep"
+                raise Unsupported(message, span, "choose the values with `\\in` before it")
+            if depth > self._deepest and not self._is_initial:
                 self._test(block, Verb.ASSERT, FALSE, span)
             elif closure.op is Op.AND or (assigns and block.assigned != self._variables):
                 todo += (_Conjunct(each, depth) for each in reversed(self._conjunct(closure, block)))
@@ -144,7 +150,7 @@ class Actions:
                 [(name, among)], body = formulas.bounds(closure)
                 self._add(block, Statement(Verb.PICK, span, (among,), name=name))
                 return [body]
-            case Op.FORALL if not closure.variables(formulas.mapped, primed=True) <= block.assigned:
+            case Op.FORALL if not closure.variables(formulas.mapped, primed=not self._is_initial) <= block.assigned:
                 if isinstance(values := formulas.parameters.evaluated(parts[0]), frozenset):
                     return [closure.inside(known(each)) for each in formulas.ty.order.sorted(values)]
                 return [_assigned_by_one(closure)]
@@ -175,6 +181,8 @@ class Actions:
         try:
             value = formulas.term(source) if closure.op is Op.EQUAL else formulas.set(source)
             if closure.op is not Op.EQUAL:
+                if self._is_initial and value.gaps:
+                    raise Unsupported(min(value.gaps).message, span, min(value.gaps).hint)
                 among = sets.subsets(formulas.ty, value) if closure.op is Op.SUBSET_EQ else value
                 value = (name := sets.each_of(f"new_{variable}", among)).term
                 self._add(block, Statement(Verb.PICK, span, (among,), name=name))

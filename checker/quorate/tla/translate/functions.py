@@ -8,7 +8,20 @@ from typing import Any
 from quorate.tla.translate import logic, sets
 from quorate.tla.translate.logic import as_type, by_member, conditional, equality, helper, shared
 from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term, number
-from quorate.tla.translate.types import EMPTY, INT, Indexed, Map, Record, Seq, SetOf, Tuple, Type, Types, find
+from quorate.tla.translate.types import (
+    EMPTY,
+    INT,
+    Indexed,
+    Map,
+    Record,
+    Seq,
+    SetOf,
+    Tuple,
+    Type,
+    Types,
+    components,
+    find,
+)
 
 NO_ENTRIES = Term(Form.TUPLE, (Seq(EMPTY),))
 
@@ -154,6 +167,13 @@ def _cases(
         own = logic.atom(ty, name) if isinstance(name, str) else number(name)  # type: ignore[arg-type]
         other = conditional(ty, equality(ty, key, own), make(ty, whole, name), other)
     return other
+
+
+def parts(ty: Types, whole: Term) -> list[Term]:
+    """The parts of a record or a tuple."""
+    member = whole.type[0]
+    names = member.fields if isinstance(member, Record) else range(1, len(components(member)) + 1)
+    return [_field(ty, whole, name) for name in names]
 
 
 def _field(ty: Types, whole: Term, name: Any) -> Term:

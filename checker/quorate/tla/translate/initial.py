@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import cycle, islice
 from typing import Any
 
@@ -14,10 +15,11 @@ from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.translate import functions, logic, membership, sets
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import TRUE, Form, Term
+from quorate.tla.translate.terms import TRUE, Form, Term, truth
 from quorate.tla.translate.types import (
     BOOL,
     Boolean,
+    Elements,
     Enum,
     Integer,
     Map,
@@ -25,9 +27,11 @@ from quorate.tla.translate.types import (
     Seq,
     SetOf,
     Sort,
+    Tuple,
     Type,
     Types,
     components,
+    has_many_domains,
 )
 from quorate.tla.values import Value, function
 
@@ -37,11 +41,13 @@ class Start:
     """The variables with one initial value, and the conditions on the others.
 
     `extremes` has values for some of these, which together have the greatest and least numbers and lengths.
+    It `is_plain` if each of them is chosen by a conjunct of its own, and has a simple type with known ranges.
     """
 
     values: dict[str, Term] = field(default_factory=dict)
     conditions: list[tuple[Term, Span | None]] = field(default_factory=list)
     extremes: dict[str, list[Value]] = field(default_factory=dict)
+    is_plain: bool = True
 
 
 def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterable[str], *, unbounded: bool) -> Start:
@@ -55,9 +61,15 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
             continue
         variable = closure.parts[0].variable() if closure.op in (Op.EQUAL, Op.IN) else None
         if variable is None or variable in given:
-            condition = formulas.formula(closure)
+            chosen = sorted(closure.variables({}, primed=False) - given)
+            valid = (_is_valid(ty, formulas.variable(name)) for name in chosen)
+            condition = logic.conjunction([*valid, formulas.formula(closure)])
+            start.is_plain &= not chosen
+            given.update(chosen)
         elif closure.op is Op.IN:
-            condition = _choice(formulas, formulas.variable(variable), closure.parts[1])
+            whole = formulas.variable(variable)
+            condition = logic.conjunction([_choice(formulas, whole, closure.parts[1]), _is_valid(ty, whole)])
+            start.is_plain &= _is_plain_set(closure.parts[1])
             if ty.has_ranges(ty.variable(variable)):
                 with suppress(LookupError):
                     start.extremes[variable] = _Extremes(formulas, variable, unbounded).of(closure.parts[1])
@@ -65,11 +77,58 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
             start.values[variable], condition = Substitution(before=start.values)(value), TRUE
         else:
             condition = Term(Form.EQUAL, BOOL, (whole := formulas.variable(variable), value), whole.type)
-        given |= {variable, *condition.reads}
+        given.add(variable)
         start.conditions += ((part, closure.expr.span) for part in logic.conjuncts(condition))
+    for name in {*variables} - start.values.keys():
+        whole = formulas.variable(name)
+        is_mixed = ty.mixes_kinds(whole.type) or any(map(has_many_domains, ty.parts(whole.type)))
+        start.is_plain &= not is_mixed and _is_valid(ty, whole) is TRUE
     if any(ty.has_ranges(ty.variable(name)) for name in {*variables} - {*start.values, *start.extremes}):
         formulas.parameters.fix(setting for each in conjuncts for setting in each.settings)
+        start.is_plain = False
     return start
+
+
+def _is_plain_set(among: Closure) -> bool:
+    if not among.is_unlisted():
+        return True
+    if (among := among.unfolded()).op is Op.FILTER:
+        return _is_plain_set(among.parts[0])
+    return among.op in (Op.FUNCTIONS, Op.RECORDS, Op.PRODUCT, Op.SUBSETS) and all(map(_is_plain_set, among.parts))
+
+
+def _is_valid(ty: Types, place: Term) -> Term:
+    """Whether a value from `any` has its type. The written type also allows other domains, and fills empty parts."""
+
+    def of(one: Term) -> Term:
+        member = one.type[0]
+        if isinstance(member, SetOf | Seq | Map) and not all(components(member)):
+            return logic.equality(ty, one, sets.NO_ELEMENTS if isinstance(member, SetOf) else functions.NO_ENTRIES)
+        if isinstance(member, SetOf):
+            return sets.for_all(one, partial(_is_valid, ty))
+        if isinstance(member, Record | Tuple):
+            return logic.conjunction(_is_valid(ty, each) for each in functions.parts(ty, one))
+        if not isinstance(member, Seq | Map):
+            return TRUE
+        keys = functions.keys(ty, one)
+        entries = sets.for_all(keys, lambda key: _is_valid(ty, functions.applied(ty, one, key)), "k")
+        if isinstance(member, Seq) or ty.is_total(member):
+            return entries
+        if not isinstance(domain := member.domain, Elements):
+            return logic.conjunction([_is_valid(ty, keys), entries])
+        values = [truth(v) if isinstance(v, bool) else logic.atom(ty, v) for v in ty.order.sorted(domain.values)]
+
+        def is_exact(key: Term) -> Term:
+            has_key, listed = Term(Form.HAS_KEY, BOOL, (one, key)), sets.enumeration(ty, values)
+            is_key = logic.holds_for(
+                ty, key, lambda it: TRUE if ty.covers(domain, it.type) else sets.contains(ty, listed, it)
+            )
+            return logic.conditional(ty, is_key, has_key, logic.negation(has_key))
+
+        every = Term(Form.KEY_TYPE, (SetOf(member.key),), data=member)
+        return logic.conjunction([sets.for_all(every, is_exact, "k"), entries])
+
+    return logic.holds_for(ty, place, of)
 
 
 class _Extremes:
@@ -142,8 +201,6 @@ def _choice(formulas: Formulas, place: Term, choices: Closure) -> Term:
     member, parts = place.type[0] if len(place.type) == 1 else None, among.parts
     if choices.is_unlisted():
         formulas.parameters.fix_others(choices)
-    if isinstance(member, Seq | Map) and not all(all(components(each)) for each in ty.parts(place.type)):
-        member = None if isinstance(member, Seq) or not ty.is_total(member) else member  # `any` also fills empty parts
     match among.op, member:
         case Op.FILTER, _ if parts[0].is_unlisted():
             return logic.conjunction(
