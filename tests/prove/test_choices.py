@@ -7,7 +7,7 @@ import z3
 from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.choices import choice
+from quorate.prove.logic.choices import choice, is_representative
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.prove import planned
 from quorate.prove.solver.grounding import FiniteScope, Grounder
@@ -142,6 +142,25 @@ invariant Never
     )
     (o,) = (o for o in plan.obligations if o.name == "Never by finish")
     assert answer([fact.formula for fact in o.facts], o.goal, plan.vocabulary) != z3.unsat
+
+
+def test_the_bound_of_a_key_is_no_argument_of_a_representative():
+    """For a negative `N`, each map would have the type, and the set of their entries would be infinite."""
+    plan = planned(
+        spec("""
+spec Entries
+constant N: Int
+constant sets: Set[Set[0..1]]
+assume forall j in 0..N: {m[j] for m in Map[0..N, 0..1]} in sets
+state on: Bool = false
+action switch
+    on := true
+invariant Off
+    not on
+""")
+    )
+    (chosen,) = {x for fact in plan.axioms for x in t.subterms(fact.formula) if is_representative(x)}
+    assert [argument.op for argument in chosen.args] == ["var"]
 
 
 def test_a_bounded_set_of_integers_has_its_greatest_element():

@@ -17,7 +17,17 @@ from itertools import combinations_with_replacement
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import BuiltIn, Element, Folded, LogicVariable, Objects, Sort, Stored, Uninterpreted
+from quorate.prove.logic.symbols import (
+    Arbitrary,
+    BuiltIn,
+    Element,
+    Folded,
+    LogicVariable,
+    Objects,
+    Sort,
+    Stored,
+    Uninterpreted,
+)
 from quorate.prove.logic.terms import Choice, Name, Paths, Rank, Selection, Term
 from quorate.support.frozen import frozen
 
@@ -60,14 +70,13 @@ def choice(
     return _lifted(Selection((), tuple(variables), member, rank), is_kept)
 
 
-def representative(variable: Term, equal: Term, bounds: Iterable[Term]) -> Term:
-    """The element that represents a value, as the formula `equal` says. `bounds`: those of the keys of its maps.
+def representative(variable: Term, equal: Term, constants: AbstractSet[str]) -> Term:
+    """The element that represents a value, as the formula `equal` says.
 
-    The bounds do not become arguments. Elements are equal if they agree on the keys within the bounds, so for a greater
-    bound, the axiom would ask one element to have two values.
+    The `constants` do not become arguments, because they can bound the keys of maps. With a greater bound, the axiom
+    would ask one element to have two values. With a smaller one, a set that comes from all maps could be infinite.
     """
-    fixed = {name for bound in bounds for name in _symbols(bound)}
-    return _lifted(Selection((), (variable,), equal, None), lambda x: not x.free and _symbols(x) <= fixed).values[0]
+    return _lifted(Selection((), (variable,), equal, None), partial(_is_constant, constants)).values[0]
 
 
 def is_representative(x: Term) -> bool:
@@ -174,12 +183,10 @@ def _is_constant(constants: AbstractSet[str], x: Term) -> bool:
     owners = [y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted)]
     if any(isinstance(owner, Folded) for owner in owners):
         return True
-    return not x.free and all(isinstance(owner, Stored) and owner.name in constants for owner in owners)
-
-
-def _symbols(x: Term) -> set[Name]:
-    """The symbols in a term that have no fixed meaning."""
-    return {y.name for y in t.subterms(x) if isinstance(y.name, Uninterpreted | Choice | Paths)}
+    return not x.free and all(
+        isinstance(owner, Arbitrary | Objects) or (isinstance(owner, Stored) and owner.name in constants)
+        for owner in owners
+    )
 
 
 @lru_cache(maxsize=1024)

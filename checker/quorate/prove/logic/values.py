@@ -302,11 +302,8 @@ class Signature:
         if value.object is not None:
             return value.object
         variable = self.fresh(self.sort(type_))
-        keys = (part.key for part in ty.types_in(type_, self.spec) if isinstance(part, ty.Map))
-        ranges = (part for key in keys for part in ty.types_in(key, self.spec) if isinstance(part, ty.Range))
-        bounds = (self.bound(limit) for each in ranges for limit in (each.low, each.high))
         same = self.equal(type_, self.symbol_of(type_, variable), self._always_valid(type_, value))
-        return representative(variable, same, bounds)
+        return representative(variable, same, {each.name for each in self.spec.constants})
 
     def _always_valid(self, type_: ty.Type, value: SymbolicValue) -> SymbolicValue:
         """An equal value that is one of the type whatever its scalars are, as the axiom of a representative needs.
