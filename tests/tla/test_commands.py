@@ -124,6 +124,14 @@ def test_a_proof_covers_only_the_settings_that_the_spec_follows(init, step, sett
     assert line in importer.Import(importer.Request(path, is_kept=True, unbounded=True)).loaded.spec.source.lines
 
 
+@pytest.mark.parametrize("claim", ["(x :> 1)[x] = 1", "(<<x>> :> 1)[<<x>>] = 1"])
+def test_a_setting_is_fixed_if_only_a_property_makes_an_initial_value_a_key(claim, tmp_path):
+    text = f"CONSTANT N\nVARIABLE x\nInit == x \\in [a : 0..N]\nNext == UNCHANGED x\nClaim == {claim} /\\ x.a < 9"
+    path = written(tmp_path, f"{text}\n-- CONSTANT N = 3 INVARIANT Claim")
+    source = importer.Import(importer.Request(path, is_kept=True, unbounded=True)).loaded.spec.source
+    assert "assume N == 3" in source.lines
+
+
 def test_a_range_that_a_step_needs_is_assumed_to_have_an_element(tmp_path):
     path = written(
         tmp_path, "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == \\E i \\in 1..N : x' = 1\n-- CONSTANT N = 2"

@@ -254,6 +254,7 @@ class Types:
 
     def map(self, key: Type, value: Type, domain: Domain | None) -> Map:
         found = Map(key, value, domain)
+        self.changed |= key not in self._keys and key != INT and self.has_ranges(key)  # see `is_in_keys`
         self._keys.add(key)
         if (enum := find(value, Enum)) and not self.is_total(found):
             self._in_partial_maps.add(enum.atom)
