@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from quorate.search.liveness.endless import ends
 from quorate.verdict import Status
 
 from tests.search.exploring import result, verdict_of
@@ -109,3 +110,98 @@ liveness L
 def test_a_run_that_a_long_order_ends_is_no_counterexample(text: str) -> None:
     found = result(verdict_of(HEAD + text), "L")
     assert found.status is Status.UNKNOWN or found.only_within_bounds
+
+
+TICKS = """
+type Ticks = 0..
+record Box(item: 0..2)
+state ticks: Ticks = 0
+state few: Set[0..2] = {}
+define up(k in 0..2): Bool = if k == 40 then ticks == k else up(k + 1)
+    decreases 40 - k
+action tick
+    fair
+    ticks := ticks + 1
+instance short
+    Ticks <= 3
+liveness L
+    eventually """
+
+AFTER_40_TICKS = [
+    "size(few union (1..ticks)) == 40",
+    "ticks == size(few union (1..40))",
+    "ticks == size(reach x in few union {1} by {y in 1..40 | y == x + 1})",
+    "ticks == size({Box(x) for x in 1..40})",
+    "size({Box(x) for x in 1..ticks}) == 40",
+    "Box(ticks).item == 40",
+    "ticks == Box(40).item",
+    "Box(ticks) == Box(40)",
+    "ticks == (fold k in 1..8 from box = Box(0): Box(box.item + 5)).item",
+    "up(0)",
+]
+
+
+@pytest.mark.parametrize("goal", AFTER_40_TICKS)
+def test_a_value_in_a_formula_can_exceed_its_declared_range(goal: str) -> None:
+    assert result(verdict_of(f"{TICKS}{goal}\n"), "L").status is Status.UNKNOWN
+
+
+def test_a_record_in_a_formula_does_not_hide_a_livelock() -> None:
+    assert result(verdict_of(f"{TICKS}ticks + 1 == Box(0).item\n"), "L").trace.repeats.forever
+
+
+BEHIND = f"""{CLIMB}state slow: Level = zero
+action follow
+    fair
+    require slow < now
+    slow := slow.next
+"""
+AT_THE_TOP = "forall b in Level: b <= slow"
+ENDS = {
+    "a goal that lags": f"{BEHIND}liveness L\n    eventually {AT_THE_TOP}\n",
+    "a step that lags": f"{BEHIND}action finish\n    fair\n    require {AT_THE_TOP}\n    done := true\n{AGAIN}",
+    "fairness": f"{CLIMB}action finish\n    fair where forall b in Level: b <= now\n    done := true\n{AGAIN}",
+}
+
+
+@pytest.mark.parametrize("text", ENDS.values(), ids=ENDS)
+def test_a_loop_up_to_an_end_that_the_spec_observes_is_no_violation(text: str) -> None:
+    verdict = verdict_of(HEAD + text)
+    assert result(verdict, "L").status is not Status.VIOLATED
+    assert any("until Level ends" in note for note in verdict.notes)
+
+
+def test_a_loop_is_in_doubt_if_the_steps_after_the_end_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(ends, "_MOST_STEPS", 1)
+    assert result(verdict_of(HEAD + ENDS["a goal that lags"]), "L").status is Status.UNKNOWN
+
+
+SPENDS = f"""state spent: Set[Level] = {{}}
+{CLIMB}    spent := spent union {{now.prev}}
+{AGAIN}action finish
+    fair
+    done := true
+"""
+UNSPENT = "{c in Level | c not in spent}"
+WITHOUT_END = [
+    "forall b in Level: exists c in Level: c > b and c not in spent",
+    "not exists b in Level: forall c in Level where c not in spent: c <= b",
+    f"forall b in {UNSPENT}: exists c in {UNSPENT}: c > b",
+]
+
+
+@pytest.mark.parametrize("guard", WITHOUT_END)
+def test_a_test_for_a_last_element_can_use_sets(guard: str) -> None:
+    assert result(verdict_of(f"{HEAD}{SPENDS}    require {guard}\n"), "L").status is Status.UNKNOWN
+
+
+@pytest.mark.parametrize("bound", ["c < b", "not c >= b", "c in spent and c > b"])
+def test_a_quantifier_that_is_bounded_from_above_does_not_hide_a_livelock(bound: str) -> None:
+    guard = f"forall b in Level: exists c in Level: {bound}"
+    assert result(verdict_of(f"{HEAD}{SPENDS}    require {guard}\n"), "L").trace.repeats.forever
+
+
+def test_a_run_is_not_shown_in_an_order_in_which_it_reaches_the_goal() -> None:
+    steps = "    require moves < 2\n    moves := moves + 1\n    done := forall b in Level: b <= now\n"
+    trace = result(verdict_of(f"{HEAD}state moves: 0..2 = 0\n{CLIMB}{steps}{AGAIN}"), "L").trace
+    assert trace.states[-1] == (2, False, 2)

@@ -22,6 +22,7 @@ from quorate.search.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
 from quorate.search.liveness.endless.view import ClauseChoice, ClauseView
 from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.longer.bounds import Bounds
+from quorate.search.liveness.longer.counterparts import Counterparts
 from quorate.search.liveness.longer.headroom import headroom
 from quorate.search.liveness.longer.resizing import retaken
 from quorate.search.liveness.replay import loop_of
@@ -138,7 +139,7 @@ class _Confirmation:
         short = list(shortened(run))
         if order := next((each.order for each in short if each.observes_the_end), None):
             raise EndsWith(order)
-        if any(each.may_settle for each in short):
+        if any(each.is_in_doubt for each in short):
             return None
         guess = period(run)
         with suppress(NotARun, SpecError, TooCostly, Unconfirmed):
@@ -225,5 +226,8 @@ class _Confirmation:
         shown = Run(states[0], tuple(run.steps[:end]))
         again = retaken(shown, small.interpreter)
         if again is not None and (repeats != "exactly" or again.states[start] == again.states[end]):
-            system, shown = small, again
+            longer, goal = Counterparts(small.interpreter, system), ClauseView(small, run.view.target).violation.goal
+            pairs = zip(again.states, states, strict=True)
+            if all(longer.agree(state, real) and goal(state) == run.view.violation.goal(real) for state, real in pairs):
+                system, shown = small, again
         return EndlessRun(run.view.target, system.interpreter, shown, start, tuple(uses), repeats, hint)

@@ -2,6 +2,8 @@
 
 An unbounded type is like an order if its values are only compared, and moved by bounded distances. The bounded numbers
 with which they are compared are like fixed elements.
+
+Only stored values are sure to be in their declared ranges. Within a formula, a `Set[0..3]` can have any integer.
 """
 
 from __future__ import annotations
@@ -12,10 +14,11 @@ from math import inf
 from typing import NamedTuple, assert_never
 
 from quorate.bounds import Limit
+from quorate.interpret.domains import Domains
 from quorate.interpret.instance import World
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import binders, children, expressions, statements
+from quorate.language.traverse import binders, children, computed_names, expressions, statements
 
 
 def counter_of(type_: ty.Type) -> str | None:
@@ -64,13 +67,14 @@ class Numbers:
         self.moves: float = 0
         for action in spec.actions:
             self._moved: float = 0
+            self._fields: dict[tuple[ty.Type, str], _Term] = {}  # with what this step or formula has put there so far
             self._bind(action.parameters)
             self._run(action.body)
             for where in filter(None, (each.where for each in action.fairness_conditions)):
                 self._term(where)
             self.moves = max(self.moves, self._moved)
         for property_ in spec.liveness:
-            self._moved = 0
+            self._moved, self._fields = 0, {}
             for clause in property_.clauses:
                 self._bind(clause.binders)
                 self._term(clause.goal)
@@ -125,7 +129,31 @@ class Numbers:
             case _:
                 assert_never(type_)
 
+    def _field(self, record: ty.Record | ty.Message, name: str) -> _Term:
+        return self._fields.get((record, name)) or self._of_type(dict(ty.fields(self._spec, record))[name])
+
+    def _put(self, record: ty.Record | ty.Message, name: str, term: _Term) -> None:
+        if isinstance(record, ty.Record):
+            term = self._as(dict(ty.fields(self._spec, record))[name], term)
+        self._fields[record, name] = self._meet(self._field(record, name), term)
+
+    def _as(self, type_: ty.Type, term: _Term) -> _Term:
+        """The term for a value of this type. `Reach` would overlook a growing number in a bounded range."""
+        is_hidden = term.plus in self._growing and (told := self._of_type(type_)).most < inf and not told.is_unbounded
+        return self._other(term) if is_hidden else term
+
+    def _any(self, type_: ty.Type) -> _Term:
+        """The term for a value that a repetition computes. Its integers can be any, also those in its records."""
+        for part in ty.types_in(type_, self._spec):
+            if isinstance(part, ty.Record | ty.Message):
+                for name, field in ty.fields(self._spec, part):
+                    self._put(part, name, self._of_type(ty.erased(field)))
+        return self._of_type(ty.erased(type_))
+
     def _term(self, expr: ir.Expr) -> _Term:
+        return self._as(expr.type, self._of_number(expr))
+
+    def _of_number(self, expr: ir.Expr) -> _Term:
         match expr:
             case ir.Const(value, type=ty.Int() | ty.Range()):
                 return _Term(abs(value))
@@ -141,10 +169,12 @@ class Numbers:
                 a, b = self._term(left), self._term(right)
                 return self._other(a, b) if a.is_unbounded or b.is_unbounded else _Term(max(a.most, 1) * max(b.most, 1))
             case ir.Size(whole) | ir.QueueLength(whole):
-                items = self._term(whole)
-                if isinstance(whole.type, ty.Set) and isinstance(whole.type.item, ty.Int):
-                    return self._other() if items.is_unbounded else _Term(2 * items.most + 1)
-                return self._size(whole.type)
+                items, parts = self._term(whole), [*ty.types_in(whole.type, self._spec)]
+                if isinstance(whole, ir.Read):
+                    return self._size(whole.type)
+                terms = [items, *(term for (record, _), term in self._fields.items() if record in parts)]
+                most = max(term.most for term in terms)
+                return self._other() if any(term.is_unbounded for term in terms) else self._size(whole.type, most)
             case ir.SizeOf(of):
                 return _Term(self._world.domains.size(of))
             case ir.Length(ir.Node(type=ty.Seq(index, _)) as whole):
@@ -164,26 +194,28 @@ class Numbers:
         match expr:
             case ir.FieldOf(ir.Node(type=ty.Record() | ty.Message() as record) as whole, name):
                 self._term(whole)
-                return self._of_type(dict(ty.fields(self._spec, record))[name])
+                return self._field(record, name)
             case ir.WithField(whole, name, value, type=ty.Record() as record):
                 self._term(whole)
-                self._meet(self._term(value), self._of_type(dict(ty.fields(self._spec, record))[name]))
+                self._put(record, name, self._term(value))
             case (
                 ir.Construct(values, type=record)
                 | ir.SentMatch(ir.Node(type=ty.Set(record)), values)
                 | ir.InTransit(_, values, type=ty.Bag(record))
             ) if isinstance(record, ty.Record | ty.Message):
                 self._terms(children(expr)[: isinstance(expr, ir.SentMatch)])
-                for given, (_, field) in zip(values, ty.fields(self._spec, record), strict=True):
-                    self._meet(self._of_type(field), self._of_type(field) if given is None else self._term(given))
+                for given, (name, field) in zip(values, ty.fields(self._spec, record), strict=True):
+                    self._put(record, name, self._of_type(field) if given is None else self._term(given))
             case ir.At(whole, key) | ir.WithAt(whole, key) | ir.Prefix(whole, key) | ir.Suffix(whole, key):
                 self._meet(self._term(key), self._of_type(ty.component_types(whole.type, self._spec)[0]))
                 return self._all(each for each in children(expr) if each is not key)
             case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur() | ir.Positions() if not is_broadcast(expr):
                 self._bind(binders(expr))
+                for each in binders(expr) if isinstance(expr, ir.Closure) else computed_names(expr):
+                    self._names[each.uid] = self._any(each.type)
                 terms = [self._all(children(expr)), *(self._size(each.type) for each in binders(expr))]
                 is_growing = any(term.is_unbounded for term in terms)
-                return self._other() if is_growing else self._of_type(expr.type)
+                return self._other() if is_growing else self._any(expr.type)
             case _:
                 self._bind(binders(expr))
                 domains = [each.domain for each in binders(expr)]
@@ -220,8 +252,8 @@ class Numbers:
             self._moved += sum(term.most for term in (a, b) if not term.is_unbounded)
         return found
 
-    def _size(self, type_: ty.Type) -> _Term:
-        """The term for the number of values in a collection, or of a type."""
+    def _size(self, type_: ty.Type, most: float = 0) -> _Term:
+        """The term for the number of values in a collection, or of a type. Its integers may also be up to `most`."""
         parts = [*ty.types_in(type_, self._spec)]
         if any(counter_of(part) in self._growing for part in parts):
             return self._other()
@@ -229,7 +261,15 @@ class Numbers:
             return _Term(0, _OTHER)
         if isinstance(type_, ty.Quorum):
             return _Term(max(map(len, self._world.domains.families[type_.name]), default=0))
-        return _Term(self._world.domains.size(type_.item if isinstance(type_, ty.Set) else type_))
+        item, known = type_.item if isinstance(type_, ty.Set) else type_, self._world.domains
+        if isinstance(item, ty.Int) or most == inf:
+            return _Term(2 * most + 1)
+
+        def bounds(range_: ty.Range) -> tuple[int, int]:
+            ends = (*known.bounds(range_), -int(most), int(most))
+            return min(ends), max(ends)
+
+        return _Term(Domains(known.spec, known.sizes, known.families, bounds, known.names).size(item))
 
     def _other(self, *operands: _Term) -> _Term:
         self._moved = inf
