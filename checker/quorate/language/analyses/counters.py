@@ -72,6 +72,19 @@ def families(spec: ir.Spec) -> Iterator[tuple[ir.VariableDecl, Family]]:
             yield variable, Family({x for x in found if isinstance(x, str | int | Field)}, increments, others)
 
 
+def counter_in(type_: t.Type) -> str | None:
+    """The order, or the unbounded type of natural numbers, that is inside of the maps and options of a type."""
+    match type_:
+        case t.Option(item) | t.Map(_, item):
+            return counter_in(item)
+        case t.Order(name):
+            return name
+        case t.Range(ir.Const(least), ir.Read(name, origin=ir.Origin.BOUND)) if least >= 0:
+            return name
+        case _:
+            return None
+
+
 def incremented(spec: ir.Spec, expr: ir.Expr) -> ir.Expr | None:
     """The `x` of `x.next` or `x + 1`."""
     match expr:

@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import NamedTuple
 
 from quorate.bounds import Bound, EndOf
 from quorate.language import ir
@@ -21,7 +22,10 @@ from quorate.language.ir import build
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
+from quorate.language.passes.widening.estimates import Unsupported
+from quorate.language.passes.widening.loose import can_be_loose, without_queues
 from quorate.language.passes.widening.tokens import with_reused_tokens
+from quorate.language.passes.widening.windows import windowed_counters, with_windows, without_cuts
 from quorate.language.traverse import reached
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness import scope
@@ -39,6 +43,14 @@ _ROOM = 3  # the factor for larger bounds
 _Test = Callable[[FairRuns, Question], bool]
 
 
+class _System(NamedTuple):
+    """A spec with its instance, and a pass for each of its graphs."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    change: Pass = lambda graph: graph
+
+
 @dataclass
 class WiderSystem:
     """Decides this for the properties of an instance. `met` has bounds that are known to stop steps in it."""
@@ -52,8 +64,8 @@ class WiderSystem:
     def satisfies(self, name: str, states: int) -> bool:
         """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
         if name not in self._known:
-            systems = (each for each in self._systems(name) if scope.bounds_only_stop_steps(*each))
-            self._known[name] = any(self._each_graph(*each, states, _holds) for each in systems)
+            systems = (each for each in self._systems(name) if scope.bounds_only_stop_steps(each.spec, each.decl))
+            self._known[name] = any(self._each_graph(each, states, _holds) for each in systems)
         return self._known[name]
 
     def has_room(self, name: str, states: int) -> bool:
@@ -73,10 +85,10 @@ class WiderSystem:
             sizes=tuple((each, _ROOM * size if each in sizes else size) for each, size in self.decl.sizes),
             constants=tuple((each, more.get(each, value)) for each, value in self.decl.constants),
         )
-        return bool(last) and self._each_graph(self.spec, decl, states, _ends_well, partial(_due_within, last))
+        return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
-    def _systems(self, name: str) -> Iterator[tuple[ir.Spec, ir.InstanceDecl]]:
-        """The systems to try. Reused tokens come last, since bags that have them cannot be widened."""
+    def _systems(self, name: str) -> Iterator[_System]:
+        """The systems to try, the most exact first. Bags with reused tokens cannot be widened."""
         decl = replace(self.decl, only=(name,), limits=())
         declared = for_liveness(self.spec, decl)
         stopped = without_counters(declared)
@@ -84,23 +96,35 @@ class WiderSystem:
             yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
         if (reused := with_reused_tokens(stopped, decl)) is not stopped:
             yield from self._with_networks(reused, decl, is_new=True)
+        yield from self._with_windows(stopped, decl)
 
-    def _with_networks(
-        self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool
-    ) -> Iterator[tuple[ir.Spec, ir.InstanceDecl]]:
+    def _with_windows(self, spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
+        """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
+        unordered = without_queues(spec)
+        if (counters := windowed_counters(unordered)) or unordered is not spec:
+            stores = (v for v in unordered.variables if v.kind in ("flying", "channels"))
+            limits = () if all(can_be_loose(unordered, each) for each in stores) else self._limits
+            is_flooded = "messages" in dict(self.decl.limits) or not spec.has_transit
+            for forgets in (is_flooded, not is_flooded):
+                change = partial(with_windows, decl=decl, counters=counters, forgets=forgets)
+                yield _System(without_cuts(unordered, counters), replace(decl, limits=limits), change)
+
+    @property
+    def _limits(self) -> tuple[tuple[str, int], ...]:
+        return (("messages", max(_LEAST_MESSAGES, 2 * dict(self.decl.limits).get("messages", 0))),)
+
+    def _with_networks(self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool) -> Iterator[_System]:
         """Those for a spec, which `is_new` unless the instance has its runs. Finite bags may need exact counts."""
-        most = max(_LEAST_MESSAGES, 2 * dict(self.decl.limits).get("messages", 0))
         counted = with_duplicates(spec, decl)
         if (wider := with_many(counted)) is not counted:
             stores = sum(variable.kind in ("flying", "channels") for variable in counted.variables)
-            yield wider, replace(decl, limits=(("messages", most),) if stores > len([*plain_bags(counted)]) else ())
+            yield _System(wider, replace(decl, limits=self._limits if stores > len([*plain_bags(counted)]) else ()))
         if counted is not spec or is_new:
-            yield counted, replace(decl, limits=(("messages", most),) if counted.has_transit else ())
+            yield _System(counted, replace(decl, limits=self._limits if counted.has_transit else ()))
 
-    def _each_graph(
-        self, spec: ir.Spec, decl: ir.InstanceDecl, states: int, test: _Test, change: Pass = lambda graph: graph
-    ) -> bool:
+    def _each_graph(self, system: _System, states: int, test: _Test) -> bool:
         """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
+        spec, decl, change = system
         try:
             _, graphs, refused = smallest_graphs(spec, decl)
             for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
@@ -109,7 +133,7 @@ class WiderSystem:
                         (property_,) = steps.interpreter.spec.liveness
                         if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
                             return False
-        except (TooManyStates, Undefined, SpecError):
+        except (TooManyStates, Undefined, SpecError, Unsupported):
             return False
         except Stopped as stop:
             if stop.limit != "memory":

@@ -1,0 +1,188 @@
+"""Loose bags for `windows`: they have each message once, and a *credit* for the messages that they do not track.
+
+A bag gets credit in each step that gives it a second copy of a message, or in which it forgets one. While it has
+credit, a receipt can leave its message in the bag, and any message that it would forget can be received. So a tracked
+message is in the bag just if the real one has it, and its handler keeps its fairness.
+
+A fair step takes a credit away in two stages. The counterpart of a real run takes the first at once. If the bag never
+gets credit again, the real one has finitely many other messages, and the second comes after the last is received.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.counters import is_empty
+from quorate.language.analyses.enabled import consumes
+from quorate.language.analyses.endless import node_types
+from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.ir import build
+from quorate.language.passes.widening.estimates import choice, number, plus
+from quorate.language.traverse import children, everything, freshened, reached, rewritten, substitute
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Credit:
+    """The permission for something that happens only finitely often, unless the credit is renewed."""
+
+    variable: ir.VariableDecl
+
+    @staticmethod
+    def of(name: str, span: Span, *, at_first: bool = False) -> Credit:
+        type_ = t.Range(number(0, span), number(2, span))
+        return Credit(ir.VariableDecl(f"credit of {name}", span, type_, number(int(at_first), span), "state"))
+
+    @property
+    def lasts(self) -> ir.Expr:
+        return build.compare(build.read(self.variable), ">", number(0, self.variable.span))
+
+    @property
+    def renewal(self) -> ir.Statement:
+        return ir.Assign(self.variable.name, number(2, self.variable.span), self.variable.span)
+
+    @property
+    def aging(self) -> ir.Statement:
+        """The statement that takes the first stage, which saves states."""
+        span = self.variable.span
+        return ir.Assign(self.variable.name, choice(self.lasts, number(1, span), number(0, span)), span)
+
+    @property
+    def expiry(self) -> ir.ActionDecl:
+        name, span = self.variable.name, self.variable.span
+        body = ir.Require(self.lasts, span), ir.Assign(name, plus(build.read(self.variable), number(1, span), -1), span)
+        return ir.ActionDecl(
+            f"{name} expires", span, "action", None, (), body, fairness=ir.Fairness("weak", None, span)
+        )
+
+
+def can_be_loose(spec: ir.Spec, store: ir.VariableDecl) -> bool:
+    """Whether the variable is a bag or a set of sent messages that starts empty, on a network without more rules."""
+    if store.kind not in ("flying", "sent") or not is_empty(store.initial):
+        return False
+    network = spec.network_of(store.message)
+    return not network.fair and not network.synchronous
+
+
+def is_patient(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
+    """Whether a handler is fair to each message for its node, and accepts it unless the node has stopped."""
+    guards = (part for part in reached(spec, handler.body) if isinstance(part, ir.Require | ir.Pick))
+    return (
+        bool(handler.fairness)
+        and not any(each.where or each.choice or each.outcome for each in handler.fairness_conditions)
+        and all(isinstance(x, ir.Require) and x.origin in (ir.Origin.ADDRESSED, ir.Origin.NOT_STOPPED) for x in guards)
+        and node_types(spec).isdisjoint(passed_orders(spec, handler.body))
+    )
+
+
+def holding(store: ir.VariableDecl, messages: ir.Expr) -> ir.Assign:
+    """The statement after which a bag or set has just these messages, once."""
+    if isinstance(store.type, t.Bag):
+        messages = ir.BagWithAll(ir.Empty(type=store.type, span=store.span), messages, type=store.type, span=store.span)
+    return ir.Assign(store.name, messages, store.span)
+
+
+def each_in(store: ir.VariableDecl) -> ir.Binder:
+    """A name for each message in a bag or set."""
+    whole, message = build.read(store), t.Message(str(store.message))
+    items = ir.BagItems(whole, type=t.Set(message), span=store.span) if isinstance(store.type, t.Bag) else whole
+    return ir.Binder("m", message, items, store.span)
+
+
+def without_queues(spec: ir.Spec) -> ir.Spec:
+    """The spec with bags for its queues, which must then become loose: a broken link leaves one copy of the others.
+
+    The queues lose nothing unless they break, and are only sent to and received from. Each kind has one handler, which
+    `is_patient`. So each message arrives, unless its link breaks or its receiver stops, and the handlers are weakly
+    fair to the bags too. A slow step waits just as long, if each receipt changes the state and none is slow.
+    """
+    (property_,) = spec.liveness
+    queues = {v.name: v for v in spec.variables if v.kind == "channels"}
+    kinds = {name: [x.name for x in t.types_in(v.type) if isinstance(x, t.Message)] for name, v in queues.items()}
+    bags = {kind: _bag(kind, queues[name].span) for name in queues for kind in kinds[name]}
+    handlers = [action for action in spec.actions if action.receives and action.message in bags]
+    slow = {each.action for each in property_.slow}
+    if (
+        not queues
+        or watched_steps(property_)
+        or sorted(str(each.message) for each in handlers) != sorted(bags)
+        or not all(each.kind == "on" and is_patient(spec, each) for each in handlers)
+        or (slow and not all(consumes(spec, each) and each.qualified not in slow for each in handlers))
+        or not all(is_empty(each.initial) for each in queues.values())
+        or any(v.kind == "queued" for v in spec.variables)
+        or any(action.kind == "lie" for action in spec.actions)
+    ):
+        return spec
+
+    def updates(name: str, x: ir.Expr, names: tuple[ir.Binder, ...], test: ir.Expr) -> Iterator[ir.Statement]:
+        match x:
+            case ir.Enqueue(_, ir.Construct(type=t.Message(kind)) as message):
+                bag, new = build.read(bags[kind]), ir.SetOf(names, test, message, type=t.Set(message.type), span=x.span)
+                more = ir.BagWithAll(bag, new, type=bag.type, span=x.span)
+                yield ir.Assign(
+                    bag.name, more if names else ir.BagWith(bag, message, type=bag.type, span=x.span), x.span
+                )
+            case ir.Empty() if len(names) == 2:
+                for decl in (each for each in spec.messages if each.name in kinds[name]):
+                    m = each_in(bags[decl.name])
+                    ends = build.sender(decl, build.use(m)), build.receiver(decl, build.use(m))
+                    breaks = substitute(freshened(test), {b.uid: end for b, end in zip(names, ends, strict=True)})
+                    yield holding(bags[decl.name], build.where(m, build.not_(breaks)))
+            case ir.MapOf(binder, body):
+                yield from updates(name, body, (*names, binder), test)
+            case ir.If(condition, then, ir.At()) if names:
+                yield from updates(name, then, names, build.all_of([test, condition]))
+            case ir.WithAt(_, _, value):
+                yield from updates(name, value, names, test)
+            case _:
+                yield ir.Assign(name, x, x.span)  # which prevents the pass
+
+    def receiving(action: ir.ActionDecl) -> ir.ActionDecl:
+        if action not in handlers:
+            return action
+        (node, m), bag, span = action.parameters, bags[str(action.message)], action.span
+        decl = next(each for each in spec.messages if each.name == action.message)
+        is_own = build.compare(build.receiver(decl, build.use(m)), "==", build.use(node))
+        taken = ir.Assign(bag.name, ir.BagWithout(build.read(bag), build.use(m), type=bag.type, span=span), span)
+        body = (taken if _dequeues(each) else each for each in action.body)
+        return replace(
+            action,
+            parameters=(node, replace(m, domain=each_in(bag).domain)),
+            body=(ir.Require(is_own, span, origin=ir.Origin.ADDRESSED), *body),
+            fairness=ir.Fairness("weak", None, span),
+        )
+
+    def sending(statement: ir.Statement) -> Iterator[ir.Statement]:
+        if isinstance(statement, ir.Assign) and statement.variable in queues:
+            yield from updates(statement.variable, statement.value, (), build.truth(True, statement.span))
+        else:
+            yield statement
+
+    def unordered(network: ir.Network) -> ir.Network:
+        return replace(network, kind="bag", breaking=False) if network.kind == "fifo" else network
+
+    wider = replace(
+        rewritten(replace(spec, actions=tuple(map(receiving, spec.actions))), sending),
+        network=spec.network and unordered(spec.network),
+        other_networks=tuple(map(unordered, spec.other_networks)),
+        variables=(*(v for v in spec.variables if v.name not in queues), *bags.values()),
+    )
+    is_left = any(isinstance(part, ir.Read) and part.name in queues for part in everything(wider))
+    return spec if is_left or not all(can_be_loose(wider, bag) for bag in bags.values()) else wider
+
+
+def _bag(kind: str, span: Span) -> ir.VariableDecl:
+    type_ = t.Bag(t.Message(kind))
+    return ir.VariableDecl(f"flying {kind}", span, type_, ir.Empty(type=type_, span=span), "flying", message=kind)
+
+
+def _dequeues(statement: ir.Statement) -> bool:
+    value = statement.value if isinstance(statement, ir.Assign) else None
+    while isinstance(value, ir.WithAt):
+        value = children(value)[-1]
+    return isinstance(value, ir.Dequeue)

@@ -1,0 +1,447 @@
+"""Counters of which only a window is kept, such as the latest term, the last ticks of a clock, or a short backlog.
+
+A counter is all that has one unbounded type, or one order that is not of nodes. If steps compare its places with each
+other and never count down, its window *moves* with the greatest number so far, and all that is older becomes 0.
+Otherwise it stays at 0, and greater numbers become its last one. Any width is sound. `estimates` has the allowed uses.
+Messages with counters are in bags or sets that `can_be_loose`, and all such bags become `loose`.
+
+Each real step has a counterpart, since guards, premises and assumptions need only be possible, while a goal must be
+certain. Fairness needs more, because an action may be enabled here although the real one is not:
+
+* Each fair step that concerns a counter or a loose bag negates a variable, so it counts as taken.
+* Such an action can also be *idle*, and do only this, unless the real one is certain to be enabled. The counterpart of
+  a real run does so in turn for each fairness group. So each group is either idle again and again, or from some point
+  on enabled only if the real one is. The property must not exclude such an action.
+* A handler is fair to each message, and messages move with the window. So it can be idle after a move, and must be
+  weakly fair. Its fairness then matters only if the window finally rests.
+* A message with a vague number stands for several. Weak fairness is about one of them, if no other step takes it away.
+  Otherwise, its handler can be idle.
+* A variable cannot count down forever unless it also gets other values. So it needs a `Credit` to stay vague.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.counters import counter_in
+from quorate.language.analyses.enabled import Enabled
+from quorate.language.analyses.endless import node_orders, stepped_orders
+from quorate.language.analyses.ranges import is_some
+from quorate.language.analyses.unbounded import unbounded_types
+from quorate.language.ir import build
+from quorate.language.passes.widening.estimates import (
+    Estimates,
+    Term,
+    Unsupported,
+    Window,
+    choice,
+    number,
+    origin,
+    plus,
+    retyped,
+)
+from quorate.language.passes.widening.loose import Credit, can_be_loose, each_in, holding, is_patient
+from quorate.language.traverse import Body, bottom_up, everything, expressions, free, freshened, reached, rewritten
+
+_WIDEST = 24
+_FITTING, _COUNTED, _MOVED = "fit the windows", "has taken a fair step", "has moved messages"
+
+
+def windowed_counters(spec: ir.Spec) -> list[str]:
+    """The counters that some variable has, and only in options, maps and the fields of such messages."""
+    found, refused = set[str | None](), set[str | None]()
+    for variable in spec.variables:
+        message = t.Message(str(variable.message))
+        fields = t.fields(spec, message) if can_be_loose(spec, variable) else [("", variable.type)]
+        for _, type_ in fields:
+            found.add(own := counter_in(type_))
+            refused.update(map(counter_in, t.types_in(retyped(type_, t.Bool()) if own else type_, spec)))
+    return sorted({*unbounded_types(spec), *(stepped_orders(spec) - node_orders(spec))} & (found - refused))
+
+
+def without_cuts(spec: ir.Spec, counters: Collection[str]) -> ir.Spec:
+    """The spec to which `with_bounds` adds nothing for these counters."""
+    return replace(spec, constants=tuple(replace(c, origin=None) if c.name in counters else c for c in spec.constants))
+
+
+def with_windows(graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str], *, forgets: bool) -> ir.Spec:
+    """A result of `split_liveness` for `without_cuts`, with windows for these counters. Raises Unsupported.
+
+    If it `forgets`, messages that have left a window are not tracked.
+    """
+    trial = _Pass(graph, dict.fromkeys(counters, Window(1, 1, moves=False)), forgets=False)
+    trial.applied()
+    sizes = {v.name: v.type for v in graph.variables if counter_in(v.type) not in counters} | dict(decl.constants)
+
+    def size(part: object) -> int:
+        """A guess for the greatest value of an expression."""
+        parts = [*everything(part)]
+        named = (size(sizes.get(each.name)) for each in parts if isinstance(each, ir.Read))
+        return max([0, *named, *(x.value for x in parts if isinstance(x, ir.Const) and x.type == t.Int())])
+
+    def offset(terms: list[Term]) -> int:
+        return abs(sum(each.sign * size(each.value) for each in terms if not each.counter))
+
+    def window(name: str) -> Window:
+        def own(terms: list[Term]) -> int:
+            return sum(each.counter == name for each in terms)
+
+        stored = [terms for (counter, _), terms in trial.estimates.stored.items() if counter == name]
+        compared = [terms for terms in trial.estimates.compared if own(terms)]
+        stride, far = max([1, *map(offset, stored)]), {0, *map(offset, compared)}
+        if all(own(terms) == 1 for terms in compared) or name in map(trial.estimates.places.get, trial.falling):
+            return Window(max(stride, *far) + 1, stride, moves=False)
+        ahead = [offset(terms) for terms in stored if own(terms)]  # the deadlines of a clock are ahead of it
+        lead = max(ahead) if sum(ahead) > 1 else 0
+        return Window(lead + max({0} | far - {lead}) + 1, stride, moves=True)
+
+    windows = {name: window(name) for name in counters}
+    if any(each.width + each.stride > _WIDEST for each in windows.values()):
+        raise Unsupported
+    return _Pass(graph, windows, forgets=forgets).applied()
+
+
+class _Pass:
+    def __init__(self, spec: ir.Spec, windows: Mapping[str, Window], *, forgets: bool) -> None:
+        self._spec, self._windows, span = spec, windows, spec.span
+        self._moving = [name for name, window in windows.items() if window.moves]
+        stores = (v for v in spec.variables if can_be_loose(spec, v))
+        self._stores = {v.name: v for v in stores if v.kind == "flying" or self._fields(v.message, windows)}
+        self._forgetting = {name for name, store in self._stores.items() if forgets and self._can_forget(store)}
+        if forgets and not self._forgetting:
+            raise Unsupported
+        assigned = (x for x in everything((spec.actions, spec.procedures)) if isinstance(x, ir.Assign))
+        counters = {v.name: counter_in(v.type) for v in spec.variables}
+        self.falling = sorted({x.variable for x in assigned if counters[x.variable] in windows and _decrement(x)})
+        self._credits = {name: Credit.of(name, span) for name in self._stores}
+        self._credits |= {name: Credit.of(name, span, at_first=True) for name in self.falling}
+        none = build.truth(False, span)
+        untracked = {name: self._credits[name].lasts if name in self._forgetting else none for name in self._stores}
+        self.estimates = Estimates(spec, windows, untracked)
+        self._counted, self._moved = (ir.VariableDecl(x, span, t.Bool(), none, "state") for x in (_COUNTED, _MOVED))
+        unbounded = rewritten(spec, lambda statement: () if isinstance(statement, ir.Within) else (statement,))
+        plain = tuple(replace(v, kind="state", origin=None) for v in spec.variables)  # each change counts here
+        self._real = replace(unbounded, variables=plain)
+
+    def applied(self) -> ir.Spec:
+        spec, estimates, span = self._spec, self.estimates, self._spec.span
+        if any(v.kind == "ghost" for v in spec.variables) or any(a.ghost_updates for a in spec.actions):
+            raise Unsupported
+        procedures = [replace(p, parameters=self._names(p.parameters), body=self.body(p.body)) for p in spec.procedures]
+        actions = [new for pair in zip(spec.actions, self._real.actions, strict=True) for new in self._actions(*pair)]
+        estimates.outer = None
+        (property_,) = spec.liveness
+        clauses = (
+            replace(
+                clause,
+                binders=self._names(clause.binders),
+                premise=clause.premise and estimates.formula(clause.premise, must=False),
+                goal=estimates.formula(clause.goal, must=True),
+            )
+            for clause in property_.clauses
+        )
+        assumed = tuple(estimates.formula(each, must=False) for each in property_.assumed)
+        zeros = (
+            ir.VariableDecl(
+                origin(x, span).name, span, self._type(t.Order(x)), number(self._windows[x].width, span), "state"
+            )
+            for x in self._moving
+        )
+        credits_ = self._credits.values()
+        lasting = {name for name, store in self._stores.items() if store.kind == "sent"}
+        return replace(
+            spec,
+            variables=(
+                *zeros,
+                *map(self._variable, spec.variables),
+                self._counted,
+                self._moved,
+                *(c.variable for c in credits_),
+            ),
+            messages=tuple(replace(m, fields=tuple((f, self._type(x)) for f, x in m.fields)) for m in spec.messages),
+            actions=(*actions, *(each.expiry for name, each in self._credits.items() if name not in lasting)),
+            procedures=(*procedures, ir.ProcedureDecl(_FITTING, span, (), tuple(self._fitting()))),
+            definitions=tuple(each for each in spec.definitions if not estimates.concerns(each.body)),
+            initially=tuple(estimates.formula(each, must=False) for each in spec.initially),
+            liveness=(replace(property_, clauses=tuple(clauses), assumed=assumed),),
+            rankings=(),
+        )
+
+    def _type(self, type_: t.Type) -> t.Type:
+        if (window := self._windows.get(counter_in(type_) or "")) is None:
+            return type_
+        span = self._spec.span
+        return retyped(type_, t.Range(number(0, span), number(window.width + window.stride * window.moves, span)))
+
+    def _variable(self, variable: ir.VariableDecl) -> ir.VariableDecl:
+        counter = self.estimates.places.get(variable.name)
+        if counter and variable.initial is None:
+            raise Unsupported
+        if variable.initial is None or variable.name in self._stores:
+            return variable
+        zeros = {origin(x, variable.span): number(self._windows[x].width, variable.span) for x in self._moving}
+        initial = bottom_up(self.estimates.value(variable.initial, counter), lambda x: zeros.get(x, x))
+        return replace(variable, type=self._type(variable.type), initial=initial)
+
+    def _names(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
+        def changed(binder: ir.Binder) -> ir.Binder:
+            if binder.uid in self.estimates.places:
+                return replace(binder, type=self._type(binder.type))
+            if binder.domain is None or any(binder.domain == each_in(each).domain for each in self._stores.values()):
+                return binder
+            return replace(binder, domain=self.estimates.value(binder.domain))
+
+        self.estimates.outer = None
+        return tuple(map(changed, binders))
+
+    def _fields(self, kind: str | None, counters: Collection[str]) -> dict[str, str]:
+        """The fields of a kind of messages that have one of these counters, each with its counter."""
+        fields = t.fields(self._spec, t.Message(str(kind)))
+        return {field: name for field, type_ in fields if (name := counter_in(type_)) and name in counters}
+
+    def _takers(self, kind: str | None) -> list[ir.ActionDecl]:
+        return [action for action in self._spec.actions if action.receives and action.message == kind]
+
+    def _can_forget(self, store: ir.VariableDecl) -> bool:
+        """Whether no guard sees an old message once the credit has expired. Only lies and slow steps look at a bag."""
+        has_slow = any(v.origin is ir.Origin.SLOWING for v in self._spec.variables)
+        awaited = (each for each in self._takers(store.message) if each.fairness and has_slow and store.kind != "sent")
+        return (
+            bool(self._fields(store.message, self._moving))
+            and all(is_patient(self._spec, each) for each in awaited)
+            and not any(action.kind == "lie" for action in self._spec.actions)
+        )
+
+    def _actions(self, action: ir.ActionDecl, real: ir.ActionDecl) -> Iterator[ir.ActionDecl]:
+        """The action, and a copy for the messages that are not tracked. `real` has no bounds."""
+        estimates, span, fairness = self.estimates, action.span, action.fairness
+        changed = replace(action, parameters=self._names(action.parameters))
+        if fairness and fairness.where:
+            changed = replace(changed, fairness=replace(fairness, where=estimates.value(fairness.where)))
+        parts = [*reached(self._spec, action.body)]
+        places = (x.variable for x in parts if isinstance(x, ir.Assign))
+        is_own = any(isinstance(x, ir.Node) and estimates.concerns(x) for x in parts)
+        store = self._store_of(action)
+        if not (is_own or store or any(each in estimates.places for each in places)):
+            yield changed
+            return
+        aging = [each.aging for each in self._credits.values()]
+        body: Body = (*aging, *self.body(action.body), ir.Invoke(_FITTING, (), span))
+        yield replace(changed, body=self._or_idle(real, body, store) if fairness else body)
+        if store and store.name in self._forgetting:
+            *others, m = changed.parameters
+            old = replace(m, domain=None, uid=ir.new_uid())
+            m = replace(m, domain=build.where(old, build.any_of([*self._vague(old, self._moving)])))
+            body = (
+                ir.Require(self._credits[store.name].lasts, span),
+                *aging,
+                *self.body(action.body, untracked=True),
+                body[-1],
+            )
+            yield replace(changed, parameters=(*others, m), body=body, fairness=None)
+
+    def _store_of(self, action: ir.ActionDecl) -> ir.VariableDecl | None:
+        """The bag or set from which the action takes its message."""
+        own = [
+            each for each in self._stores.values() if any(b.domain == each_in(each).domain for b in action.parameters)
+        ]
+        if own and not (action.receives and action.parameters[-1].domain == each_in(own[0]).domain and len(own) == 1):
+            raise Unsupported
+        return own[0] if own else None
+
+    def _or_idle(self, real: ir.ActionDecl, body: Body, store: ir.VariableDecl | None) -> Body:
+        """The body of a fair action, which counts as a change, and can be idle."""
+        estimates, span, fairness = self.estimates, real.span, real.fairness
+        assert fairness is not None
+        doubts: list[ir.Expr] = []
+        if store and self._fields(store.message, self._moving):
+            doubts.append(build.read(self._moved))
+        if (doubts and fairness.strength == "strong") or real.qualified in self._spec.liveness[0].excluded:
+            raise Unsupported
+        has_receiver = any(each.name == real.message and each.receiver for each in self._spec.messages)
+        if store and (fairness.strength == "strong" or len(self._takers(real.message)) > 1 or not has_receiver):
+            doubts += self._vague(real.parameters[-1], self._windows)
+        enabled = Enabled(self._real).formula(replace(real, parameters=(), fairness=ir.Fairness("weak", None, span)))
+        estimates.outer, compared = None, [*estimates.compared]
+        may, must = (estimates.formula(enabled, must=each) for each in (False, True))
+        estimates.compared = compared
+        is_idle = ir.Binder("idle", t.Bool(), None, span)
+        unmoved = ir.Assign(self._moved.name, build.truth(False, span), span)
+        idle = ir.Require(build.any_of([*doubts, build.not_(must)]), span), unmoved
+        either = ir.Choice(((build.use(is_idle), idle),), body, span)
+        return ir.Require(may, span), ir.Pick(is_idle, None, span), either, build.negate_once(self._counted)
+
+    def body(self, body: Body, *, untracked: bool = False) -> Body:
+        """The statements with their guesses. With `untracked`, the message that they receive is not in its bag."""
+        found: list[ir.Statement] = []
+        for statement in body:
+            self.estimates.outer = frozenset[int]().union(*map(free, expressions(statement)))
+            outer, self.estimates.guesses = self.estimates.guesses, []
+            changed = [*self._statement(statement, untracked)]
+            found += (*(ir.Pick(each, None, each.span) for each in self.estimates.guesses), *changed)
+            self.estimates.guesses = outer
+        return tuple(found)
+
+    def _statement(self, statement: ir.Statement, untracked: bool) -> Iterator[ir.Statement]:
+        estimates, span = self.estimates, statement.span
+        match statement:
+            case ir.Require(condition):
+                yield replace(statement, condition=estimates.formula(condition, must=False))
+            case ir.Within(condition):
+                yield replace(statement, condition=estimates.formula(condition, must=True))
+            case ir.Pick(binder, where):
+                (binder,) = self._names((binder,))
+                yield ir.Pick(binder, where and estimates.formula(where, must=False), span)
+            case ir.Let(binder, value):
+                if (counter := estimates.source(value)) is not None:
+                    estimates.places[binder.uid] = counter
+                    binder = replace(binder, type=retyped(binder.type, t.Int()))
+                yield ir.Let(binder, estimates.value(value, counter), span)
+            case ir.Invoke(name, arguments):
+                called = next(each for each in self._spec.procedures if each.name == name)
+                counters = (estimates.places.get(each.uid) for each in called.parameters)
+                yield ir.Invoke(name, tuple(map(estimates.value, arguments, counters)), span)
+            case ir.Choice(branches, otherwise):
+                tests = [estimates.value(test) for test, _ in branches]
+                *blocks, last = (self.body(x, untracked=untracked) for x in (*(x for _, x in branches), otherwise))
+                yield ir.Choice(tuple(zip(tests, blocks, strict=True)), last, span)
+            case ir.Assign(name, ir.BagWithout(ir.Read(), ir.Local())) if name in self._stores:
+                stays = ir.Binder("stays", t.Bool(), None, span)
+                if not untracked:
+                    yield ir.Pick(stays, build.compare(build.use(stays), "=>", self._credits[name].lasts), span)
+                    yield ir.Choice(((build.not_(build.use(stays)), (statement,)),), (), span)
+            case ir.Assign(name, value) if name in self._stores:
+                yield replace(statement, value=self._update(value, self._stores[name]))
+            case ir.Assign(name, value):
+                new = estimates.value(value, estimates.places.get(name))
+                if name in self.falling and _decrement(statement):
+                    is_vague = estimates.is_vague(_entry(new), estimates.places[name])
+                    yield ir.Require(build.compare(is_vague, "=>", self._credits[name].lasts), span)
+                elif name in self.falling:
+                    yield self._credits[name].renewal
+                yield replace(statement, value=new)
+
+    def _update(self, x: ir.Expr, store: ir.VariableDecl) -> ir.Expr:
+        match x:
+            case ir.Read(store.name):
+                return x
+            case ir.BagWithAll(ir.Empty(), ir.SetOf((m,), ir.Node() as where, ir.Local()) as kept) if (
+                m.domain == each_in(store).domain
+            ):
+                self.estimates.outer = None
+                return replace(x, messages=replace(kept, where=self.estimates.value(where)))
+            case ir.BagWith(whole, new):
+                return replace(x, bag=self._update(whole, store), message=self.estimates.value(new))
+            case ir.BagWithAll(whole, new):
+                return replace(x, bag=self._update(whole, store), messages=self.estimates.value(new))
+            case ir.Binary("union", whole, new):
+                return replace(x, left=self._update(whole, store), right=self.estimates.value(new))
+            case _:
+                raise Unsupported
+
+    def _field(self, message: ir.Binder, name: str) -> ir.Expr:
+        assert isinstance(message.type, t.Message)
+        type_ = t.erased(self._type(dict(t.fields(self._spec, message.type))[name]))
+        return ir.FieldOf(build.use(message), name, type=type_, span=message.span)
+
+    def _vague(self, message: ir.Binder, counters: Collection[str]) -> Iterator[ir.Expr]:
+        """For each field with one of these counters, the condition that it has a vague number."""
+        for field, counter in self._fields(t.show(message.type), counters).items():
+            yield _some(self._field(message, field), partial(self.estimates.is_vague, counter=counter))
+
+    def _fitting(self) -> Iterator[ir.Statement]:
+        """The end of a step. It moves the windows, and leaves each tracked message once."""
+        span, places = self._spec.span, self.estimates.places
+        shifts = {name: ir.Binder("shift", t.Int(), None, span) for name in self._moving}
+        for name, shift in shifts.items():
+            own = [v for v in self._spec.variables if places.get(v.name) == name]
+            reads = [build.read(replace(v, type=self._type(v.type))) for v in own]
+            distance = number(0, span)
+            for i in range(1, self._windows[name].stride + 1):
+                is_last = partial(_equals, self._windows[name].width + i)
+                found = [_some(each, is_last) for each in reads]
+                for store in self._stores.values():
+                    for field, m in ((each, each_in(store)) for each in self._fields(store.message, [name])):
+                        found.append(build.quantified("exists", [m], _some(self._field(m, field), is_last)))
+                distance = choice(build.any_of(found), number(i, span), distance)
+            yield ir.Let(shift, distance, span)
+            lowered = tuple(ir.Assign(x.name, _lowered(x, shift), span) for x in (*reads, origin(name, span)))
+            yield ir.Choice(((build.not_(_equals(0, build.use(shift))), lowered),), (), span)
+        moved = [build.truth(False, span)]
+        for name, store in self._stores.items():
+            moving, m = self._fields(store.message, self._moving), each_in(store)
+            if any(each.fairness for each in self._takers(store.message)):
+                had = build.old(build.quantified("exists", [each_in(store)], build.truth(True, span)))
+                moved += (
+                    build.all_of([build.not_(_equals(0, build.use(shifts[x]))), freshened(had)])
+                    for x in moving.values()
+                )
+            values = {field: self._field(m, field) for field, _ in t.fields(self._spec, t.Message(str(store.message)))}
+            values |= {field: _lowered(values[field], shifts[counter]) for field, counter in moving.items()}
+            new = ir.Construct(tuple(values.values()), type=m.type, span=span)
+            image: ir.Expr = ir.SetOf((m,), None, new, type=t.Set(m.type), span=span)
+            if name in self._forgetting:
+                m = ir.Binder("m", m.type, image, span)
+                image = build.where(m, build.not_(build.any_of([*self._vague(m, self._moving)])))
+            kept = ir.Binder("kept", image.type, None, span)
+            yield ir.Let(kept, image, span)
+            if store.kind == "flying" or name in self._forgetting:
+                count = (ir.Size if store.kind == "sent" else ir.QueueLength)(
+                    build.read(store), type=t.Int(), span=span
+                )
+                has_more = build.compare(count, ">", ir.Size(build.use(kept), type=t.Int(), span=span))
+                yield ir.Choice(((has_more, (self._credits[name].renewal,)),), (), span)
+            yield holding(store, build.use(kept))
+        yield ir.Assign(self._moved.name, build.any_of(moved), span)
+
+
+def _decrement(statement: ir.Assign) -> bool:
+    """Whether the statement only lowers its variable, or one entry of it."""
+    place: ir.Expr = ir.Read(statement.variable, type=statement.value.type, span=statement.span)
+    value = statement.value
+    while isinstance(value, ir.WithAt) and value.operand == place:
+        place, value = build.at(place, value.key), value.value
+    match value:
+        case ir.Binary("-", operand, ir.Const(amount)):
+            return operand == place and amount > 0
+        case _:
+            return isinstance(value, ir.Previous) and value.operand == place
+
+
+def _entry(update: ir.Expr) -> ir.Expr:
+    """The new value of the entry that an update of a map changes."""
+    return _entry(update.value) if isinstance(update, ir.WithAt) else freshened(update)
+
+
+def _equals(value: int, x: ir.Expr) -> ir.Expr:
+    return build.compare(x, "==", number(value, x.span))
+
+
+def _some(value: ir.Expr, test: Callable[[ir.Expr], ir.Expr]) -> ir.Expr:
+    """The condition that a number in the value passes a test."""
+    match value.type:
+        case t.Map(key, _):
+            each = ir.Binder("key", key, None, value.span)
+            return build.quantified("exists", [each], _some(build.at(value, build.use(each)), test))
+        case t.Option():
+            return build.all_of([is_some(value), _some(build.unwrapped(value), test)])
+        case _:
+            return test(value)
+
+
+def _lowered(value: ir.Expr, shift: ir.Binder) -> ir.Expr:
+    """The value after a move of its window."""
+    match value.type:
+        case t.Map(key, _):
+            each = ir.Binder("key", key, None, value.span)
+            return build.map_of(each, _lowered(build.at(value, build.use(each)), shift))
+        case t.Option():
+            inner = ir.Lift(_lowered(build.unwrapped(value), shift), type=value.type, span=value.span)
+            return choice(is_some(value), inner, value)
+        case _:
+            is_inside = build.compare(value, ">", build.use(shift))
+            return choice(is_inside, plus(value, build.use(shift), -1), number(0, value.span))

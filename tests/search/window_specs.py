@@ -1,0 +1,73 @@
+"""Random specs whose counters are compared by their order, run ahead of a clock, or count down."""
+
+from random import Random
+
+NETWORKS = [*["reordering"] * 4, "fifo", "fifo, breaking", "lossy, reordering", "lossy, duplicating, reordering"]
+
+
+def window_text(seed, *, as_order=False):
+    """The spec for a seed. Its counter is an order or a number."""
+    r = Random(seed)
+    zero, after, before = ("zero", "{}.next", "{}.prev") if as_order else ("0", "{} + 1", "{} - 1")
+    falls, talks = r.random() < 0.3, r.random() < 0.6
+
+    def some(*lines, chance=0.5):
+        return [r.choice(lines)] if r.random() < chance else []
+
+    def term(names):
+        return r.choice([*["{}"] * 4, after]).format(r.choice(names))
+
+    def test(names, flag="x"):
+        one, *others = r.sample(names, len(names))
+        other = r.choice([zero, after.format(zero)]) if falls or r.random() < 0.1 else term(others)
+        compared = f"{one} {r.choice(['<', '<=', '==', '!=', '>', '>='])} {other}"
+        return r.choice([*[compared] * 4, f"{compared} or {flag}", f"not ({compared} and {flag})", flag])
+
+    def change(names, sends):
+        own = r.choice(names[:2])
+        lowers = f"if {own} > {zero}\n            {own} := {before.format(own)}"
+        return r.choice(
+            [
+                f"{own} := {after.format(own)}",
+                lowers if falls else f"{own} := max({own}, {term(names)})",
+                lowers if falls else f"{own} := {term(names)}",
+                f"{own} := {r.choice([zero, names[-1]])}",
+                f"x := {test(names)}",
+                r.choice(["x := not x", "x := true", "x := false"]),
+                *[f"send {sends}({term(names)}) to Node"] * (3 if talks and sends else 0),
+            ]
+        )
+
+    def step(head, names, sends):
+        fairness = some(*["fair"] * 6, "strongly fair", "fair where x", chance=0.9)
+        guard = some(f"require {test(names)}", chance=0.15 if head.startswith("on") else 0.6)
+        changes = [change(names, sends) for _ in range(r.choice([1, 2, 2, 3]))]
+        return [f"    {head}", *(f"        {line}" for line in (*fairness, *guard, *changes))]
+
+    def goal():
+        return test(["Node.a", "Node.b"], "Node.x")
+
+    forms = ["eventually {}", "always eventually {}", "eventually always {}", f"{goal()} leads to {{}}"]
+    lines = [
+        "order Count from zero" if as_order else "type Count = 0..",
+        *["message Ask(n: Count) from Node to Node", "message Tell(n: Count) from Node to Node"] * talks,
+        *[f"network {r.choice(NETWORKS)}"] * talks,
+        "single role Node",
+        "    fault crash",
+        f"    durable a: Count = {zero}",
+        f"    {r.choice(['durable', 'durable', 'volatile'])} b: Count = {zero}",
+        "    durable x: Bool = false",
+        *step("timeout retry", ["a", "b"], "Ask"),
+        *step("action work", ["a", "b"], r.choice(["Ask", None, None])),
+        *step("on Ask(m)", ["a", "b", "m.n"], r.choice(["Tell", "Tell", "Tell", "Ask"])) * talks,
+        *step("on Tell(m)", ["a", "b", "m.n"], None) * talks,
+        "liveness Ends",
+        *some("    assuming no Node.crash", chance=0.8),
+        *some("    assuming slow timeouts", "    assuming slow timeouts", "    assuming no Node.retry"),
+        *some(f"    assuming always eventually {goal()}", chance=0.1),
+        "    " + r.choice([*forms * 2, "Node.x leads to Node.a != old(Node.a) or {}"]).format(goal()),
+        "instance i",
+        "    Count = 6" if as_order else "    Count <= 5",
+        *["    messages <= 3"] * talks,
+    ]
+    return "\n".join([*lines, "    allow deadlock", ""])
