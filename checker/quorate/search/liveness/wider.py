@@ -60,6 +60,7 @@ class WiderSystem:
     runs_of: RunsOf
     met: Collection[Bound]
     _known: dict[str, bool] = field(default_factory=dict)
+    _was_too_large: bool = False
 
     def satisfies(self, name: str, states: int) -> bool:
         """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
@@ -101,13 +102,17 @@ class WiderSystem:
     def _with_windows(self, spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
         unordered = without_queues(spec)
-        if (counters := windowed_counters(unordered)) or unordered is not spec:
+        counters = windowed_counters(unordered)
+        if (counters or unordered is not spec) and not self._meets_bound(for_fair_runs(spec, decl), counters):
+            unordered = with_duplicates(unordered, decl)
             stores = (v for v in unordered.variables if v.kind in ("flying", "channels"))
             limits = () if all(can_be_loose(unordered, each) for each in stores) else self._limits
             is_flooded = "messages" in dict(self.decl.limits) or not spec.has_transit
             for forgets in (is_flooded, not is_flooded):
                 change = partial(with_windows, decl=decl, counters=counters, forgets=forgets)
                 yield _System(without_cuts(unordered, counters), replace(decl, limits=limits), change)
+                if forgets and self._was_too_large:
+                    return
 
     @property
     def _limits(self) -> tuple[tuple[str, int], ...]:
@@ -125,6 +130,7 @@ class WiderSystem:
     def _each_graph(self, system: _System, states: int, test: _Test) -> bool:
         """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
         spec, decl, change = system
+        self._was_too_large = False
         try:
             _, graphs, refused = smallest_graphs(spec, decl)
             for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
@@ -133,7 +139,8 @@ class WiderSystem:
                         (property_,) = steps.interpreter.spec.liveness
                         if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
                             return False
-        except (TooManyStates, Undefined, SpecError, Unsupported):
+        except (TooManyStates, Undefined, SpecError, Unsupported) as failure:
+            self._was_too_large = isinstance(failure, TooManyStates)
             return False
         except Stopped as stop:
             if stop.limit != "memory":
@@ -141,12 +148,13 @@ class WiderSystem:
             return False
         return not refused
 
-    def _meets_bound(self, runs: ir.Spec) -> bool:
+    def _meets_bound(self, runs: ir.Spec, windowed: Collection[str] = ()) -> bool:
         """Whether a search is hopeless, because steps can pass the bound of a counter that the instance has met."""
         orders = (each.name for each in passed_orders(runs, runs.actions) if isinstance(each, ty.Order))
         bounds: set[Bound] = {EndOf(name) for name in orders if name not in node_orders(runs)}
         bounds.update(part.bound for part in reached(runs, runs.actions) if isinstance(part, ir.Within))
-        return not bounds.isdisjoint(self.met)
+        lifted = {*map(EndOf, windowed), *(x for x in given_bounds(self.spec, self.decl) if x.name in windowed)}
+        return not (bounds - lifted).isdisjoint(self.met)
 
 
 def _holds(runs: FairRuns, question: Question) -> bool:

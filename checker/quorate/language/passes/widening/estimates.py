@@ -55,7 +55,7 @@ class Estimates:
     """Translates expressions. `stores` has the variables for messages that are changed too, with their conditions that
     some messages are not tracked.
 
-    `guesses` has the new names that the statement must pick. They can depend on the `outer` names.
+    `guesses` has the picks that must precede the statement. They can depend on the `outer` names.
     `stored` and `compared` have the sums that were translated.
     """
 
@@ -66,11 +66,12 @@ class Estimates:
         typed += ((Field(decl.name, name), type_) for decl in spec.messages for name, type_ in decl.layout)
         typed += ((binder.uid, binder.type) for each in spec.procedures for binder in each.parameters)
         self.places = {place: name for place, type_ in typed if (name := counter_in(type_)) and name in windows}
-        self.guesses: list[ir.Binder] = []
+        self.guesses: list[ir.Pick] = []
         self.outer: Collection[int] | None = None
         self.stored: dict[tuple[str, Span], list[Term]] = {}
         self.compared: list[list[Term]] = []
         self._concerned: dict[int, tuple[ir.Expr, bool]] = {}
+        self._sums: dict[int, ir.Expr] = {}
         self._work = 0
 
     def concerns(self, x: ir.Expr) -> bool:
@@ -78,6 +79,7 @@ class Estimates:
         if id(x) not in self._concerned:
             parts = (*children(x), *([self._analysis.body_of(x.name)] if isinstance(x, ir.Call) else ()))
             is_own = self._counter(x) or counter_in(x.type) in self._windows or self._has_messages(x)
+            is_own = is_own or (isinstance(x, ir.Local) and x.uid in self._sums)
             self._concerned[id(x)] = x, bool(is_own) or any(map(self.concerns, parts))
         return self._concerned[id(x)][1]
 
@@ -88,10 +90,27 @@ class Estimates:
         """The value for a place of a counter, or else the real value."""
         return freshened(self._stored(self._normal(x), counter))
 
-    def source(self, x: ir.Expr) -> str | None:
+    def named(self, binder: ir.Binder, value: ir.Expr) -> Iterator[ir.Let]:
+        """The statements for a `let`. Its name becomes a place, or else each part of a difference gets a name."""
+        terms = [*self._terms(self._normal(value))]
+        if sum(bool(each.counter) for each in terms) > 1:
+            parts = []
+            for sign, part, _ in terms:
+                name = ir.Binder(binder.name, t.Int(), None, binder.span)
+                parts.append(Term(sign, part if isinstance(part, ir.Const) else build.use(name)))
+                yield from self.named(name, part)
+            self._sums[binder.uid] = _total(parts, binder.span)
+        else:
+            if (counter := self._source(value)) is not None:
+                self.places[binder.uid] = counter
+                binder = replace(binder, type=retyped(binder.type, t.Int()))
+            yield ir.Let(binder, self.value(value, counter), binder.span)
+        self._concerned.clear()
+
+    def _source(self, x: ir.Expr) -> str | None:
         """A counter to which the value adds something, or of which it is a copy."""
         if isinstance(x := self._normal(x), ir.If):
-            return self.source(x.then) or self.source(x.otherwise)
+            return self._source(x.then) or self._source(x.otherwise)
         return next((each.counter for each in self._terms(x) if each.counter and each.sign > 0), None)
 
     def is_vague(self, value: ir.Expr, counter: str) -> ir.Expr:
@@ -121,6 +140,8 @@ class Estimates:
         if not self.concerns(x):
             return x
         match x:
+            case ir.Local(uid=uid) if uid in self._sums:
+                return self._sums[uid]
             case ir.Call():
                 return self._normal(self._analysis.unfolded(x))
             case ir.LetIn(binder, value, body):
@@ -157,8 +178,9 @@ class Estimates:
             case ir.If(test, then, other):
                 sure, possible = self._formula(test, True), self._formula(test, False)
                 then, other = self._formula(then, must), self._formula(other, must)
-                either = (build.all_of if must else build.any_of)([then, other])
-                return choice(sure, then, other if sure == possible else choice(possible, either, other))
+                if must:
+                    return build.all_of([build.compare(possible, "=>", then), build.any_of([sure, other])])
+                return build.any_of([build.all_of([possible, then]), build.all_of([build.not_(sure), other])])
             case ir.Quantified(kind, (first, *others), where, body):
                 if others:
                     body, where = replace(x, binders=tuple(others)), None
@@ -251,7 +273,7 @@ class Estimates:
         for sign, x, counter in parts:
             if counter:
                 (lower if self._windows[counter].moves == (sign > 0) else higher).append(self.is_vague(x, counter))
-        return reduce(lambda so_far, each: plus(so_far, each.value, each.sign), parts, number(0, span)), lower, higher
+        return _total(parts, span), lower, higher
 
     def _place(self, x: ir.Expr) -> ir.Expr:
         """What a place of a counter has."""
@@ -285,7 +307,7 @@ class Estimates:
         end, sign = number(0 if window.moves else window.width, span), 1 if window.moves else -1
         inside = plus(total, end, -1) if window.moves else plus(end, total, -1)  # the distance from the open end
         outwards, inwards = (lower, higher) if window.moves else (higher, lower)
-        guess = self._guess(x, t.Range(number(0, span), number(window.stride, span)))
+        guess = self._guess(x, t.Range(number(0, span), number(window.stride, span)), outwards)
         is_guessed = build.compare(inside, "<=", number(window.stride if guess else 0, span))
         guessed = choice(build.compare(guess, "<", inside), plus(end, guess, sign), total) if guess else total
         found = choice(build.any_of(outwards), defined(is_guessed, guessed), total) if outwards else total
@@ -300,7 +322,7 @@ class Estimates:
                 must, may = self._formula(x, True), self._formula(x, False)
                 if must == may:
                     return must
-                if guess := self._guess(x, t.Bool()):
+                if guess := self._guess(x, t.Bool(), [build.all_of([may, build.not_(must)])]):
                     return build.any_of([must, build.all_of([guess, may])])
                 return defined(build.compare(must, "==", may), must)
             case ir.Node(type=t.Int() | t.Range()):
@@ -325,11 +347,16 @@ class Estimates:
                 raise Unsupported
         return rebuild(x, [*map(self._real, children(x))])
 
-    def _guess(self, x: ir.Expr, type_: t.Type) -> ir.Expr | None:
-        if self.outer is None or not free(x).issubset(self.outer):
+    def _guess(self, x: ir.Expr, type_: t.Type, doubts: Sequence[ir.Expr]) -> ir.Expr | None:
+        """A guess for an expression, which matters only if one of the doubts is true."""
+        if not doubts or self.outer is None or not (free(x) - self.places.keys()).issubset(self.outer):
             return None
-        self.guesses.append(ir.Binder("guess", type_, None, x.span))
-        return replace(build.use(self.guesses[-1]), type=t.erased(type_))
+        binder = ir.Binder("guess", type_, None, x.span)
+        guess = replace(build.use(binder), type=t.erased(type_))
+        is_first = build.compare(guess, "==", ir.Const(False if type_ == t.Bool() else 0, type=guess.type, span=x.span))
+        where = freshened(build.any_of([is_first, *doubts])) if self._analysis.total(*doubts) else None
+        self.guesses.append(ir.Pick(binder, where, x.span))
+        return guess
 
 
 def origin(counter: str, span: Span) -> ir.Read:
@@ -363,6 +390,10 @@ def choice(test: ir.Expr, then: ir.Expr, other: ir.Expr) -> ir.Expr:
 def defined(test: ir.Expr, value: ir.Expr) -> ir.Expr:
     """The value if the test is true. Otherwise it is undefined."""
     return choice(test, value, build.unwrapped(ir.NoneValue(type=t.Option(value.type), span=value.span)))
+
+
+def _total(terms: Sequence[Term], span: Span) -> ir.Expr:
+    return reduce(lambda so_far, each: plus(so_far, each.value, each.sign), terms, number(0, span))
 
 
 def _cancelled(terms: Sequence[Term]) -> list[Term]:

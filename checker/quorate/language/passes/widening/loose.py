@@ -10,8 +10,9 @@ gets credit again, the real one has finitely many other messages, and the second
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
+from itertools import product
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -29,9 +30,13 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Credit:
-    """The permission for something that happens only finitely often, unless the credit is renewed."""
+    """The permission for something that happens only finitely often, unless the credit is renewed.
+
+    It also lasts while one of its `sources` is true.
+    """
 
     variable: ir.VariableDecl
+    sources: tuple[ir.Expr, ...] = ()
 
     @staticmethod
     def of(name: str, span: Span, *, at_first: bool = False) -> Credit:
@@ -53,12 +58,36 @@ class Credit:
         return ir.Assign(self.variable.name, choice(self.lasts, number(1, span), number(0, span)), span)
 
     @property
+    def inheriting(self) -> ir.Statement:
+        span = self.variable.span
+        is_due = build.all_of([build.not_(self.lasts), build.any_of(self.sources)])
+        return ir.Choice(((is_due, (ir.Assign(self.variable.name, number(1, span), span),)),), (), span)
+
+    @property
     def expiry(self) -> ir.ActionDecl:
         name, span = self.variable.name, self.variable.span
-        body = ir.Require(self.lasts, span), ir.Assign(name, plus(build.read(self.variable), number(1, span), -1), span)
+        guard = ir.Require(build.all_of([self.lasts, *map(build.not_, self.sources)]), span)
+        body = guard, ir.Assign(name, plus(build.read(self.variable), number(1, span), -1), span)
         return ir.ActionDecl(
             f"{name} expires", span, "action", None, (), body, fairness=ir.Fairness("weak", None, span)
         )
+
+
+def credits_of(spec: ir.Spec, stores: Collection[ir.VariableDecl]) -> dict[str, Credit]:
+    """Those of some stores. To save states, answers have credit as long as their requests."""
+    leads_to = {store.message: {store.message} for store in stores}
+    for action in (each for each in spec.actions if each.handles and each.message in leads_to):
+        built = (part.type for part in reached(spec, action.body) if isinstance(part, ir.Construct))
+        leads_to[action.message] |= {t.show(each) for each in built} & leads_to.keys()
+    for middle, kind in product(leads_to, leads_to):
+        if middle in leads_to[kind]:
+            leads_to[kind] |= leads_to[middle]
+    alone = {store: Credit.of(store.name, store.span) for store in stores}
+
+    def sources(kind: str | None) -> tuple[ir.Expr, ...]:
+        return tuple(c.lasts for v, c in alone.items() if v.kind == "flying" and leads_to[kind] < leads_to[v.message])
+
+    return {store.name: replace(credit, sources=sources(store.message)) for store, credit in alone.items()}
 
 
 def can_be_loose(spec: ir.Spec, store: ir.VariableDecl) -> bool:

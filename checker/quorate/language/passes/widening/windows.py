@@ -28,7 +28,7 @@ from functools import partial
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import counter_in
-from quorate.language.analyses.enabled import Enabled
+from quorate.language.analyses.enabled import Enabled, consumes
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.analyses.ranges import is_some
 from quorate.language.analyses.unbounded import unbounded_types
@@ -44,7 +44,7 @@ from quorate.language.passes.widening.estimates import (
     plus,
     retyped,
 )
-from quorate.language.passes.widening.loose import Credit, can_be_loose, each_in, holding, is_patient
+from quorate.language.passes.widening.loose import Credit, can_be_loose, credits_of, each_in, holding, is_patient
 from quorate.language.traverse import Body, bottom_up, everything, expressions, free, freshened, reached, rewritten
 
 _WIDEST = 24
@@ -117,7 +117,7 @@ class _Pass:
         assigned = (x for x in everything((spec.actions, spec.procedures)) if isinstance(x, ir.Assign))
         counters = {v.name: counter_in(v.type) for v in spec.variables}
         self.falling = sorted({x.variable for x in assigned if counters[x.variable] in windows and _decrement(x)})
-        self._credits = {name: Credit.of(name, span) for name in self._stores}
+        self._credits = credits_of(spec, self._stores.values())
         self._credits |= {name: Credit.of(name, span, at_first=True) for name in self.falling}
         none = build.truth(False, span)
         untracked = {name: self._credits[name].lasts if name in self._forgetting else none for name in self._stores}
@@ -212,7 +212,7 @@ class _Pass:
         awaited = (each for each in self._takers(store.message) if each.fairness and has_slow and store.kind != "sent")
         return (
             bool(self._fields(store.message, self._moving))
-            and all(is_patient(self._spec, each) for each in awaited)
+            and all(is_patient(self._spec, each) and consumes(self._spec, each) for each in awaited)
             and not any(action.kind == "lie" for action in self._spec.actions)
         )
 
@@ -282,7 +282,7 @@ class _Pass:
             self.estimates.outer = frozenset[int]().union(*map(free, expressions(statement)))
             outer, self.estimates.guesses = self.estimates.guesses, []
             changed = [*self._statement(statement, untracked)]
-            found += (*(ir.Pick(each, None, each.span) for each in self.estimates.guesses), *changed)
+            found += (*self.estimates.guesses, *changed)
             self.estimates.guesses = outer
         return tuple(found)
 
@@ -297,10 +297,7 @@ class _Pass:
                 (binder,) = self._names((binder,))
                 yield ir.Pick(binder, where and estimates.formula(where, must=False), span)
             case ir.Let(binder, value):
-                if (counter := estimates.source(value)) is not None:
-                    estimates.places[binder.uid] = counter
-                    binder = replace(binder, type=retyped(binder.type, t.Int()))
-                yield ir.Let(binder, estimates.value(value, counter), span)
+                yield from estimates.named(binder, value)
             case ir.Invoke(name, arguments):
                 called = next(each for each in self._spec.procedures if each.name == name)
                 counters = (estimates.places.get(each.uid) for each in called.parameters)
@@ -316,6 +313,8 @@ class _Pass:
                     yield ir.Choice(((build.not_(build.use(stays)), (statement,)),), (), span)
             case ir.Assign(name, value) if name in self._stores:
                 yield replace(statement, value=self._update(value, self._stores[name]))
+                if isinstance(value, ir.BagWithAll) and isinstance(value.bag, ir.Empty):  # it drops all second copies
+                    yield self._credits[name].renewal
             case ir.Assign(name, value):
                 new = estimates.value(value, estimates.places.get(name))
                 if name in self.falling and _decrement(statement):
@@ -396,6 +395,7 @@ class _Pass:
                 has_more = build.compare(count, ">", ir.Size(build.use(kept), type=t.Int(), span=span))
                 yield ir.Choice(((has_more, (self._credits[name].renewal,)),), (), span)
             yield holding(store, build.use(kept))
+        yield from (each.inheriting for each in self._credits.values() if each.sources)
         yield ir.Assign(self._moved.name, build.any_of(moved), span)
 
 
