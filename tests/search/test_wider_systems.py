@@ -19,6 +19,7 @@ from tests.search.retry_specs import retry_text
 from tests.search.token_specs import token_text
 
 ALL, WITHIN, VIOLATED, UNKNOWN = "all runs", "within the bounds", "violated", "unknown"
+WITHOUT_WIDER = patch.object(WiderSystem, "satisfies", lambda *_: False)
 
 
 def answer(text, engine="evaluator"):
@@ -247,11 +248,13 @@ RENEW = "liveness", "action renew\n    require since != none and now - since == 
         ((("since + 3", "since + 40"),), UNKNOWN),  # no instance up to three times the bound reaches the goal
     ],
 )
+@WITHOUT_WIDER
 def test_a_clock_that_always_ticks_gets_an_answer(edits, expected, engine):
     assert answer(replaced(CLOCK, *edits), engine) == expected
 
 
 @pytest.mark.parametrize("due", ["now >= since + 20", "now - since >= 20", "now / 10 >= 2"])
+@WITHOUT_WIDER
 def test_a_late_timeout_is_no_livelock(due):
     text = replaced(CLOCK, ("now >= since + 3", due))
     assert answer(replaced(text, ("Time <= 4", "Time <= 25")), "auto") == WITHIN
@@ -290,6 +293,7 @@ FINISH = "n := n + 1\naction finish\n    fair\n    {}\n    done := true"
         "n := if n < most then n + 1 else 0\n    most := if n == 0 then most + 1 else most\n    done := most >= 20",
     ],
 )
+@WITHOUT_WIDER
 def test_a_count_that_ends_late_is_no_livelock(tick):
     assert answer(replaced(COUNTING, ("TICK", tick)), "auto") == WITHIN
 

@@ -21,6 +21,8 @@ def window_text(seed, *, as_order=False):
         one, *others = r.sample(names, len(names))
         other = r.choice([zero, after.format(zero)]) if falls or r.random() < 0.1 else term(others)
         compared = f"{one} {r.choice(['<', '<=', '==', '!=', '>', '>='])} {other}"
+        if r.random() < 0.15 and flag == "x":
+            return r.choice([f"c {r.choice(['==', '<', '>='])} {one}", "c == none", f"max(a, b) > {other}"])
         return r.choice([*[compared] * 4, f"{compared} or {flag}", f"not ({compared} and {flag})", flag])
 
     def change(names, sends):
@@ -33,6 +35,7 @@ def window_text(seed, *, as_order=False):
                 lowers if falls else f"{own} := {term(names)}",
                 f"{own} := {r.choice([zero, names[-1]])}",
                 f"x := {test(names)}",
+                r.choice(["c := none", f"c := {term(names)}", f"raise_to({term(names)})"]),
                 r.choice(["x := not x", "x := true", "x := false"]),
                 *[f"send {sends}({term(names)}) to Node"] * (3 if talks and sends else 0),
             ]
@@ -56,7 +59,11 @@ def window_text(seed, *, as_order=False):
         "    fault crash",
         f"    durable a: Count = {zero}",
         f"    {r.choice(['durable', 'durable', 'volatile'])} b: Count = {zero}",
+        "    durable c: Count? = none",
         "    durable x: Bool = false",
+        "    procedure raise_to(n in Count)",
+        "        let least = b",
+        "        b := if n > least then n else least",
         *step("timeout retry", ["a", "b"], "Ask"),
         *step("action work", ["a", "b"], r.choice(["Ask", None, None])),
         *step("on Ask(m)", ["a", "b", "m.n"], r.choice(["Tell", "Tell", "Tell", "Ask"])) * talks,

@@ -12,8 +12,8 @@ certain. Fairness needs more, because an action may be enabled here although the
 * Such an action can also be *idle*, and do only this, unless the real one is certain to be enabled. The counterpart of
   a real run does so in turn for each fairness group. So each group is either idle again and again, or from some point
   on enabled only if the real one is. The property must not exclude such an action.
-* A handler is fair to each message, and messages move with the window. So it can be idle after a move, and must be
-  weakly fair. Its fairness then matters only if the window finally rests.
+* A handler is fair to each message, and messages move with the window until they are vague. So it can be idle after
+  a move, and must be weakly fair. Its fairness to such a message then matters only if the window finally rests.
 * A message with a vague number stands for several. Weak fairness is about one of them, if no other step takes it away.
   Otherwise, its handler can be idle.
 * A variable cannot count down forever unless it also gets other values. So it needs a `Credit` to stay vague.
@@ -259,7 +259,8 @@ class _Pass:
         assert fairness is not None
         doubts: list[ir.Expr] = []
         if store and self._fields(store.message, self._moving):
-            doubts.append(build.read(self._moved))
+            is_old = build.all_of([*self._vague(real.parameters[-1], self._moving)])
+            doubts.append(build.all_of([build.read(self._moved), build.not_(is_old)]))
         if (doubts and fairness.strength == "strong") or real.qualified in self._spec.liveness[0].excluded:
             raise Unsupported
         has_receiver = any(each.name == real.message and each.receiver for each in self._spec.messages)

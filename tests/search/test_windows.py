@@ -1,0 +1,197 @@
+"""Wider systems with windows and loose bags. A check tries them only without a violation, so these tests ask them."""
+
+from collections import Counter
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+from quorate.language.load import load
+from quorate.language.passes.pipelines import for_liveness
+from quorate.search.liveness.wider import WiderSystem
+from quorate.search.problem import Options
+
+from tests.catalogue import ROOT, THOROUGH
+from tests.edits import replaced
+from tests.search.exploring import engine_named, first, spec_of
+from tests.search.test_wider_systems import ALL, VIOLATED, answer
+from tests.search.window_specs import window_text
+
+
+def holds_with_windows(spec, engine="evaluator", most=30_000):
+    """Whether one of these systems satisfies the first liveness property."""
+    name, fair_runs = spec.liveness[0].name, engine_named(engine).fair_runs
+    decl = replace(first(spec), only=(name,), limits=())
+    wider = WiderSystem(
+        spec, first(spec), lambda steps, _: fair_runs(steps, Options(threads=1, states=most), None, None), ()
+    )
+    with patch.object(wider, "_systems", return_value=wider._with_windows(for_liveness(spec, decl), decl)):
+        return wider.satisfies(name, 0)
+
+
+def compared(seed):
+    """Whether a random spec holds with windows. Then no run may violate it, within its bounds or beyond them."""
+    text = window_text(seed)
+    holds = holds_with_windows(spec_of(text))
+    assert holds_with_windows(spec_of(window_text(seed, as_order=True))) == holds, f"as an order:\n{text}"
+    if holds:
+        with patch.object(WiderSystem, "satisfies", return_value=False):
+            assert answer(text) != VIOLATED, text
+    return holds
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+def test_random_specs_that_hold_with_windows_are_not_violated():
+    answers = Counter(map(compared, range(600 if THOROUGH else 8)))
+    assert answers[True] and answers[False]
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+@pytest.mark.parametrize(
+    "design",
+    [
+        "seen/election_terms",
+        "seen/lease_clock",
+        "unseen/election_witness_pair",
+        "unseen/lease_cache_recall",
+        "unseen/queue_tenant_rotation",
+        "unseen/upload_resume",
+    ],
+)
+def test_a_design_holds_with_windows_and_its_mutant_does_not(design):
+    specs = (load(ROOT / "bench" / "live_designs" / f"{design}{end}.spec").spec for end in ("", "_broken"))
+    assert [holds_with_windows(each, most=200_000) for each in specs] == [True, False]
+
+
+BACKLOG = """
+type Count = 0..
+state backlog: Count = 9
+action submit
+    backlog := backlog + 1
+action take
+    fair
+    require backlog > 0
+    backlog := backlog - 1
+liveness Ends
+    assuming no submit
+    always eventually backlog == 0
+instance i
+    Count <= 10
+"""
+
+CHASE = """
+type Count = 0..
+state ahead: Count = 0
+state behind: Count = 0
+state last: Count = 0
+state done: Bool = false
+action run
+    fair
+    ahead := ahead + 1
+action mark
+    require behind == last
+    last := ahead
+action finish
+    fair
+    let gap = ahead - behind
+    require gap >= 2
+    done := true
+liveness Ends
+    eventually done
+instance i
+    Count <= 4
+"""
+
+STAMPS = """
+type Count = 0..
+message Ping(n: Count) from Node to Node
+network reordering
+single role Node
+    durable n: Count = 0
+    durable done: Bool = false
+    timeout ping
+        fair
+        require not done
+        n := n + 1
+        send Ping(n) to Node
+    on Ping(m)
+        fair
+        done := done or m.n == n
+liveness Ends
+    assuming slow timeouts
+    eventually Node.done
+instance i
+    Count <= 3
+    messages <= 2
+    allow deadlock
+"""
+EARLY = "    assuming slow timeouts\n", ""
+ANY_STAMP = "m.n == n", "m.n <= n"
+NO_LIMIT = "    messages <= 2\n", ""
+
+QUEUE = """
+message Beat from Node to Peer
+message Stop from Node to Peer
+network fifo
+single role Node
+    durable stopping: Bool = false
+    action beat
+        send Beat to Peer
+    action finish
+        fair
+        require not stopping
+        stopping := true
+        send Stop to Peer
+single role Peer
+    fault crash
+    durable done: Bool = false
+    on Beat
+        fair
+        done := done
+    on Stop
+        fair
+        done := true
+liveness Ends
+    eventually Peer.done
+instance i
+    messages <= 2
+"""
+
+CASES = [
+    (BACKLOG, (), True),
+    (BACKLOG, (("    assuming no submit\n", ""),), False),
+    (BACKLOG, (("backlog := backlog - 1", "backlog := backlog - 1\n    backlog := backlog + 1"),), False),
+    (BACKLOG, (("backlog == 0", "backlog > 0"),), False),
+    (CHASE, (), True),
+    (CHASE, (("gap >= 2", "gap == 2"),), False),  # the step can miss its time
+    (CHASE, (("gap >= 2", "gap >= 2 and behind < last"),), False),  # two old numbers can be equal
+    (CHASE, (("gap >= 2", "gap >= 2 and behind == last"),), False),  # or differ
+    (CHASE, (("eventually done", "eventually always behind == last"),), False),
+    (CHASE, (("eventually done", "eventually always behind != last"),), False),
+    (CHASE, (("eventually done", "ahead > last + 1 and behind < last leads to behind == last"),), False),
+    (CHASE, (("gap >= 2", "gap % 2 == 0"),), False),
+    (STAMPS, (), True),
+    (STAMPS, (NO_LIMIT,), True),
+    (STAMPS, (EARLY,), False),  # there is always a newest message, but none arrives as the newest
+    (STAMPS, (EARLY, ANY_STAMP), True),
+    (STAMPS, (EARLY, ANY_STAMP, ("reordering", "lossy, reordering")), False),
+    (STAMPS, (EARLY, ("fair\n        done", "strongly fair\n        done")), False),
+    (STAMPS, (("done or m.n == n", "m.n == n"), ("eventually", "eventually always")), True),
+    (STAMPS, (("m.n == n", "m.n < n"), ("eventually Node", "eventually always not Node")), False),
+    (QUEUE, (), True),
+    (QUEUE, (("fifo", "fifo, breaking"),), False),
+    (QUEUE, (("done := done", "require done"),), False),  # the head of the queue blocks it
+    (QUEUE, (("fair\n        done := done", "done := done"),), False),
+]
+
+
+@pytest.mark.parametrize(("text", "edits", "holds"), CASES, ids=map(str, range(len(CASES))))
+def test_a_system_with_windows_has_each_real_violation(text, edits, holds):
+    assert holds_with_windows(spec_of(replaced(text, *edits))) == holds
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "evaluator", pytest.param("native", marks=pytest.mark.compiler)])
+@pytest.mark.parametrize("text", [BACKLOG, CHASE, STAMPS, QUEUE], ids=["backlog", "chase", "stamps", "queue"])
+def test_each_engine_checks_a_system_with_windows(text, engine):
+    assert answer(text, engine) == ALL
