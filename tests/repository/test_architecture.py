@@ -129,6 +129,9 @@ SINGLE_PASSES = {
     "with_reused_tokens": {"search/liveness/wider.py"},
     "with_duplicates": {"search/liveness/wider.py"},
     "with_many": {"search/liveness/wider.py"},
+    "without_queues": {"search/liveness/wider.py"},
+    "without_cuts": {"search/liveness/wider.py"},
+    "with_windows": {"search/liveness/wider.py"},
     "with_fair_copies": {"export/temporal.py"},
     "with_any_bounds": {
         "prove/planning/constraints.py",

@@ -34,7 +34,7 @@ state done: Bool = false
 action finish
     fair
     require not done
-    require opened <= clock
+    require opened in {zero, clock}
     clock := clock.next
     done := true
 action tick
@@ -102,12 +102,12 @@ def test_any_other_property_holds_only_within_the_bounds(text: str, name: str) -
 
 @pytest.mark.parametrize("about", [*WITHIN][:6])
 def test_a_clock_that_nothing_reads_is_no_bound(about: str) -> None:
-    found = result(verdict_of(replaced(WITHIN[about], ("    require opened <= clock\n", ""))), "L")
+    found = result(verdict_of(replaced(WITHIN[about], ("    require opened in {zero, clock}\n", ""))), "L")
     assert found.status is Status.HOLDS and not found.only_within_bounds
 
 
 def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> None:
-    verdict = verdict_of(replaced(job("done and clock == zero leads to false"), ("    require opened <= clock\n", "")))
+    verdict = verdict_of(replaced(job("done and clock == zero leads to false"), ("    require opened in {zero, clock}\n", "")))
     assert result(verdict, "L").message.endswith("is never true; only within the bounds of Time")
     rules = {finding.rule for finding in findings(Report((of_verdict(verdict, "a.spec"),)))}
     assert {"vacuous-liveness", "only-within-bounds"} <= rules

@@ -22,7 +22,7 @@ action tick
 
 liveness L
     eventually done
-    initially true: always clock >= opened
+    initially true: always clock >= opened or clock in {opened}
 instance small
     Time = 3
     allow deadlock
