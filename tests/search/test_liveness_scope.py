@@ -107,7 +107,9 @@ def test_a_clock_that_nothing_reads_is_no_bound(about: str) -> None:
 
 
 def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> None:
-    verdict = verdict_of(replaced(job("done and clock == zero leads to false"), ("    require opened in {zero, clock}\n", "")))
+    verdict = verdict_of(
+        replaced(job("done and clock == zero leads to false"), ("    require opened in {zero, clock}\n", ""))
+    )
     assert result(verdict, "L").message.endswith("is never true; only within the bounds of Time")
     rules = {finding.rule for finding in findings(Report((of_verdict(verdict, "a.spec"),)))}
     assert {"vacuous-liveness", "only-within-bounds"} <= rules

@@ -9,7 +9,11 @@ def window_text(seed, *, as_order=False):
     """The spec for a seed. Its counter is an order or a number."""
     r = Random(seed)
     zero, after, before = ("zero", "{}.next", "{}.prev") if as_order else ("0", "{} + 1", "{} - 1")
-    falls, talks = r.random() < 0.3, r.random() < 0.6
+    falls, talks, is_stamped = r.random() < 0.3, r.random() < 0.6, r.random() < 0.7
+    networks = (
+        NETWORKS if is_stamped else [*NETWORKS[3:], "fair lossy, reordering", "fair lossy, duplicating, reordering"]
+    )
+    field, received = ("(n: Count)", ["a", "b", "m.n"]) if is_stamped else ("", ["a", "b"])
 
     def some(*lines, chance=0.5):
         return [r.choice(lines)] if r.random() < chance else []
@@ -37,7 +41,7 @@ def window_text(seed, *, as_order=False):
                 f"x := {test(names)}",
                 r.choice(["c := none", f"c := {term(names)}", f"raise_to({term(names)})"]),
                 r.choice(["x := not x", "x := true", "x := false"]),
-                *[f"send {sends}({term(names)}) to Node"] * (3 if talks and sends else 0),
+                *[f"send {sends}{f'({term(names)})' * is_stamped} to Node"] * (3 if talks and sends else 0),
             ]
         )
 
@@ -53,8 +57,8 @@ def window_text(seed, *, as_order=False):
     forms = ["eventually {}", "always eventually {}", "eventually always {}", f"{goal()} leads to {{}}"]
     lines = [
         "order Count from zero" if as_order else "type Count = 0..",
-        *["message Ask(n: Count) from Node to Node", "message Tell(n: Count) from Node to Node"] * talks,
-        *[f"network {r.choice(NETWORKS)}"] * talks,
+        *[f"message {kind}{field} from Node to Node" for kind in ("Ask", "Tell")] * talks,
+        *[f"network {r.choice(networks)}"] * talks,
         "single role Node",
         "    fault crash",
         f"    durable a: Count = {zero}",
@@ -66,8 +70,8 @@ def window_text(seed, *, as_order=False):
         "        b := if n > least then n else least",
         *step("timeout retry", ["a", "b"], "Ask"),
         *step("action work", ["a", "b"], r.choice(["Ask", None, None])),
-        *step("on Ask(m)", ["a", "b", "m.n"], r.choice(["Tell", "Tell", "Tell", "Ask"])) * talks,
-        *step("on Tell(m)", ["a", "b", "m.n"], None) * talks,
+        *step("on Ask(m)", received, r.choice(["Tell", "Tell", "Tell", "Ask"])) * talks,
+        *step("on Tell(m)", received, None) * talks,
         "liveness Ends",
         *some("    assuming no Node.crash", chance=0.8),
         *some("    assuming slow timeouts", "    assuming slow timeouts", "    assuming no Node.retry"),

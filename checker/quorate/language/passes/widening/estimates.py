@@ -19,7 +19,9 @@ from typing import NamedTuple
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import Field, counter_in
+from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.ranges import is_some
 from quorate.language.ir import build
 from quorate.language.traverse import children, free, freshened, rebuild, substitute
@@ -84,7 +86,13 @@ class Estimates:
         return self._concerned[id(x)][1]
 
     def formula(self, x: ir.Expr, *, must: bool) -> ir.Expr:
-        return freshened(self._formula(self._normal(x), must))
+        return freshened(self._formula(self._normal(self._endless(x)), must))
+
+    def _endless(self, x: ir.Expr) -> ir.Expr:
+        """The formula, unless it can pass the last node. An estimate evaluates more parts, so it could lose steps."""
+        if self.concerns(x) and not node_types(self._spec).isdisjoint(passed_orders(self._spec, x)):
+            raise Unsupported
+        return x
 
     def value(self, x: ir.Expr, counter: str | None = None) -> ir.Expr:
         """The value for a place of a counter, or else the real value."""
@@ -319,7 +327,7 @@ class Estimates:
             return x
         match x:
             case ir.Node(type=t.Bool()):
-                must, may = self._formula(x, True), self._formula(x, False)
+                must, may = self._formula(self._endless(x), True), self._formula(x, False)
                 if must == may:
                     return must
                 if guess := self._guess(x, t.Bool(), [build.all_of([may, build.not_(must)])]):
