@@ -34,7 +34,7 @@ state done: Bool = false
 action finish
     fair
     require not done
-    require opened in {zero, clock}
+    require opened in {{zero, clock}}
     clock := clock.next
     done := true
 action tick

@@ -80,6 +80,26 @@ instance i
     Count <= 10
 """
 
+WAVES = """
+type Count = 0..
+state backlog: Count = 0
+state phase: 0..5 = 0
+action submit
+    backlog := backlog + 1
+action wave
+    fair
+    phase := (phase + 1) % 6
+    if phase >= 3
+        backlog := backlog + 1
+    elif backlog > 0
+        backlog := backlog - 1
+liveness Ends
+    assuming no submit
+    always eventually backlog == 0
+instance i
+    Count <= 4
+"""
+
 CHASE = """
 type Count = 0..
 state ahead: Count = 0
@@ -163,6 +183,7 @@ CASES = [
     (BACKLOG, (("    assuming no submit\n", ""),), False),
     (BACKLOG, (("backlog := backlog - 1", "backlog := backlog - 1\n    backlog := backlog + 1"),), False),
     (BACKLOG, (("backlog == 0", "backlog > 0"),), False),
+    (WAVES, (), False),
     (CHASE, (), True),
     (CHASE, (("gap >= 2", "gap == 2"),), False),  # the step can miss its time
     (CHASE, (("gap >= 2", "gap >= 2 and behind < last"),), False),  # two old numbers can be equal
