@@ -19,7 +19,7 @@ from tests.search.retry_specs import retry_text
 from tests.search.token_specs import token_text
 
 ALL, WITHIN, VIOLATED, UNKNOWN = "all runs", "within the bounds", "violated", "unknown"
-WITHOUT_WIDER = patch.object(WiderSystem, "satisfies", lambda *_: False)
+WITHOUT_WIDER = patch.object(WiderSystem, "satisfies", lambda *_, **__: False)
 
 
 def answer(text, engine="evaluator"):

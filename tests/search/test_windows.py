@@ -1,12 +1,10 @@
 """Wider systems with windows and loose bags. A check tries them only without a violation, so these tests ask them."""
 
 from collections import Counter
-from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
 from quorate.language.load import load
-from quorate.language.passes.pipelines import for_liveness
 from quorate.search.liveness.wider import WiderSystem
 from quorate.search.problem import Options
 
@@ -17,15 +15,11 @@ from tests.search.test_wider_systems import ALL, VIOLATED, answer
 from tests.search.window_specs import window_text
 
 
-def holds_with_windows(spec, engine="evaluator", most=30_000):
+def holds_with_windows(spec, most=30_000):
     """Whether one of these systems satisfies the first liveness property."""
-    name, fair_runs = spec.liveness[0].name, engine_named(engine).fair_runs
-    decl = replace(first(spec), only=(name,), limits=())
-    wider = WiderSystem(
-        spec, first(spec), lambda steps, _: fair_runs(steps, Options(threads=1, states=most), None, None), ()
-    )
-    with patch.object(wider, "_systems", return_value=wider._with_windows(for_liveness(spec, decl), decl)):
-        return wider.satisfies(name, 0)
+    fair_runs, options = engine_named("evaluator").fair_runs, Options(threads=1, states=most)
+    wider = WiderSystem(spec, first(spec), lambda steps, _: fair_runs(steps, options, None, None), ())
+    return wider.satisfies(spec.liveness[0].name, 0, windows=True)
 
 
 def compared(seed):
@@ -78,6 +72,24 @@ liveness Ends
     always eventually backlog == 0
 instance i
     Count <= 10
+"""
+
+LANES = """
+sort Lane
+type Count = 0..
+state backlog: Map[Lane, Count] = [l in Lane -> 0]
+action submit(l in Lane)
+    backlog[l] := backlog[l] + 1
+action take(l in Lane)
+    fair
+    require backlog[l] > 0
+    backlog[l] := backlog[l] - 1
+liveness Ends
+    assuming no submit
+    always eventually forall l in Lane: backlog[l] == 0
+instance i
+    Lane = 2
+    Count <= 2
 """
 
 WAVES = """
@@ -183,6 +195,7 @@ CASES = [
     (BACKLOG, (("    assuming no submit\n", ""),), False),
     (BACKLOG, (("backlog := backlog - 1", "backlog := backlog - 1\n    backlog := backlog + 1"),), False),
     (BACKLOG, (("backlog == 0", "backlog > 0"),), False),
+    (LANES, (), True),
     (WAVES, (), False),
     (CHASE, (), True),
     (CHASE, (("gap >= 2", "gap == 2"),), False),  # the step can miss its time

@@ -174,7 +174,7 @@ class _Checker:
         if found is not None and (result := self.confirmation.confirmed(property_, *found)):
             return result
         if property_.clauses[0].form == "always":
-            return _holds(property_, "", all_runs=self.covers_all_runs())
+            return _holds(property_, "", all_runs=self.covers_all_runs() or self.holds_with_windows())
         if found is not None and (within := self.confirmation.longer.steps_within) is not None:
             self.confirmation = replace(self.confirmation, steps=within)
             self.runs = ReferenceRuns(within, endless.budget)
@@ -185,12 +185,17 @@ class _Checker:
             return self.without_violation(all_runs=True)
         if run := endless.find(property_, runs.leads(property_), runs.states):
             return self.confirmation.beyond(run)
+        if self.holds_with_windows():
+            return self.without_violation(all_runs=True)
         self.notes += endless.notes(property_)
         return self.without_violation(all_runs=False) if found is None else self.confirmation.doubted(property_)
 
     def covers_all_runs(self) -> bool:
         """Whether the instance or a wider system has each run that would violate the property without the bounds."""
         return self.is_unbounded() or self.wider.satisfies(self.property_.name, self.runs.states)
+
+    def holds_with_windows(self) -> bool:
+        return self.wider.satisfies(self.property_.name, self.runs.states, windows=True)
 
     def is_unbounded(self) -> bool:
         """Whether the instance itself has them."""

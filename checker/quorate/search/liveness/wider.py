@@ -59,15 +59,20 @@ class WiderSystem:
     decl: ir.InstanceDecl
     runs_of: RunsOf
     met: Collection[Bound]
-    _known: dict[str, bool] = field(default_factory=dict)
+    _known: dict[tuple[str, bool], bool] = field(default_factory=dict)
     _was_too_large: bool = False
 
-    def satisfies(self, name: str, states: int) -> bool:
-        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
-        if name not in self._known:
-            systems = (each for each in self._systems(name) if scope.bounds_only_stop_steps(each.spec, each.decl))
-            self._known[name] = any(self._each_graph(each, states, _holds) for each in systems)
-        return self._known[name]
+    def satisfies(self, name: str, states: int, *, windows: bool = False) -> bool:
+        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped.
+
+        The systems with `windows` are larger than the others, so a check first looks for a run beyond the bounds.
+        """
+        if (name, windows) not in self._known:
+            decl = replace(self.decl, only=(name,), limits=())
+            tried = (self._with_windows if windows else self._systems)(for_liveness(self.spec, decl), decl)
+            systems = (each for each in tried if scope.bounds_only_stop_steps(each.spec, each.decl))
+            self._known[name, windows] = any(self._each_graph(each, states, _holds) for each in systems)
+        return self._known[name, windows]
 
     def has_room(self, name: str, states: int) -> bool:
         """Whether each goal that is due within the bounds is reached within larger ones, before a run ends there.
@@ -88,19 +93,17 @@ class WiderSystem:
         )
         return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
-    def _systems(self, name: str) -> Iterator[_System]:
-        """The systems to try, the most exact first. Bags with reused tokens cannot be widened."""
-        decl = replace(self.decl, only=(name,), limits=())
-        declared = for_liveness(self.spec, decl)
+    def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
+        """The systems to try. Reused tokens come last, since bags that have them cannot be widened."""
         stopped = without_counters(declared)
         if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
             yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
         if (reused := with_reused_tokens(stopped, decl)) is not stopped:
             yield from self._with_networks(reused, decl, is_new=True)
-        yield from self._with_windows(stopped, decl)
 
-    def _with_windows(self, spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
+    def _with_windows(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
+        spec = without_counters(declared)
         unordered = without_queues(spec)
         counters = windowed_counters(unordered)
         if (counters or unordered is not spec) and not self._meets_bound(for_fair_runs(spec, decl), counters):

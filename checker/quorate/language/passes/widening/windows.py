@@ -29,7 +29,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import counter_in
 from quorate.language.analyses.enabled import Enabled, consumes
-from quorate.language.analyses.endless import node_orders, stepped_orders
+from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.ranges import is_some
 from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.ir import build
@@ -60,7 +60,9 @@ def windowed_counters(spec: ir.Spec) -> list[str]:
         for _, type_ in fields:
             found.add(own := counter_in(type_))
             refused.update(map(counter_in, t.types_in(retyped(type_, t.Bool()) if own else type_, spec)))
-    return sorted({*unbounded_types(spec), *(stepped_orders(spec) - node_orders(spec))} & (found - refused))
+    return sorted(
+        {*unbounded_types(spec), *({order.name for order in spec.orders} - node_orders(spec))} & (found - refused)
+    )
 
 
 def without_cuts(spec: ir.Spec, counters: Collection[str]) -> ir.Spec:
@@ -184,7 +186,9 @@ class _Pass:
         if variable.initial is None or variable.name in self._stores:
             return variable
         zeros = {origin(x, variable.span): number(self._windows[x].width, variable.span) for x in self._moving}
-        initial = bottom_up(self.estimates.value(variable.initial, counter), lambda x: zeros.get(x, x))
+        initial = bottom_up(
+            self.estimates.value(variable.initial, counter), lambda x: zeros.get(x, x) if isinstance(x, ir.Read) else x
+        )
         return replace(variable, type=self._type(variable.type), initial=initial)
 
     def _names(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
@@ -402,15 +406,20 @@ class _Pass:
 
 def _decrement(statement: ir.Assign) -> bool:
     """Whether the statement only lowers its variable, or one entry of it."""
-    place: ir.Expr = ir.Read(statement.variable, type=statement.value.type, span=statement.span)
+    place: tuple[object, ...] = (statement.variable,)
     value = statement.value
-    while isinstance(value, ir.WithAt) and value.operand == place:
-        place, value = build.at(place, value.key), value.value
+    while isinstance(value, ir.WithAt) and _path(value.operand) == place:
+        place, value = (*place, value.key), value.value
     match value:
         case ir.Binary("-", operand, ir.Const(amount)):
-            return operand == place and amount > 0
+            return _path(operand) == place and amount > 0
         case _:
-            return isinstance(value, ir.Previous) and value.operand == place
+            return isinstance(value, ir.Previous) and _path(value.operand) == place
+
+
+def _path(x: ir.Expr) -> tuple[object, ...]:
+    """The variable and the keys of an entry."""
+    return (*_path(x.operand), x.key) if isinstance(x, ir.At) else (x.name if isinstance(x, ir.Read) else None,)
 
 
 def _entry(update: ir.Expr) -> ir.Expr:
