@@ -284,7 +284,7 @@ class Estimates:
         return _total(parts, span), lower, higher
 
     def _place(self, x: ir.Expr) -> ir.Expr:
-        """What a place of a counter has."""
+        """The value that a place of a counter has in its window."""
         parts = children(x) if isinstance(x, ir.At | ir.Unwrap | ir.Old) else ()
         changed = rebuild(x, [self._place(parts[0]), *map(self._real, parts[1:])]) if parts else x
         return replace(changed, type=retyped(x.type, t.Int()))
