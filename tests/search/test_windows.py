@@ -190,7 +190,124 @@ instance i
     messages <= 2
 """
 
+PICKS = """
+type Count = 0..
+message Note(t: Count) from A to A
+network lossy, duplicating, reordering
+single role A
+    durable now: Count = 0
+    durable flip: Bool = false
+    durable done: Bool = false
+    action tick
+        now := now + 1
+        if now == 1
+            send Note(0) to A
+    action finish
+        done := true
+    on Note(m)
+        pick age in 500..501
+        require now > m.t + age
+        flip := not flip
+liveness Ends
+    eventually A.done
+instance i
+    Count <= 3
+    allow deadlock
+"""
+AUDIT = (
+    ("done := true", "pick m in sent Note\n        pick age in 500..501\n        done := now > m.t + age"),
+    ("eventually A.done", "eventually always not A.done"),
+)
+FAIR_CHOICE = "liveness Ends", "fair any A.on Note or A.finish\nliveness Ends"
+RECURRING = "liveness Ends", "liveness Ends\n    assuming always eventually taken A.on Note or A.finish"
+
+RESTARTS = (
+    ("fifo", "fifo, breaking"),
+    ("    fault crash\n", ""),
+    ("single role Node\n", "single role Node\n    fault crash\n"),
+    ("single role Peer", "    on restart\n        send Beat to Peer\n        send Stop to Peer\nsingle role Peer"),
+)
+
+EARLIER = (
+    ("action take", "state other: Count = 0\naction add\n    other := other + 1\naction take"),
+    ("action submit", "action reset\n    backlog := 0\n    other := 0\naction submit"),
+    ("Count = 9", "Count = 0"),
+    ("    assuming no submit\n", ""),
+    (
+        "always eventually backlog == 0",
+        "initially true: always not (backlog == 0 and other == 0 and old(backlog > other and other > 5))",
+    ),
+)
+
+VECTOR = (
+    EARLY,
+    ("Ping(n: Count)", "Ping(n: Map[Bool, Count])"),
+    ("Ping(n) to", "Ping([b in Bool -> if b then n else 0]) to"),
+    ("m.n == n", "m.n[true] == n"),
+)
+
+MERGED = """
+type Count = 0..
+message Job(n: Count) from Node to Node
+network reordering
+single role Node
+    durable n: Count = 0
+    durable done: Bool = false
+    action submit
+        fair
+        n := n + 1
+        send Job(n) to Node
+        send Job(n + 1) to Node
+    action cancel
+        require n > 0
+        n := n - 1
+    on Job(m)
+        fair
+        done := done or m.n > 0
+liveness Ends
+    eventually Node.done
+instance i
+    Count <= 3
+    allow deadlock
+"""
+
+BATCH = """
+type Count = 0..
+message Job(n: Count) from Node to Node
+network reordering
+single role Node
+    durable n: Map[Bool, Count] = [b in Bool -> 0]
+    durable started: Bool = false
+    durable received: 0..2 = 0
+    action add(b in Bool)
+        require not started
+        n[b] := n[b] + 1
+    action cancel(b in Bool)
+        require not started and n[b] > 0
+        n[b] := n[b] - 1
+    action start
+        require not started and n[true] > 2 and n[false] > 2
+        started := true
+        forall b in Bool: send Job(n[b]) to Node
+    on Job(m)
+        received := min(received + 1, 2)
+liveness Ends
+    eventually always Node.received < 2
+instance i
+    Count <= 3
+    allow deadlock
+"""
+
 CASES = [
+    (PICKS, AUDIT, False),  # the message is forgotten by then
+    (PICKS, (FAIR_CHOICE,), False),  # receipts of a forgotten message count
+    (PICKS, (RECURRING,), False),
+    (QUEUE, RESTARTS, False),  # `Stop` is always in transit, but never at the head for long
+    (BACKLOG, EARLIER, False),
+    (STAMPS, VECTOR, False),  # one entry is old, and the other one moves
+    (MERGED, (), True),
+    (MERGED, (("reordering", "lossy, reordering"),), False),  # each one is lost, while others are in transit
+    (BATCH, (), False),  # one `send` has two messages that look alike
     (BACKLOG, (), True),
     (BACKLOG, (("    assuming no submit\n", ""),), False),
     (BACKLOG, (("backlog := backlog - 1", "backlog := backlog - 1\n    backlog := backlog + 1"),), False),
@@ -208,7 +325,7 @@ CASES = [
     (STAMPS, (), True),
     (STAMPS, (NO_LIMIT,), True),
     (STAMPS, (EARLY,), False),  # there is always a newest message, but none arrives as the newest
-    (STAMPS, (EARLY, ANY_STAMP), True),
+    (STAMPS, (ANY_STAMP,), True),
     (STAMPS, (EARLY, ANY_STAMP, ("reordering", "lossy, reordering")), False),
     (STAMPS, (EARLY, ("fair\n        done", "strongly fair\n        done")), False),
     (STAMPS, (("done or m.n == n", "m.n == n"), ("eventually", "eventually always")), True),

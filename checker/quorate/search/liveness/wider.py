@@ -20,10 +20,11 @@ from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
+from quorate.language.passes.widening.allowed import allows_windows
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
 from quorate.language.passes.widening.estimates import Unsupported
-from quorate.language.passes.widening.loose import can_be_loose, without_queues
+from quorate.language.passes.widening.loose import without_queues
 from quorate.language.passes.widening.tokens import with_reused_tokens
 from quorate.language.passes.widening.windows import windowed_counters, with_windows, without_cuts
 from quorate.language.traverse import reached
@@ -105,15 +106,14 @@ class WiderSystem:
         """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
         spec = without_counters(declared)
         unordered = without_queues(spec)
+        if not allows_windows(unordered, decl):
+            return
         counters = windowed_counters(unordered)
         if (counters or unordered is not spec) and not self._meets_bound(for_fair_runs(spec, decl), counters):
-            unordered = with_duplicates(unordered, decl)
-            stores = (v for v in unordered.variables if v.kind in ("flying", "channels"))
-            limits = () if all(can_be_loose(unordered, each) for each in stores) else self._limits
             is_flooded = "messages" in dict(self.decl.limits) or not spec.has_transit
             for forgets in (is_flooded, not is_flooded):
                 change = partial(with_windows, decl=decl, counters=counters, forgets=forgets)
-                yield _System(without_cuts(unordered, counters), replace(decl, limits=limits), change)
+                yield _System(without_cuts(unordered, counters), decl, change)
                 if forgets and self._was_too_large:
                     return
 

@@ -19,9 +19,7 @@ from typing import NamedTuple
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import Field, counter_in
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.ranges import is_some
 from quorate.language.ir import build
 from quorate.language.traverse import children, free, freshened, rebuild, substitute
@@ -86,13 +84,7 @@ class Estimates:
         return self._concerned[id(x)][1]
 
     def formula(self, x: ir.Expr, *, must: bool) -> ir.Expr:
-        return freshened(self._formula(self._normal(self._endless(x)), must))
-
-    def _endless(self, x: ir.Expr) -> ir.Expr:
-        """The formula, unless it can pass the last node. An estimate evaluates more parts, so it could lose steps."""
-        if self.concerns(x) and not node_types(self._spec).isdisjoint(passed_orders(self._spec, x)):
-            raise Unsupported
-        return x
+        return freshened(self._formula(self._normal(x), must))
 
     def value(self, x: ir.Expr, counter: str | None = None) -> ir.Expr:
         """The value for a place of a counter, or else the real value."""
@@ -135,7 +127,7 @@ class Estimates:
                 return self.places.get(place)
             case ir.FieldOf(ir.Local(type=t.Message(kind)), name):
                 return self.places.get(Field(kind, name))
-            case ir.At(whole) | ir.Unwrap(whole) | ir.Old(whole):
+            case ir.At(whole) | ir.Unwrap(whole):
                 return self._counter(whole)
             case _:
                 return None
@@ -143,7 +135,7 @@ class Estimates:
     def _normal(self, x: ir.Expr) -> ir.Expr:
         """The expression without definitions and updated maps, and with each `if` outside of sums and comparisons."""
         self._work += 1
-        if self._work > _MOST_WORK or (isinstance(x, ir.Recursive) and self.concerns(x)):
+        if self._work > _MOST_WORK:
             raise Unsupported
         if not self.concerns(x):
             return x
@@ -285,7 +277,7 @@ class Estimates:
 
     def _place(self, x: ir.Expr) -> ir.Expr:
         """The value that a place of a counter has in its window."""
-        parts = children(x) if isinstance(x, ir.At | ir.Unwrap | ir.Old) else ()
+        parts = children(x) if isinstance(x, ir.At | ir.Unwrap) else ()
         changed = rebuild(x, [self._place(parts[0]), *map(self._real, parts[1:])]) if parts else x
         return replace(changed, type=retyped(x.type, t.Int()))
 
@@ -327,7 +319,7 @@ class Estimates:
             return x
         match x:
             case ir.Node(type=t.Bool()):
-                must, may = self._formula(self._endless(x), True), self._formula(x, False)
+                must, may = self._formula(x, True), self._formula(x, False)
                 if must == may:
                     return must
                 if guess := self._guess(x, t.Bool(), [build.all_of([may, build.not_(must)])]):

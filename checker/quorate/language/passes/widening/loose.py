@@ -16,12 +16,9 @@ from itertools import product
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.counters import is_empty
 from quorate.language.analyses.enabled import consumes
-from quorate.language.analyses.endless import node_types
-from quorate.language.analyses.liveness import watched_steps
-from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.ir import build
+from quorate.language.passes.widening.allowed import allows_bags
 from quorate.language.passes.widening.estimates import choice, number, plus
 from quorate.language.traverse import children, everything, freshened, reached, rewritten, substitute
 from quorate.source import Span
@@ -90,22 +87,11 @@ def credits_of(spec: ir.Spec, stores: Collection[ir.VariableDecl]) -> dict[str, 
     return {store.name: replace(credit, sources=sources(store.message)) for store, credit in alone.items()}
 
 
-def can_be_loose(spec: ir.Spec, store: ir.VariableDecl) -> bool:
-    """Whether the variable is a bag or a set of sent messages that starts empty, on a network without more rules."""
-    if store.kind not in ("flying", "sent") or not is_empty(store.initial):
-        return False
-    network = spec.network_of(store.message)
-    return not network.fair and not network.synchronous
-
-
 def is_patient(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
     """Whether a handler is fair to each message for its node, and accepts it unless the node has stopped."""
     guards = (part for part in reached(spec, handler.body) if isinstance(part, ir.Require | ir.Pick))
-    return (
-        bool(handler.fairness)
-        and not any(each.where or each.choice or each.outcome for each in handler.fairness_conditions)
-        and all(isinstance(x, ir.Require) and x.origin in (ir.Origin.ADDRESSED, ir.Origin.NOT_STOPPED) for x in guards)
-        and node_types(spec).isdisjoint(passed_orders(spec, handler.body))
+    return handler.fairness == ir.Fairness("weak", None, handler.span) and all(
+        isinstance(x, ir.Require) and x.origin in (ir.Origin.ADDRESSED, ir.Origin.NOT_STOPPED) for x in guards
     )
 
 
@@ -128,23 +114,19 @@ def without_queues(spec: ir.Spec) -> ir.Spec:
 
     The queues lose nothing unless they break, and are only sent to and received from. Each kind has one handler, which
     `is_patient`. So each message arrives, unless its link breaks or its receiver stops, and the handlers are weakly
-    fair to the bags too. A slow step waits just as long, if each receipt changes the state and none is slow.
+    fair to the bags too. A slow step waits just as long, if each receipt changes the state.
     """
     (property_,) = spec.liveness
     queues = {v.name: v for v in spec.variables if v.kind == "channels"}
     kinds = {name: [x.name for x in t.types_in(v.type) if isinstance(x, t.Message)] for name, v in queues.items()}
     bags = {kind: _bag(kind, queues[name].span) for name in queues for kind in kinds[name]}
     handlers = [action for action in spec.actions if action.receives and action.message in bags]
-    slow = {each.action for each in property_.slow}
     if (
         not queues
-        or watched_steps(property_)
+        or not allows_bags(spec)
         or sorted(str(each.message) for each in handlers) != sorted(bags)
         or not all(each.kind == "on" and is_patient(spec, each) for each in handlers)
-        or (slow and not all(consumes(spec, each) and each.qualified not in slow for each in handlers))
-        or not all(is_empty(each.initial) for each in queues.values())
-        or any(v.kind == "queued" for v in spec.variables)
-        or any(action.kind == "lie" for action in spec.actions)
+        or (property_.slow and not all(consumes(spec, each) for each in handlers))
     ):
         return spec
 
@@ -169,7 +151,7 @@ def without_queues(spec: ir.Spec) -> ir.Spec:
             case ir.WithAt(_, _, value):
                 yield from updates(name, value, names, test)
             case _:
-                yield ir.Assign(name, x, x.span)  # which prevents the pass
+                yield ir.Assign(name, build.read(queues[name]), x.span)  # which prevents the pass
 
     def receiving(action: ir.ActionDecl) -> ir.ActionDecl:
         if action not in handlers:
@@ -183,7 +165,6 @@ def without_queues(spec: ir.Spec) -> ir.Spec:
             action,
             parameters=(node, replace(m, domain=each_in(bag).domain)),
             body=(ir.Require(is_own, span, origin=ir.Origin.ADDRESSED), *body),
-            fairness=ir.Fairness("weak", None, span),
         )
 
     def sending(statement: ir.Statement) -> Iterator[ir.Statement]:
@@ -198,11 +179,10 @@ def without_queues(spec: ir.Spec) -> ir.Spec:
     wider = replace(
         rewritten(replace(spec, actions=tuple(map(receiving, spec.actions))), sending),
         network=spec.network and unordered(spec.network),
-        other_networks=tuple(map(unordered, spec.other_networks)),
         variables=(*(v for v in spec.variables if v.name not in queues), *bags.values()),
     )
     is_left = any(isinstance(part, ir.Read) and part.name in queues for part in everything(wider))
-    return spec if is_left or not all(can_be_loose(wider, bag) for bag in bags.values()) else wider
+    return spec if is_left else wider
 
 
 def _bag(kind: str, span: Span) -> ir.VariableDecl:

@@ -2,8 +2,8 @@
 
 A counter is all that has one unbounded type, or one order that is not of nodes. If steps compare its places with each
 other and never count down, its window *moves* with the greatest number so far, and all that is older becomes 0.
-Otherwise it stays at 0, and greater numbers become its last one. Any width is sound. `estimates` has the allowed uses.
-Messages with counters are in bags or sets that `can_be_loose`, and all such bags become `loose`.
+Otherwise it stays at 0, and greater numbers become its last one. Any width is sound. The spec must be `allowed`, so
+all fairness is weak, and for one choice of the parameters. All bags become `loose`.
 
 Each real step has a counterpart, since guards, premises and assumptions need only be possible, while a goal must be
 certain. Fairness needs more, because an action may be enabled here although the real one is not:
@@ -13,9 +13,9 @@ certain. Fairness needs more, because an action may be enabled here although the
   a real run does so in turn for each fairness group. So each group is either idle again and again, or from some point
   on enabled only if the real one is. The property must not exclude such an action.
 * A handler is fair to each message, and messages move with the window until they are vague. So it can be idle after
-  a move, and must be weakly fair. Its fairness to such a message then matters only if the window finally rests.
-* A message with a vague number stands for several. Weak fairness is about one of them, if no other step takes it away.
-  Otherwise, its handler can be idle.
+  a move. Its fairness to such a message then matters only if the window finally rests.
+* A message with a vague number stands for several. Once the window rests, weak fairness is about one of them, which
+  stays until its receiver takes it, or until its link breaks and loses all. If it has more takers, they can be idle.
 * A variable cannot count down forever unless it also gets other values. So it needs a `Credit` to stay vague.
 """
 
@@ -44,19 +44,20 @@ from quorate.language.passes.widening.estimates import (
     plus,
     retyped,
 )
-from quorate.language.passes.widening.loose import Credit, can_be_loose, credits_of, each_in, holding, is_patient
+from quorate.language.passes.widening.loose import Credit, credits_of, each_in, holding, is_patient
 from quorate.language.traverse import Body, bottom_up, everything, expressions, free, freshened, reached, rewritten
 
 _WIDEST = 24
+_STORES = "flying", "sent"
 _FITTING, _COUNTED, _MOVED = "fit the windows", "has taken a fair step", "has moved messages"
 
 
 def windowed_counters(spec: ir.Spec) -> list[str]:
-    """The counters that some variable has, and only in options, maps and the fields of such messages."""
+    """The counters that some variable has, and only in options, maps and the fields of messages."""
     found, refused = set[str | None](), set[str | None]()
     for variable in spec.variables:
         message = t.Message(str(variable.message))
-        fields = t.fields(spec, message) if can_be_loose(spec, variable) else [("", variable.type)]
+        fields = t.fields(spec, message) if variable.kind in _STORES else [("", variable.type)]
         for _, type_ in fields:
             found.add(own := counter_in(type_))
             refused.update(map(counter_in, t.types_in(retyped(type_, t.Bool()) if own else type_, spec)))
@@ -111,7 +112,7 @@ class _Pass:
     def __init__(self, spec: ir.Spec, windows: Mapping[str, Window], *, forgets: bool) -> None:
         self._spec, self._windows, span = spec, windows, spec.span
         self._moving = [name for name, window in windows.items() if window.moves]
-        stores = (v for v in spec.variables if can_be_loose(spec, v))
+        stores = (v for v in spec.variables if v.kind in _STORES)
         self._stores = {v.name: v for v in stores if v.kind == "flying" or self._fields(v.message, windows)}
         self._forgetting = {name for name, store in self._stores.items() if forgets and self._can_forget(store)}
         if forgets and not self._forgetting:
@@ -131,8 +132,6 @@ class _Pass:
 
     def applied(self) -> ir.Spec:
         spec, estimates, span = self._spec, self.estimates, self._spec.span
-        if any(v.kind == "ghost" for v in spec.variables) or any(a.ghost_updates for a in spec.actions):
-            raise Unsupported
         procedures = [replace(p, parameters=self._names(p.parameters), body=self.body(p.body)) for p in spec.procedures]
         actions = [new for pair in zip(spec.actions, self._real.actions, strict=True) for new in self._actions(*pair)]
         estimates.outer = None
@@ -168,7 +167,6 @@ class _Pass:
             actions=(*actions, *(each.expiry for name, each in self._credits.items() if name not in lasting)),
             procedures=(*procedures, ir.ProcedureDecl(_FITTING, span, (), tuple(self._fitting()))),
             definitions=tuple(each for each in spec.definitions if not estimates.concerns(each.body)),
-            initially=tuple(estimates.formula(each, must=False) for each in spec.initially),
             liveness=(replace(property_, clauses=tuple(clauses), assumed=assumed),),
             rankings=(),
         )
@@ -192,15 +190,10 @@ class _Pass:
         return replace(variable, type=self._type(variable.type), initial=initial)
 
     def _names(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
-        def changed(binder: ir.Binder) -> ir.Binder:
-            if binder.uid in self.estimates.places:
-                return replace(binder, type=self._type(binder.type))
-            if binder.domain is None or any(binder.domain == each_in(each).domain for each in self._stores.values()):
-                return binder
-            return replace(binder, domain=self.estimates.value(binder.domain))
-
-        self.estimates.outer = None
-        return tuple(map(changed, binders))
+        """The names with their new types. The window must not affect which values they can have."""
+        if any(each.domain and self.estimates.concerns(each.domain) for each in binders):
+            raise Unsupported
+        return tuple(replace(b, type=self._type(b.type)) if b.uid in self.estimates.places else b for b in binders)
 
     def _fields(self, kind: str | None, counters: Collection[str]) -> dict[str, str]:
         """The fields of a kind of messages that have one of these counters, each with its counter."""
@@ -211,33 +204,29 @@ class _Pass:
         return [action for action in self._spec.actions if action.receives and action.message == kind]
 
     def _can_forget(self, store: ir.VariableDecl) -> bool:
-        """Whether no guard sees an old message once the credit has expired. Only lies and slow steps look at a bag."""
+        """Whether no guard sees an old message once the credit has expired. Only slow steps look at a bag."""
         has_slow = any(v.origin is ir.Origin.SLOWING for v in self._spec.variables)
         awaited = (each for each in self._takers(store.message) if each.fairness and has_slow and store.kind != "sent")
-        return (
-            bool(self._fields(store.message, self._moving))
-            and all(is_patient(self._spec, each) and consumes(self._spec, each) for each in awaited)
-            and not any(action.kind == "lie" for action in self._spec.actions)
+        return bool(self._fields(store.message, self._moving)) and all(
+            is_patient(self._spec, each) and consumes(self._spec, each) for each in awaited
         )
 
     def _actions(self, action: ir.ActionDecl, real: ir.ActionDecl) -> Iterator[ir.ActionDecl]:
         """The action, and a copy for the messages that are not tracked. `real` has no bounds."""
         estimates, span, fairness = self.estimates, action.span, action.fairness
-        changed = replace(action, parameters=self._names(action.parameters))
-        if fairness and fairness.where:
-            changed = replace(changed, fairness=replace(fairness, where=estimates.value(fairness.where)))
+        store = next((v for v in self._stores.values() if action.receives and v.message == action.message), None)
+        self._names(action.parameters[:-1] if store else action.parameters)
         parts = [*reached(self._spec, action.body)]
         places = (x.variable for x in parts if isinstance(x, ir.Assign))
         is_own = any(isinstance(x, ir.Node) and estimates.concerns(x) for x in parts)
-        store = self._store_of(action)
         if not (is_own or store or any(each in estimates.places for each in places)):
-            yield changed
+            yield action
             return
         aging = [each.aging for each in self._credits.values()]
         body: Body = (*aging, *self.body(action.body), ir.Invoke(_FITTING, (), span))
-        yield replace(changed, body=self._or_idle(real, body, store) if fairness else body)
+        yield replace(action, body=self._or_idle(real, body, store) if fairness else body)
         if store and store.name in self._forgetting:
-            *others, m = changed.parameters
+            *others, m = action.parameters
             old = replace(m, domain=None, uid=ir.new_uid())
             m = replace(m, domain=build.where(old, build.any_of([*self._vague(old, self._moving)])))
             body = (
@@ -246,31 +235,18 @@ class _Pass:
                 *self.body(action.body, untracked=True),
                 body[-1],
             )
-            yield replace(changed, parameters=(*others, m), body=body, fairness=None)
-
-    def _store_of(self, action: ir.ActionDecl) -> ir.VariableDecl | None:
-        """The bag or set from which the action takes its message."""
-        own = [
-            each for each in self._stores.values() if any(b.domain == each_in(each).domain for b in action.parameters)
-        ]
-        if own and not (action.receives and action.parameters[-1].domain == each_in(own[0]).domain and len(own) == 1):
-            raise Unsupported
-        return own[0] if own else None
+            yield replace(action, parameters=(*others, m), body=body, fairness=None)
 
     def _or_idle(self, real: ir.ActionDecl, body: Body, store: ir.VariableDecl | None) -> Body:
         """The body of a fair action, which counts as a change, and can be idle."""
-        estimates, span, fairness = self.estimates, real.span, real.fairness
-        assert fairness is not None
-        doubts: list[ir.Expr] = []
-        if store and self._fields(store.message, self._moving):
-            is_old = build.all_of([*self._vague(real.parameters[-1], self._moving)])
-            doubts.append(build.all_of([build.read(self._moved), build.not_(is_old)]))
-        if (doubts and fairness.strength == "strong") or real.qualified in self._spec.liveness[0].excluded:
+        estimates, span = self.estimates, real.span
+        if real.qualified in self._spec.liveness[0].excluded:
             raise Unsupported
-        has_receiver = any(each.name == real.message and each.receiver for each in self._spec.messages)
-        if store and (fairness.strength == "strong" or len(self._takers(real.message)) > 1 or not has_receiver):
-            doubts += self._vague(real.parameters[-1], self._windows)
-        enabled = Enabled(self._real).formula(replace(real, parameters=(), fairness=ir.Fairness("weak", None, span)))
+        is_contested = store and len(self._takers(store.message)) > 1
+        doubts = [*self._vague(real.parameters[-1], self._windows)] if is_contested else []
+        if store and self._fields(store.message, self._moving):
+            doubts.append(build.read(self._moved))
+        enabled = Enabled(self._real).formula(replace(real, parameters=()))
         estimates.outer, compared = None, [*estimates.compared]
         may, must = (estimates.formula(enabled, must=each) for each in (False, True))
         estimates.compared = compared
@@ -318,8 +294,6 @@ class _Pass:
                     yield ir.Choice(((build.not_(build.use(stays)), (statement,)),), (), span)
             case ir.Assign(name, value) if name in self._stores:
                 yield replace(statement, value=self._update(value, self._stores[name]))
-                if isinstance(value, ir.BagWithAll) and isinstance(value.bag, ir.Empty):  # it drops all second copies
-                    yield self._credits[name].renewal
             case ir.Assign(name, value):
                 new = estimates.value(value, estimates.places.get(name))
                 if name in self.falling and _decrement(statement):
@@ -328,8 +302,11 @@ class _Pass:
                 elif name in self.falling:
                     yield self._credits[name].renewal
                 yield replace(statement, value=new)
+            case _:
+                raise Unsupported
 
     def _update(self, x: ir.Expr, store: ir.VariableDecl) -> ir.Expr:
+        """The new value of a store. The messages of one `send` to a bag have equal counters, so that none merge."""
         match x:
             case ir.Read(store.name):
                 return x
@@ -340,7 +317,11 @@ class _Pass:
                 return replace(x, messages=replace(kept, where=self.estimates.value(where)))
             case ir.BagWith(whole, new):
                 return replace(x, bag=self._update(whole, store), message=self.estimates.value(new))
-            case ir.BagWithAll(whole, new):
+            case ir.BagWithAll(whole, ir.SetOf(names, _, ir.Construct(values)) as new) if all(
+                free(value).isdisjoint(each.uid for each in names)
+                for value, (field, _) in zip(values, t.fields(self._spec, t.Message(str(store.message))), strict=True)
+                if field in self._fields(store.message, self._windows)
+            ):
                 return replace(x, bag=self._update(whole, store), messages=self.estimates.value(new))
             case ir.Binary("union", whole, new):
                 return replace(x, left=self._update(whole, store), right=self.estimates.value(new))
