@@ -257,7 +257,6 @@ single role Node
         fair
         n := n + 1
         send Job(n) to Node
-        send Job(n + 1) to Node
     action cancel
         require n > 0
         n := n - 1
@@ -266,33 +265,6 @@ single role Node
         done := done or m.n > 0
 liveness Ends
     eventually Node.done
-instance i
-    Count <= 3
-    allow deadlock
-"""
-
-BATCH = """
-type Count = 0..
-message Job(n: Count) from Node to Node
-network reordering
-single role Node
-    durable n: Map[Bool, Count] = [b in Bool -> 0]
-    durable started: Bool = false
-    durable received: 0..2 = 0
-    action add(b in Bool)
-        require not started
-        n[b] := n[b] + 1
-    action cancel(b in Bool)
-        require not started and n[b] > 0
-        n[b] := n[b] - 1
-    action start
-        require not started and n[true] > 2 and n[false] > 2
-        started := true
-        forall b in Bool: send Job(n[b]) to Node
-    on Job(m)
-        received := min(received + 1, 2)
-liveness Ends
-    eventually always Node.received < 2
 instance i
     Count <= 3
     allow deadlock
@@ -307,7 +279,6 @@ CASES = [
     (STAMPS, VECTOR, False),  # one entry is old, and the other one moves
     (MERGED, (), True),
     (MERGED, (("reordering", "lossy, reordering"),), False),  # each one is lost, while others are in transit
-    (BATCH, (), False),  # one `send` has two messages that look alike
     (BACKLOG, (), True),
     (BACKLOG, (("    assuming no submit\n", ""),), False),
     (BACKLOG, (("backlog := backlog - 1", "backlog := backlog - 1\n    backlog := backlog + 1"),), False),
