@@ -95,9 +95,17 @@ def _only_carries_messages(spec: ir.Spec, used: tuple[object, ...]) -> bool:
     parts = [*everything((used, called))]
     reads = Counter(x.name for x in parts if isinstance(x, ir.Read))
     updates = Counter(x.variable for x in parts if isinstance(x, ir.Assign))
-    takers = Counter(action.message for action in spec.actions if action.receives)
-    stores = (v for v in spec.variables if v.holds_messages)
-    return all(is_empty(v.initial) and reads[v.name] == updates[v.name] + takers[v.message] for v in stores)
+
+    def is_plain(store: ir.VariableDecl) -> bool:
+        domains = [a.parameters[-1].domain for a in spec.actions if a.receives and a.message == store.message]
+        taken = [each.bag if isinstance(each, ir.BagItems) else each for each in domains]
+        return (
+            is_empty(store.initial)
+            and all(isinstance(each, ir.Read) and each.name == store.name for each in taken)
+            and reads[store.name] == updates[store.name] + len(taken)
+        )
+
+    return all(is_plain(each) for each in spec.variables if each.holds_messages)
 
 
 def allows_bags(spec: ir.Spec) -> bool:
