@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import NamedTuple
 
 from quorate.bounds import Bound, EndOf
 from quorate.language import ir
@@ -19,9 +20,13 @@ from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
+from quorate.language.passes.widening.allowed import allows_windows
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
+from quorate.language.passes.widening.estimates import Unsupported
+from quorate.language.passes.widening.loose import without_queues
 from quorate.language.passes.widening.tokens import with_reused_tokens
+from quorate.language.passes.widening.windows import windowed_counters, with_windows, without_cuts
 from quorate.language.traverse import reached
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness import scope
@@ -39,6 +44,14 @@ _ROOM = 3  # the factor for larger bounds
 _Test = Callable[[FairRuns, Question], bool]
 
 
+class _System(NamedTuple):
+    """A spec with its instance, and a pass for each of its graphs."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    change: Pass = lambda graph: graph
+
+
 @dataclass
 class WiderSystem:
     """Decides this for the properties of an instance. `met` has bounds that are known to stop steps in it."""
@@ -47,14 +60,20 @@ class WiderSystem:
     decl: ir.InstanceDecl
     runs_of: RunsOf
     met: Collection[Bound]
-    _known: dict[str, bool] = field(default_factory=dict)
+    _known: dict[tuple[str, bool], bool] = field(default_factory=dict)
+    _was_too_large: bool = False
 
-    def satisfies(self, name: str, states: int) -> bool:
-        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
-        if name not in self._known:
-            systems = (each for each in self._systems(name) if scope.bounds_only_stop_steps(*each))
-            self._known[name] = any(self._each_graph(*each, states, _holds) for each in systems)
-        return self._known[name]
+    def satisfies(self, name: str, states: int, *, windows: bool = False) -> bool:
+        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped.
+
+        The systems with `windows` are larger than the others, so a check first looks for a run beyond the bounds.
+        """
+        if (name, windows) not in self._known:
+            decl = replace(self.decl, only=(name,), limits=())
+            tried = (self._with_windows if windows else self._systems)(for_liveness(self.spec, decl), decl)
+            systems = (each for each in tried if scope.bounds_only_stop_steps(each.spec, each.decl))
+            self._known[name, windows] = any(self._each_graph(each, states, _holds) for each in systems)
+        return self._known[name, windows]
 
     def has_room(self, name: str, states: int) -> bool:
         """Whether each goal that is due within the bounds is reached within larger ones, before a run ends there.
@@ -73,34 +92,48 @@ class WiderSystem:
             sizes=tuple((each, _ROOM * size if each in sizes else size) for each, size in self.decl.sizes),
             constants=tuple((each, more.get(each, value)) for each, value in self.decl.constants),
         )
-        return bool(last) and self._each_graph(self.spec, decl, states, _ends_well, partial(_due_within, last))
+        return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
-    def _systems(self, name: str) -> Iterator[tuple[ir.Spec, ir.InstanceDecl]]:
+    def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         """The systems to try. Reused tokens come last, since bags that have them cannot be widened."""
-        decl = replace(self.decl, only=(name,), limits=())
-        declared = for_liveness(self.spec, decl)
         stopped = without_counters(declared)
         if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
             yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
         if (reused := with_reused_tokens(stopped, decl)) is not stopped:
             yield from self._with_networks(reused, decl, is_new=True)
 
-    def _with_networks(
-        self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool
-    ) -> Iterator[tuple[ir.Spec, ir.InstanceDecl]]:
+    def _with_windows(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
+        """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
+        spec = without_counters(declared)
+        unordered = without_queues(spec)
+        if not allows_windows(unordered, decl):
+            return
+        counters = windowed_counters(unordered)
+        if (counters or unordered is not spec) and not self._meets_bound(for_fair_runs(spec, decl), counters):
+            is_flooded = "messages" in dict(self.decl.limits) or not spec.has_transit
+            for forgets in (is_flooded, not is_flooded):
+                change = partial(with_windows, decl=decl, counters=counters, forgets=forgets)
+                yield _System(without_cuts(unordered, counters), decl, change)
+                if forgets and self._was_too_large:
+                    return
+
+    @property
+    def _limits(self) -> tuple[tuple[str, int], ...]:
+        return (("messages", max(_LEAST_MESSAGES, 2 * dict(self.decl.limits).get("messages", 0))),)
+
+    def _with_networks(self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool) -> Iterator[_System]:
         """Those for a spec, which `is_new` unless the instance has its runs. Finite bags may need exact counts."""
-        most = max(_LEAST_MESSAGES, 2 * dict(self.decl.limits).get("messages", 0))
         counted = with_duplicates(spec, decl)
         if (wider := with_many(counted)) is not counted:
             stores = sum(variable.kind in ("flying", "channels") for variable in counted.variables)
-            yield wider, replace(decl, limits=(("messages", most),) if stores > len([*plain_bags(counted)]) else ())
+            yield _System(wider, replace(decl, limits=self._limits if stores > len([*plain_bags(counted)]) else ()))
         if counted is not spec or is_new:
-            yield counted, replace(decl, limits=(("messages", most),) if counted.has_transit else ())
+            yield _System(counted, replace(decl, limits=self._limits if counted.has_transit else ()))
 
-    def _each_graph(
-        self, spec: ir.Spec, decl: ir.InstanceDecl, states: int, test: _Test, change: Pass = lambda graph: graph
-    ) -> bool:
+    def _each_graph(self, system: _System, states: int, test: _Test) -> bool:
         """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
+        spec, decl, change = system
+        self._was_too_large = False
         try:
             _, graphs, refused = smallest_graphs(spec, decl)
             for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
@@ -109,7 +142,8 @@ class WiderSystem:
                         (property_,) = steps.interpreter.spec.liveness
                         if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
                             return False
-        except (TooManyStates, Undefined, SpecError):
+        except (TooManyStates, Undefined, SpecError, Unsupported) as failure:
+            self._was_too_large = isinstance(failure, TooManyStates)
             return False
         except Stopped as stop:
             if stop.limit != "memory":
@@ -117,12 +151,13 @@ class WiderSystem:
             return False
         return not refused
 
-    def _meets_bound(self, runs: ir.Spec) -> bool:
+    def _meets_bound(self, runs: ir.Spec, windowed: Collection[str] = ()) -> bool:
         """Whether a search is hopeless, because steps can pass the bound of a counter that the instance has met."""
         orders = (each.name for each in passed_orders(runs, runs.actions) if isinstance(each, ty.Order))
         bounds: set[Bound] = {EndOf(name) for name in orders if name not in node_orders(runs)}
         bounds.update(part.bound for part in reached(runs, runs.actions) if isinstance(part, ir.Within))
-        return not bounds.isdisjoint(self.met)
+        lifted = {*map(EndOf, windowed), *(x for x in given_bounds(self.spec, self.decl) if x.name in windowed)}
+        return not (bounds - lifted).isdisjoint(self.met)
 
 
 def _holds(runs: FairRuns, question: Question) -> bool:

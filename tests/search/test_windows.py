@@ -1,0 +1,319 @@
+"""Wider systems with windows and loose bags. A check tries them only without a violation, so these tests ask them."""
+
+from collections import Counter
+from unittest.mock import patch
+
+import pytest
+from quorate.language.load import load
+from quorate.search.liveness.wider import WiderSystem
+from quorate.search.problem import Options
+
+from tests.catalogue import ROOT, THOROUGH
+from tests.edits import replaced
+from tests.search.exploring import engine_named, first, spec_of
+from tests.search.test_wider_systems import ALL, VIOLATED, answer
+from tests.search.window_specs import window_text
+
+
+def holds_with_windows(spec, most=30_000):
+    """Whether one of these systems satisfies the first liveness property."""
+    fair_runs, options = engine_named("evaluator").fair_runs, Options(threads=1, states=most)
+    wider = WiderSystem(spec, first(spec), lambda steps, _: fair_runs(steps, options, None, None), ())
+    return wider.satisfies(spec.liveness[0].name, 0, windows=True)
+
+
+def compared(seed):
+    """Whether a random spec holds with windows. Then no run may violate it, within its bounds or beyond them."""
+    text = window_text(seed)
+    holds = holds_with_windows(spec_of(text))
+    assert holds_with_windows(spec_of(window_text(seed, as_order=True))) == holds, f"as an order:\n{text}"
+    if holds:
+        with patch.object(WiderSystem, "satisfies", return_value=False):
+            assert answer(text) != VIOLATED, text
+    return holds
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+def test_random_specs_that_hold_with_windows_are_not_violated():
+    answers = Counter(map(compared, range(600 if THOROUGH else 8)))
+    assert answers[True] and answers[False]
+
+
+@pytest.mark.slow
+@pytest.mark.rotating
+@pytest.mark.parametrize(
+    "design",
+    [
+        "seen/election_terms",
+        "seen/lease_clock",
+        "unseen/election_witness_pair",
+        "unseen/lease_cache_recall",
+        "unseen/queue_tenant_rotation",
+        "unseen/upload_resume",
+    ],
+)
+def test_a_design_holds_with_windows_and_its_mutant_does_not(design):
+    specs = (load(ROOT / "bench" / "live_designs" / f"{design}{end}.spec").spec for end in ("", "_broken"))
+    assert [holds_with_windows(each, most=200_000) for each in specs] == [True, False]
+
+
+BACKLOG = """
+type Count = 0..
+state backlog: Count = 9
+action submit
+    backlog := backlog + 1
+action take
+    fair
+    require backlog > 0
+    backlog := backlog - 1
+liveness Ends
+    assuming no submit
+    always eventually backlog == 0
+instance i
+    Count <= 10
+"""
+
+LANES = """
+sort Lane
+type Count = 0..
+state backlog: Map[Lane, Count] = [l in Lane -> 0]
+action submit(l in Lane)
+    backlog[l] := backlog[l] + 1
+action take(l in Lane)
+    fair
+    require backlog[l] > 0
+    backlog[l] := backlog[l] - 1
+liveness Ends
+    assuming no submit
+    always eventually forall l in Lane: backlog[l] == 0
+instance i
+    Lane = 2
+    Count <= 2
+"""
+
+WAVES = """
+type Count = 0..
+state backlog: Count = 0
+state phase: 0..5 = 0
+action submit
+    backlog := backlog + 1
+action wave
+    fair
+    phase := (phase + 1) % 6
+    if phase >= 3
+        backlog := backlog + 1
+    elif backlog > 0
+        backlog := backlog - 1
+liveness Ends
+    assuming no submit
+    always eventually backlog == 0
+instance i
+    Count <= 4
+"""
+
+CHASE = """
+type Count = 0..
+state ahead: Count = 0
+state behind: Count = 0
+state last: Count = 0
+state done: Bool = false
+action run
+    fair
+    ahead := ahead + 1
+action mark
+    require behind == last
+    last := ahead
+action finish
+    fair
+    let gap = ahead - behind
+    require gap >= 2
+    done := true
+liveness Ends
+    eventually done
+instance i
+    Count <= 4
+"""
+
+STAMPS = """
+type Count = 0..
+message Ping(n: Count) from Node to Node
+network reordering
+single role Node
+    durable n: Count = 0
+    durable done: Bool = false
+    timeout ping
+        fair
+        require not done
+        n := n + 1
+        send Ping(n) to Node
+    on Ping(m)
+        fair
+        done := done or m.n == n
+liveness Ends
+    assuming slow timeouts
+    eventually Node.done
+instance i
+    Count <= 3
+    messages <= 2
+    allow deadlock
+"""
+EARLY = "    assuming slow timeouts\n", ""
+ANY_STAMP = "m.n == n", "m.n <= n"
+NO_LIMIT = "    messages <= 2\n", ""
+
+QUEUE = """
+message Beat from Node to Peer
+message Stop from Node to Peer
+network fifo
+single role Node
+    durable stopping: Bool = false
+    action beat
+        send Beat to Peer
+    action finish
+        fair
+        require not stopping
+        stopping := true
+        send Stop to Peer
+single role Peer
+    fault crash
+    durable done: Bool = false
+    on Beat
+        fair
+        done := done
+    on Stop
+        fair
+        done := true
+liveness Ends
+    eventually Peer.done
+instance i
+    messages <= 2
+"""
+
+PICKS = """
+type Count = 0..
+message Note(t: Count) from A to A
+network lossy, duplicating, reordering
+single role A
+    durable now: Count = 0
+    durable flip: Bool = false
+    durable done: Bool = false
+    action tick
+        now := now + 1
+        if now == 1
+            send Note(0) to A
+    action finish
+        done := true
+    on Note(m)
+        pick age in 500..501
+        require now > m.t + age
+        flip := not flip
+liveness Ends
+    eventually A.done
+instance i
+    Count <= 3
+    allow deadlock
+"""
+AUDIT = (
+    ("done := true", "pick m in sent Note\n        pick age in 500..501\n        done := now > m.t + age"),
+    ("eventually A.done", "eventually always not A.done"),
+)
+FAIR_CHOICE = "liveness Ends", "fair any A.on Note or A.finish\nliveness Ends"
+RECURRING = "liveness Ends", "liveness Ends\n    assuming always eventually taken A.on Note or A.finish"
+
+RESTARTS = (
+    ("fifo", "fifo, breaking"),
+    ("    fault crash\n", ""),
+    ("single role Node\n", "single role Node\n    fault crash\n"),
+    ("single role Peer", "    on restart\n        send Beat to Peer\n        send Stop to Peer\nsingle role Peer"),
+)
+
+EARLIER = (
+    ("action take", "state other: Count = 0\naction add\n    other := other + 1\naction take"),
+    ("action submit", "action reset\n    backlog := 0\n    other := 0\naction submit"),
+    ("Count = 9", "Count = 0"),
+    ("    assuming no submit\n", ""),
+    (
+        "always eventually backlog == 0",
+        "initially true: always not (backlog == 0 and other == 0 and old(backlog > other and other > 5))",
+    ),
+)
+
+VECTOR = (
+    EARLY,
+    ("Ping(n: Count)", "Ping(n: Map[Bool, Count])"),
+    ("Ping(n) to", "Ping([b in Bool -> if b then n else 0]) to"),
+    ("m.n == n", "m.n[true] == n"),
+)
+
+MERGED = """
+type Count = 0..
+message Job(n: Count) from Node to Node
+network reordering
+single role Node
+    durable n: Count = 0
+    durable done: Bool = false
+    action submit
+        fair
+        n := n + 1
+        send Job(n) to Node
+    action cancel
+        require n > 0
+        n := n - 1
+    on Job(m)
+        fair
+        done := done or m.n > 0
+liveness Ends
+    eventually Node.done
+instance i
+    Count <= 3
+    allow deadlock
+"""
+
+CASES = [
+    (PICKS, AUDIT, False),  # the message is forgotten by then
+    (PICKS, (FAIR_CHOICE,), False),  # receipts of a forgotten message count
+    (PICKS, (RECURRING,), False),
+    (QUEUE, RESTARTS, False),  # `Stop` is always in transit, but never at the head for long
+    (BACKLOG, EARLIER, False),
+    (STAMPS, VECTOR, False),  # one entry is old, and the other one moves
+    (MERGED, (), True),
+    (MERGED, (("reordering", "lossy, reordering"),), False),  # each one is lost, while others are in transit
+    (BACKLOG, (), True),
+    (BACKLOG, (("    assuming no submit\n", ""),), False),
+    (BACKLOG, (("backlog := backlog - 1", "backlog := backlog - 1\n    backlog := backlog + 1"),), False),
+    (BACKLOG, (("backlog == 0", "backlog > 0"),), False),
+    (LANES, (), True),
+    (WAVES, (), False),
+    (CHASE, (), True),
+    (CHASE, (("gap >= 2", "gap == 2"),), False),  # the step can miss its time
+    (CHASE, (("gap >= 2", "gap >= 2 and behind < last"),), False),  # two old numbers can be equal
+    (CHASE, (("gap >= 2", "gap >= 2 and behind == last"),), False),  # or differ
+    (CHASE, (("eventually done", "eventually always behind == last"),), False),
+    (CHASE, (("eventually done", "eventually always behind != last"),), False),
+    (CHASE, (("eventually done", "ahead > last + 1 and behind < last leads to behind == last"),), False),
+    (CHASE, (("gap >= 2", "gap % 2 == 0"),), False),
+    (STAMPS, (), True),
+    (STAMPS, (NO_LIMIT,), True),
+    (STAMPS, (EARLY,), False),  # there is always a newest message, but none arrives as the newest
+    (STAMPS, (ANY_STAMP,), True),
+    (STAMPS, (EARLY, ANY_STAMP, ("reordering", "lossy, reordering")), False),
+    (STAMPS, (EARLY, ("fair\n        done", "strongly fair\n        done")), False),
+    (STAMPS, (("done or m.n == n", "m.n == n"), ("eventually", "eventually always")), True),
+    (STAMPS, (("m.n == n", "m.n < n"), ("eventually Node", "eventually always not Node")), False),
+    (QUEUE, (), True),
+    (QUEUE, (("fifo", "fifo, breaking"),), False),
+    (QUEUE, (("done := done", "require done"),), False),  # the head of the queue blocks it
+    (QUEUE, (("fair\n        done := done", "done := done"),), False),
+]
+
+
+@pytest.mark.parametrize(("text", "edits", "holds"), CASES, ids=map(str, range(len(CASES))))
+def test_a_system_with_windows_has_each_real_violation(text, edits, holds):
+    assert holds_with_windows(spec_of(replaced(text, *edits))) == holds
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "evaluator", pytest.param("native", marks=pytest.mark.compiler)])
+@pytest.mark.parametrize("text", [BACKLOG, CHASE, STAMPS, QUEUE], ids=["backlog", "chase", "stamps", "queue"])
+def test_each_engine_checks_a_system_with_windows(text, engine):
+    assert answer(text, engine) == ALL
