@@ -6,6 +6,7 @@ import pytest
 from quorate.search.liveness.endless import ends
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.search.exploring import result, verdict_of
 
 HEAD = """
@@ -199,6 +200,27 @@ def test_a_test_for_a_last_element_can_use_sets(guard: str) -> None:
 def test_a_quantifier_that_is_bounded_from_above_does_not_hide_a_livelock(bound: str) -> None:
     guard = f"forall b in Level: exists c in Level: {bound}"
     assert result(verdict_of(f"{HEAD}{SPENDS}    require {guard}\n"), "L").trace.repeats.forever
+
+
+@pytest.mark.parametrize(
+    ("first", "test", "is_violated"),
+    [
+        ("none", "votes[c] != none", True),
+        ("none", "votes[c] == true", True),
+        ("none", "has_vote(c)", True),
+        ("none", "not has_vote(c)", False),
+        ("false", "votes[c] != none", False),
+    ],
+)
+def test_the_entries_of_a_map_that_starts_blank_bound_a_quantifier(first: str, test: str, is_violated: bool) -> None:
+    votes = (
+        f"state votes: Map[Level, Bool?] = [c in Level -> {first}]\n"
+    votes += "define has_vote(c in Level) = votes[c] != none\n"
+    )
+    steps = replaced(SPENDS, ("spent := spent union {now.prev}", "votes[now.prev] := true"))
+    guard = f"forall b in Level: exists c in Level: {test} and c > b"
+    found = result(verdict_of(f"{HEAD}{votes}{steps}    require {guard}\n"), "L")
+    assert found.status is (Status.VIOLATED if is_violated else Status.UNKNOWN)
 
 
 def test_a_run_is_not_shown_in_an_order_in_which_it_reaches_the_goal() -> None:

@@ -7,7 +7,7 @@ from functools import cached_property
 
 from quorate.interpret.interpreter import State
 from quorate.interpret.runs import Run
-from quorate.search.liveness.endless.forever import ranges_over
+from quorate.search.liveness.endless.last_element import ranges_over
 from quorate.search.liveness.endless.unrolling import RepeatedRun
 from quorate.search.liveness.endless.view import ClauseView
 from quorate.search.liveness.fair_steps import Group

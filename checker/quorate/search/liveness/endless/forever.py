@@ -16,18 +16,17 @@ from __future__ import annotations
 
 import math
 import sys
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.language import ir
-from quorate.language.traverse import binders, children, free, reached
 from quorate.search.liveness.endless.facts import Element, StatePart
+from quorate.search.liveness.endless.last_element import asks_for_the_last
 from quorate.search.liveness.endless.unrolling import RepeatedRun
 from quorate.search.liveness.longer.headroom import headroom
 from quorate.search.liveness.longer.numbers import Numbers
 from quorate.search.liveness.longer.reach import Reach
-from quorate.search.liveness.longer.start import Start
 from quorate.support.frozen import frozen
 
 
@@ -126,7 +125,7 @@ def _needed(run: RepeatedRun, moving: list[str], window: int, numbers: Numbers) 
         return math.inf, math.inf
     assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
     formulas = [target.clause.goal, *target.property_.assumed, *assumed]
-    if _asks_for_the_last(start, (spec.actions, formulas)):
+    if asks_for_the_last(start, (spec.actions, formulas)):
         return math.inf, math.inf
 
     def distance(names: Collection[str], beside: float) -> float:
@@ -147,71 +146,3 @@ def _in_play(run: RepeatedRun) -> ir.Spec:
     absent = {kind for _, kind in stores if kind not in present and spec.network_of(kind).kind != "fifo"}
     fair = {n for n, a in enumerate(spec.actions) if a.fairness and not (a.handles and a.message in absent)}
     return replace(spec, actions=tuple(a for number, a in enumerate(spec.actions) if number in taken | fair))
-
-
-def ranges_over(spec: ir.Spec, root: object, order: str) -> bool:
-    """Whether a formula in a part of the spec is about all elements of an order."""
-    return any(_over_all(Start(spec, [order]), root, has_open_sets=False))
-
-
-def _over_all(start: Start, root: object, *, has_open_sets: bool) -> Iterator[ir.Expr]:
-    for part in reached(start.spec, root):
-        if isinstance(part, ir.Expr):
-            whole = (each for each in binders(part) if has_open_sets or each.domain is None)
-            if any(start.has_elements(each.type) for each in whole):
-                yield part
-
-
-def _asks_for_the_last(start: Start, root: object) -> bool:
-    """Whether a `max`, or a quantifier within another one, ranges over all elements and is not bounded from above.
-
-    If a set is built like this, a quantifier over any set may range over all elements.
-    """
-
-    def is_open(expr: ir.Expr) -> bool:
-        names = [each for each in binders(expr) if start.has_elements(each.type)]
-        whole = (each for each in names if has_open_sets or each.domain is None)
-        return not all(any(limits(*test, each.uid, names) for test in _tests(expr)) for each in whole)
-
-    def limits(test: ir.Expr, value: bool, uid: int, names: list[ir.Binder]) -> bool:
-        """Whether the test has this value only up to some element for the name."""
-        match test, value:
-            case ir.Not(operand), _:
-                return limits(operand, not value, uid, names)
-            case (ir.And(), True) | (ir.Or(), False):
-                return any(limits(each, value, uid, names) for each in children(test))
-            case (ir.Quantified("exists", inner), True) | (ir.Quantified("forall", inner), False):
-                return any(limits(*each, uid, [*names, *inner]) for each in _tests(test))
-            case ir.Binary("=>", left, right), False:
-                return limits(left, True, uid, names) or limits(right, False, uid, names)
-            case (
-                (ir.Binary("<" | "<=" | "==", low, high) | ir.Binary(">" | ">=", high, low), True)
-                | (ir.Binary(">" | ">=" | "!=", low, high) | ir.Binary("<" | "<=", high, low), False)
-            ):  # fmt: skip
-                return _is_name(low, uid) and not any(each.uid in free(high) for each in names)
-            case ir.Binary("in", member, ir.Read() | ir.At(ir.Read())), True:
-                return not has_open_sets and _is_name(member, uid)
-            case ir.SentMatch(_, fields), True:
-                return not has_open_sets and any(_is_name(each, uid) for each in fields)
-            case _:
-                return False
-
-    has_open_sets = False
-    has_open_sets = any(isinstance(e, ir.SetOf) and is_open(e) for e in _over_all(start, root, has_open_sets=False))
-    return any(
-        (isinstance(outer, ir.Extreme) and outer.kind == "max" and is_open(outer))
-        or any(map(is_open, _over_all(start, children(outer), has_open_sets=has_open_sets)))
-        for outer in _over_all(start, root, has_open_sets=has_open_sets)
-    )
-
-
-def _is_name(expr: ir.Expr | None, uid: int) -> bool:
-    return _is_name(expr.operand, uid) if isinstance(expr, ir.Lift) else isinstance(expr, ir.Local) and expr.uid == uid
-
-
-def _tests(expr: ir.Expr) -> Iterator[tuple[ir.Expr, bool]]:
-    """The formulas that decide whether a choice of the names matters, each with the value for which it does."""
-    if isinstance(expr, ir.Quantified):
-        yield expr.body, expr.kind == "exists"
-    if isinstance(expr, ir.Quantified | ir.SetOf | ir.Extreme | ir.Fold) and expr.where is not None:
-        yield expr.where, True
