@@ -213,10 +213,8 @@ def test_a_quantifier_that_is_bounded_from_above_does_not_hide_a_livelock(bound:
     ],
 )
 def test_the_entries_of_a_map_that_starts_blank_bound_a_quantifier(first: str, test: str, is_violated: bool) -> None:
-    votes = (
-        f"state votes: Map[Level, Bool?] = [c in Level -> {first}]\n"
+    votes = f"state votes: Map[Level, Bool?] = [c in Level -> {first}]\n"
     votes += "define has_vote(c in Level) = votes[c] != none\n"
-    )
     steps = replaced(SPENDS, ("spent := spent union {now.prev}", "votes[now.prev] := true"))
     guard = f"forall b in Level: exists c in Level: {test} and c > b"
     found = result(verdict_of(f"{HEAD}{votes}{steps}    require {guard}\n"), "L")

@@ -317,3 +317,48 @@ def test_a_system_with_windows_has_each_real_violation(text, edits, holds):
 @pytest.mark.parametrize("text", [BACKLOG, CHASE, STAMPS, QUEUE], ids=["backlog", "chase", "stamps", "queue"])
 def test_each_engine_checks_a_system_with_windows(text, engine):
     assert answer(text, engine) == ALL
+
+
+LATE = """
+type Count = 0..
+state x: Count = 0
+state y: Count = 0
+state z: Count = 0
+state late: Bool = false
+state ok: Bool = false
+action climb
+    x := x + 1
+action notice
+    require x > y + 3
+    late := true
+action finish
+    fair
+    if late
+        z := y - 1
+    ok := true
+liveness Ends
+    eventually ok
+instance i
+    Count <= 3
+    allow deadlock
+"""
+AS_ORDER = [("type Count = 0..", "order Count from zero"), ("x + 1", "x.next"), ("y + 3", "y.next.next.next")]
+
+
+def late(use, *, as_order=False):
+    text = replaced(LATE, ("z := y - 1", use))
+    ordered = text.replace("Count = 0\n", "Count = zero\n").replace("Count <= 3", "Count = 4")
+    return spec_of(replaced(ordered, *AS_ORDER) if as_order else text)
+
+
+@pytest.mark.slow
+def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
+    assert holds_with_windows(late("z := y")) and holds_with_windows(late("z := y", as_order=True))
+    assert not any(holds_with_windows(late(use)) for use in ("z := y - 1", "z := y - x", "z := y + -1"))
+    assert not any(holds_with_windows(late(use, as_order=True)) for use in ("z := y.prev", "late := y.prev < x"))
+
+
+@pytest.mark.slow
+def test_a_guess_does_not_read_the_name_that_it_helps_to_pick():
+    assert holds_with_windows(late("pick k in 0..1 where (x >= y + k) in {true}"))
+    assert not holds_with_windows(late("pick k in 0..1 where (x < y + k) in {true}"))

@@ -73,13 +73,13 @@ def families(spec: ir.Spec) -> Iterator[tuple[ir.VariableDecl, Family]]:
 
 
 def counter_in(type_: t.Type) -> str | None:
-    """The order, or the unbounded type of natural numbers, that is inside of the maps and options of a type."""
+    """The order, or the unbounded type that begins at 0, that is inside of the maps and options of a type."""
     match type_:
         case t.Option(item) | t.Map(_, item):
             return counter_in(item)
         case t.Order(name):
             return name
-        case t.Range(ir.Const(least), ir.Read(name, origin=ir.Origin.BOUND)) if least >= 0:
+        case t.Range(ir.Const(0), ir.Read(name, origin=ir.Origin.BOUND)):
             return name
         case _:
             return None

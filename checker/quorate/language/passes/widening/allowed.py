@@ -86,7 +86,15 @@ def allows_windows(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
         and all(a.kind in ("action", "timeout") for a in spec.actions if a.qualified in slow)
         and node_types(spec).isdisjoint(passed_orders(spec, (spec.actions, spec.liveness)))
         and _only_carries_messages(spec, used)
+        and _only_stores_predecessors(spec, used)
     )
+
+
+def _only_stores_predecessors(spec: ir.Spec, used: tuple[object, ...]) -> bool:
+    """Whether each `.prev` of a counter is a new value as it is. Only there is it tested to be defined."""
+    parts, nodes = [*reached(spec, used)], node_types(spec)
+    stored = {id(x.value) for x in parts if isinstance(x, ir.Assign | ir.WithAt)}
+    return all(id(x) in stored or x.type in nodes for x in parts if isinstance(x, ir.Previous))
 
 
 def _only_carries_messages(spec: ir.Spec, used: tuple[object, ...]) -> bool:

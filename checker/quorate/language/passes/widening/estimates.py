@@ -300,7 +300,7 @@ class Estimates:
         return replace(rebuild(x, parts), type=retyped(x.type, t.Int()))
 
     def _fitted(self, x: ir.Expr, counter: str) -> ir.Expr:
-        """The number in the window of a counter."""
+        """The number in the window of a counter. It is undefined if the real one may be negative."""
         window, span = self._windows[counter], x.span
         terms = self.stored[counter, span] = _cancelled([*self._terms(x)])
         total, lower, higher = self._sum(terms, counter, span)
@@ -312,7 +312,12 @@ class Estimates:
         guessed = choice(build.compare(guess, "<", inside), plus(end, guess, sign), total) if guess else total
         found = choice(build.any_of(outwards), defined(is_guessed, guessed), total) if outwards else total
         found = choice(build.compare(inside, "<=", number(0, span)), end, found)
-        return defined(build.not_(build.any_of(inwards)), found) if inwards else found
+        found = defined(build.not_(build.any_of(inwards)), found) if inwards else found
+        if all(sign > 0 and (name or (isinstance(part, ir.Const) and part.value >= 0)) for sign, part, name in terms):
+            return found
+        real, can_be_lower, _ = self._sum(terms, None, span)
+        is_natural = build.compare(real, ">=", number(0, span))
+        return defined(build.all_of([is_natural, *map(build.not_, can_be_lower)]), found)
 
     def _real(self, x: ir.Expr) -> ir.Expr:
         if not self.concerns(x):

@@ -261,6 +261,8 @@ class _Pass:
         found: list[ir.Statement] = []
         for statement in body:
             self.estimates.outer = frozenset[int]().union(*map(free, expressions(statement)))
+            if isinstance(statement, ir.Pick):  # its guesses come before its name
+                self.estimates.outer -= {statement.binder.uid}
             outer, self.estimates.guesses = self.estimates.guesses, []
             changed = [*self._statement(statement, untracked)]
             found += (*self.estimates.guesses, *changed)
