@@ -221,6 +221,21 @@ def test_the_entries_of_a_map_that_starts_blank_bound_a_quantifier(first: str, t
     assert found.status is (Status.VIOLATED if is_violated else Status.UNKNOWN)
 
 
+@pytest.mark.parametrize(
+    ("update", "last"),
+    [
+        ("marks := [c in Level -> true]", "forall c in Level: marks[c] => c <= b"),
+        ("forall c in Level where c > now: marks[c] := true", "forall c in Level: marks[c] => c <= b"),
+        ("spent := Level", "spent == {c in Level | c <= b}"),
+        ("marks := [c in Level -> true]", "marks == [c in Level -> c <= b]"),
+    ],
+)
+def test_a_collection_that_a_step_fills_can_show_the_last_element(update: str, last: str) -> None:
+    steps = replaced(SPENDS, ("spent := spent union {now.prev}", update))
+    text = f"{HEAD}state marks: Map[Level, Bool] = [c in Level -> false]\n{steps}"
+    assert result(verdict_of(f"{text}    require not exists b in Level: {last}\n"), "L").status is Status.UNKNOWN
+
+
 def test_a_run_is_not_shown_in_an_order_in_which_it_reaches_the_goal() -> None:
     steps = "    require moves < 2\n    moves := moves + 1\n    done := forall b in Level: b <= now\n"
     trace = result(verdict_of(f"{HEAD}state moves: 0..2 = 0\n{CLIMB}{steps}{AGAIN}"), "L").trace

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.language.analyses.counters import is_empty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import binders, children, free, reached
@@ -27,7 +28,8 @@ def _over_all(start: Start, root: object, *, has_open_sets: bool) -> Iterator[ir
 def asks_for_the_last(start: Start, root: object) -> bool:
     """Whether a `max`, or a quantifier within another one, ranges over all elements and is not bounded from above.
 
-    If a set is built like this, a quantifier over any set may range over all elements.
+    If a set is built like this, or a map with an entry for each element, then any collection may have all elements. So
+    may a quantifier over it, and a comparison of two.
     """
 
     def is_open(expr: ir.Expr) -> bool:
@@ -62,10 +64,24 @@ def asks_for_the_last(start: Start, root: object) -> bool:
             case _:
                 return False
 
+    def is_infinite(expr: ir.Expr) -> bool:
+        match expr:
+            case ir.MapOf(name, ir.If(test, new, ir.At())):  # an update of some entries
+                return not _is_blank(new) and not limits(test, True, name.uid, [name])
+            case ir.MapOf():
+                return not _is_blank(expr)
+            case _:
+                return isinstance(expr, ir.SetOf) and is_open(expr)
+
+    def compares_collections(expr: ir.Expr) -> bool:
+        pairs = (part for part in reached(start.spec, expr) if isinstance(part, ir.Binary) and part.type == ty.Bool())
+        return any(start.is_table(each.left.type) for each in pairs)
+
     has_open_sets = False
-    has_open_sets = any(isinstance(e, ir.SetOf) and is_open(e) for e in _over_all(start, root, has_open_sets=False))
+    has_open_sets = any(map(is_infinite, _over_all(start, root, has_open_sets=False)))
     return any(
         (isinstance(outer, ir.Extreme) and outer.kind == "max" and is_open(outer))
+        or (has_open_sets and is_open(outer) and compares_collections(outer))
         or any(map(is_open, _over_all(start, children(outer), has_open_sets=has_open_sets)))
         for outer in _over_all(start, root, has_open_sets=has_open_sets)
     )
@@ -81,7 +97,8 @@ def _needs_an_entry(spec: ir.Spec, test: ir.Expr, value: bool, uid: int) -> bool
         ):  # fmt: skip
             has_name = False
             while isinstance(entry, ir.At):
-                entry, has_name = entry.operand, has_name or _is_name(entry.key, uid)
+                has_name |= _is_name(entry.key, uid)
+                entry = entry.operand
             own = (v.initial for v in spec.variables if isinstance(entry, ir.Read) and v.name == entry.name)
             return has_name and any(map(_is_blank, own))
         case _:
