@@ -70,9 +70,9 @@ def test_no_search_for_lemmas_is_recommended(tmp_path, capsys) -> None:
 @pytest.mark.parametrize(
     "step",
     [
-        "procedure close(k in 0..1)\n    let many = size({yes}) > k\n    done := many\naction finish\n    close(1)\n",
-        "action finish\n    done := exists n in yes: size({{n}}) > 1\n    done := not done\n",
-        "action finish\n    done := size({yes}) > 1\n    if done\n        done := exists n in yes: done\n",
+        "procedure close(k in 0..1)\n    let b = size({yes, asked}) > k\n    done := b\naction finish\n    close(1)\n",
+        "action finish\n    done := exists n in yes: size({{n}, yes}) > 1\n    done := not done\n",
+        "action finish\n    done := size({yes, asked}) > 1\n    if done\n        done := exists n in yes: done\n",
     ],
 )
 def test_a_refused_step_with_generated_names_is_refused_once(step) -> None:

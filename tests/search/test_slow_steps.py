@@ -6,6 +6,7 @@ import pytest
 from quorate.check.steering.saved_runs import run_of
 from quorate.export.tla import export
 from quorate.formatting.formatter import arranged
+from quorate.search.liveness import wider
 from quorate.search.liveness.check import check_liveness
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.source import Source
@@ -72,7 +73,8 @@ def answer(text: str) -> tuple[Status, bool, int]:
     ids=["queues", "losses", "duplicates", "idle duplicates"],
 )
 @pytest.mark.slow
-def test_the_line_means_a_flag_and_a_guard(text: str, network: str, busy: str, status: Status) -> None:
+def test_the_line_means_a_flag_and_a_guard(text: str, network: str, busy: str, status: Status, monkeypatch) -> None:
+    monkeypatch.setattr(wider, "allows_windows", lambda *_: False)  # only the line is allowed there, not `flying`
     text = replaced(text, ("network fifo", f"network {network} "))
     assert answer(text)[0] is status
     assert answer(text)[1:] == answer(by_hand(text, busy))[1:]
