@@ -163,6 +163,27 @@ invariant Off
     assert [argument.op for argument in chosen.args] == ["var"]
 
 
+def test_the_bound_of_a_key_is_no_argument_of_a_choice_with_a_sum():
+    """For a smaller quorum, each map would have the type, and the sum would have infinitely many terms."""
+    plan = planned(
+        spec("""
+spec Entries
+sort Node
+quorum Majority of Node
+constant core: Majority
+define total = sum x in {m[2] for m in Map[2..size(core), 0..1]}: x
+assume forall i in 0..1: (max j in 0..i where j <= total) <= i
+state on: Bool = false
+action switch
+    on := true
+invariant Off
+    not on
+""")
+    )
+    choices = (x for fact in plan.axioms for x in t.subterms(fact.formula) if isinstance(x.name, t.Choice))
+    assert {argument.op for x in choices for argument in x.args} == {"var"}
+
+
 def test_a_bounded_set_of_integers_has_its_greatest_element():
     (greatest,) = choice((X,), t.le(X, t.integer(7)), t.Rank("max", t.TRUE, X)).values
     assert answer([], t.eq(greatest, t.integer(7))) == z3.unsat

@@ -144,8 +144,14 @@ def graphs(formula: Term) -> Iterator[Graph]:
 
 
 def _lifted(found: Selection, is_kept: Callable[[Term], bool]) -> Chosen:
-    """The selection as a function of its terms, except those that are kept."""
-    lifting = _Lifting(any(x.op in t.TOTALS for part in _parts(found) for x in t.subterms(part)), is_kept)
+    """The selection as a function of its terms, except those that are kept.
+
+    If a sum or size quantifies over collections, all terms but variables are kept. A term can bound the keys of maps,
+    and with a smaller bound the sum could be infinite, which contradicts the laws of sums.
+    """
+    totals = [x for part in _parts(found) for x in t.subterms(part) if x.op in t.TOTALS]
+    keeps_all = any(isinstance(v.sort, Objects) for total in totals for x in t.subterms(total) for v in x.bound)
+    lifting = _Lifting(bool(totals), lambda x: keeps_all or is_kept(x))
     inner = frozenset(v.name for v in found.variables)
     lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
     selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))
