@@ -16,6 +16,7 @@ from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, TooLarge
 from quorate.tla.lexical import Text, module_start, read, separated
+from quorate.tla.precedence import conflict
 
 DEEPEST = 500
 """The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level."""
@@ -146,6 +147,9 @@ def _check(file: Module) -> None:
             raise TooLarge(f"this expression is nested more than {DEEPEST} levels deep", file.span(node), hint)
         if node.is_error or node.is_missing:
             errors.append(node)
+        if not errors and not node.has_error and (symbols := conflict(node)):
+            message = "`{}` and `{}` have a precedence conflict".format(*map(text_of, symbols))
+            raise BadModule(message, file.span(symbols[1]), "add parentheses around the part that applies first")
         if node.type not in _PROOFS:
             todo += ((child, depth + 1) for child in reversed(node.children if node.has_error else node.named_children))
     if errors or file.node.children[0].type != "module":

@@ -286,7 +286,15 @@ class Model(Reader):
                 return self.expr(new, scope).data  # type: ignore[no-any-return]
             return Definition(word, (), lambda: self.expr(new, scope), scope.span(new))
 
-        return self._load(self.modules.by_name[text_of(name)], declare, {}, mapped)
+        inner = self._load(self.modules.by_name[text_of(name)], declare, {}, mapped)
+        for target, *_, value in map(children, substitutions):
+            if name_of(target) not in inner.parameters:
+                message = f"`{text_of(target)}` is not a constant or a variable of `{text_of(name)}`"
+                hint = did_you_mean(text_of(target), inner.parameters) or "delete this substitution"
+                raise BadModule(message, scope.span(target), hint)
+            if given[name_of(target)] != value:
+                raise BadModule(f"`{text_of(target)}` is substituted twice", scope.span(target), "delete one of them")
+        return inner
 
 
 def _origin(meaning: Meaning, name: str) -> Span | str:

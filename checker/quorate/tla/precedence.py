@@ -1,0 +1,49 @@
+"""Precedence conflicts. TLA+ gives `a /\\ b \\/ c` no meaning, but the parser accepts it and guesses the grouping."""
+
+from __future__ import annotations
+
+from tree_sitter import Node
+
+_RANGES = {
+    name: levels
+    for levels, names in {
+        (1, 1): "implies",
+        (2, 2): "equiv iff leads_to plus_arrow",
+        (3, 3): "land lor",
+        (4, 4): "lnot",
+        (4, 15): "always eventually enabled unchanged",
+        (5, 14): "cdot",
+        (6, 6): "compose",
+        (7, 7): "map_to map_from",
+        (8, 8): "cap cup setminus",
+        (9, 9): "dots_2 dots_3",
+        (9, 13): "dol doldol excl hashhash qq sqcap sqcup uplus",
+        (9, 14): "wr",
+        (10, 10): "plus plusplus oplus",
+        (10, 11): "mod modmod vert vertvert",
+        (10, 13): "times powerset union domain",
+        (11, 11): "minus minusminus ominus",
+        (12, 12): "negative",
+        (13, 13): "mul mulmul div slash slashslash amp ampamp circ bigcirc bullet star odot oslash otimes",
+        (14, 14): "pow powpow",
+        (15, 15): "prime asterisk sup_hash sup_plus",
+    }.items()
+    for name in names.split()
+}
+"""The least and the greatest precedence of each operator in TLC's parser. All other operators are relations."""
+_RELATION = 5, 5
+_NOT_ASSOCIATIVE = frozenset({
+    "implies", "equiv", "iff", "leads_to", "plus_arrow", "map_to", "map_from", "setminus", "dots_2", "dots_3", "excl",
+    "wr", "mod", "div", "slash", "slashslash", "oslash", "pow", "powpow",
+})  # fmt: skip
+
+
+def conflict(node: Node) -> tuple[Node, Node] | None:
+    """The symbols of an operation and of an operand that needs parentheses, in the order of the text."""
+    for side, unary in (("lhs", "bound_prefix_op"), ("rhs", "bound_postfix_op")):
+        if (operand := node.child_by_field_name(side)) and operand.type in ("bound_infix_op", unary):
+            outer, inner = (each.children_by_field_name("symbol")[0] for each in (node, operand))
+            is_chain = side == "lhs" and inner.type == outer.type in _RANGES and inner.type not in _NOT_ASSOCIATIVE
+            if not is_chain and _RANGES.get(inner.type, _RELATION)[0] <= _RANGES.get(outer.type, _RELATION)[1]:
+                return (inner, outer) if side == "lhs" else (outer, inner)
+    return None
