@@ -497,3 +497,25 @@ def test_one_search_widens_the_ranges_that_later_steps_need(tmp_path: Path) -> N
 def test_ranges_cover_all_initial_sequences(condition: str, states: str, tmp_path: Path) -> None:
     among = "UNION {[1..n -> {-4, 9}] : n \\in 0..3}"
     assert outcome(tmp_path, f"VARIABLE x\nInit == x \\in {{s \\in {among}: {condition}}}\nNext == x' = x") == states
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        r"y' = y /\ \A v \in Values : FALSE",
+        r"y' = y /\ 1 \notin Values",
+        r"y' = y \/ \E v \in Values : y' = {v}",
+        r"y' = {Cardinality(Values)}",
+        r"y' = {v + 1 : v \in Values}",
+        r"y' = UNION {m.typo : m \in Late}",
+        r"y' = [m \in Late |-> m.typo]",
+        r"y' = DOMAIN ([v \in Values |-> 0] @@ (1 :> 1))",
+        r"y' = y /\ Values \subseteq BOOLEAN",
+        r"y' = {Len([i \in 1..Cardinality(Late) |-> Head(<<>>)])}",
+    ],
+)
+def test_undefined_items_do_not_make_an_empty_set(step: str, tmp_path: Path) -> None:
+    text = "VARIABLES x, y\nLate == IF x = 70 THEN {[value |-> 1]} ELSE {}\nValues == {m.typo : m \\in Late}\n"
+    text += f"Init == x = 0 /\\ y = {{0}}\nNext == x < 80 /\\ x' = x + 1 /\\ ({step})"
+    assert outcome(tmp_path, text) == "error"
+    assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"

@@ -207,9 +207,9 @@ class Actions:
         if not all(each.type for each in statement.terms):
             statement, block.is_dead = Statement(Verb.ASSERT, statement.span, (FALSE,)), True
         elif statement.name is not None and not statement.name.type:
-            statement, block.is_dead = Statement(Verb.REQUIRE, statement.span, (FALSE,)), True
-        else:
-            _require_values({name for each in statement.terms for name in each.next}, block, statement.span)
+            never = logic.if_empty(statement.terms[0], FALSE)
+            statement, block.is_dead = Statement(Verb.REQUIRE, statement.span, (never,)), True
+        _require_values({name for each in statement.terms for name in each.next}, block, statement.span)
         block.statements.append(statement)
 
     # --- branches -----------------------------------------------------------------------------------

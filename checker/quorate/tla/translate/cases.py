@@ -9,9 +9,9 @@ from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Level, Op
-from quorate.tla.translate import sets
+from quorate.tla.translate import logic, sets
 from quorate.tla.translate.formulas import Formulas
-from quorate.tla.translate.terms import Local, Term
+from quorate.tla.translate.terms import FALSE, Local, Term
 from quorate.tla.translate.types import Interval
 
 
@@ -64,7 +64,7 @@ class _Splitter:
             if name.type:
                 case = replace(case, parameters=(*case.parameters, (name, among)))
                 yield from self.split(body, case, after, may_rename=may_rename)
-            elif not among.type:
+            elif logic.if_empty(among, FALSE) is not FALSE:
                 yield replace(case, conjuncts=(*case.conjuncts, action, *after))
         elif action.op is Op.AND and (position := self._main(parts, case)) is not None:
             case = replace(case, conjuncts=(*case.conjuncts, *parts[:position]))

@@ -46,14 +46,14 @@ def record(ty: Types, fields: tuple[str, ...], items: Sequence[Term]) -> Term:
 
 
 def function(ty: Types, key: Local, keys: Term, value: Term) -> Term:
-    if not key.type:
-        return NO_ENTRIES if keys.type else UNDEFINED
+    if not key.type or not value.type:
+        return logic.if_empty(sets.image([(key, keys)], UNDEFINED), NO_ENTRIES)
     return Term(Form.FUNCTION, (_functions_on(ty, keys, value.type),), (keys, value), binds=(key,))
 
 
 def _functions_on(ty: Types, keys: Term, values: Type) -> Indexed:
     domain, plain = sets.domain(keys), keys.unnamed
-    if not values or (domain is None and plain.form is Form.RANGE and plain.args[0].literal == 1):
+    if domain is None and plain.form is Form.RANGE and plain.args[0].literal == 1:
         return Seq(values)
     return ty.map(sets.item_type(keys), values, domain)
 
@@ -96,7 +96,7 @@ def merged(ty: Types, first: Term, second: Term) -> Term:
         if not isinstance(one, Record | Indexed) or not isinstance(other, Record | Indexed):
             return UNDEFINED
         if one == Seq(EMPTY) or other == Seq(EMPTY):
-            return right if one == Seq(EMPTY) else left
+            return logic.if_empty(left, right) if one == Seq(EMPTY) else logic.if_empty(right, left)
         if isinstance(one, Record) and isinstance(other, Record):
             fields = tuple(ty.order.sorted({*one.fields, *other.fields}))
 
@@ -122,8 +122,10 @@ def keys(ty: Types, whole: Term) -> Term:
         match one.type[0]:
             case Record(fields):
                 return sets.enumeration(ty, [logic.atom(ty, name) for name in fields])
-            case Tuple() | Seq() as member:
-                return sets.interval(number(1), length(ty, one)) if ty.keys(member) else sets.NO_ELEMENTS
+            case Seq(()):
+                return logic.if_empty(one, sets.NO_ELEMENTS)
+            case Tuple() | Seq():
+                return sets.interval(number(1), length(ty, one))
             case Map(key) as member if not (one.gaps and ty.is_total(member)):  # that would not be evaluated
                 return Term(Form.KEYS, (SetOf(key),), (one,))
         return UNDEFINED
@@ -259,7 +261,7 @@ def length(ty: Types, term: Term) -> Term:
         case (Tuple(items),):
             return number(len(items))
         case (Seq(item),):
-            return Term(Form.LENGTH, INT, (term,)) if item else number(0)
+            return Term(Form.LENGTH, INT, (term,)) if item else logic.if_empty(term, number(0))
     return sets.size(keys(ty, term))
 
 

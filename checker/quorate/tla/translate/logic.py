@@ -5,8 +5,20 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Hashable, Iterable, Sequence
 
-from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Routine, Term, number, same, truth
-from quorate.tla.translate.types import BOOL, INT, Enum, Member, Type, Types, find
+from quorate.tla.translate.terms import (
+    FALSE,
+    TRUE,
+    UNDEFINED,
+    Form,
+    Local,
+    Routine,
+    Term,
+    number,
+    same,
+    subterms,
+    truth,
+)
+from quorate.tla.translate.types import BOOL, INT, Enum, Member, SetOf, Type, Types, find
 from quorate.tla.values import Atom
 
 SMALL = 12
@@ -61,11 +73,19 @@ def conditional(ty: Types, test: Term, yes: Term, no: Term) -> Term:
     return Term(Form.IF, both, (test, yes, no)) if both and test.type else UNDEFINED
 
 
+def if_empty(whole: Term, result: Term) -> Term:
+    """The result for a set or a sequence whose items have no type: it is empty, or else its items are undefined."""
+    if all(each.type for each in subterms(whole)):
+        return result
+    count = Term(Form.SIZE if find(whole.type, SetOf) else Form.LENGTH, INT, (whole,))
+    return Term(Form.IF, result.type, (comparison("<=", count, number(0)), result, UNDEFINED)) if whole.type else whole
+
+
 def quantified(form: Form, name: Local, among: Term, body: Term) -> Term:
     empty = truth(form is Form.FORALL)
-    if not among.type:
-        return UNDEFINED
-    return empty if not name.type or body is empty else Term(form, BOOL, (among, body), binds=(name,))
+    if not name.type:
+        return if_empty(among, empty)
+    return empty if body is empty else Term(form, BOOL, (among, body), binds=(name,))
 
 
 def arithmetic(sign: str, left: Term, right: Term) -> Term:

@@ -48,7 +48,7 @@ def interval(low: Term, high: Term) -> Term:
 
 
 def size(among: Term) -> Term:
-    return Term(Form.SIZE, INT, (among,)) if item_type(among) else number(0) if among.type else UNDEFINED
+    return Term(Form.SIZE, INT, (among,)) if item_type(among) else logic.if_empty(among, number(0))
 
 
 def subsets(ty: Types, among: Term) -> Term:
@@ -57,9 +57,12 @@ def subsets(ty: Types, among: Term) -> Term:
 
 def image(bounds: Sequence[tuple[Local, Term]], item: Term, condition: Term = TRUE) -> Term:
     names, sets = zip(*bounds, strict=True)
-    if not sets[0].type:
-        return UNDEFINED
-    if condition is FALSE or not all(name.type for name in names):
+    if not names[0].type:
+        return logic.if_empty(sets[0], NO_ELEMENTS)
+    for position, name in enumerate(names):
+        if not name.type:
+            return image(bounds[:position], UNDEFINED, logic.if_empty(sets[position], FALSE))
+    if condition is FALSE:
         return NO_ELEMENTS
     if len(bounds) == 1 and condition is TRUE and item.data is names[0]:
         return bounds[0][1]
@@ -88,7 +91,7 @@ def related(ty: Types, form: Form, left: Term, right: Term) -> Term:
     """The intersection or the difference of two sets, or whether the first is a subset."""
     if not left.type or not right.type:
         return UNDEFINED
-    if form is not Form.MINUS and ty.covers(domain(right), item_type(left)):
+    if form is not Form.MINUS and item_type(left) and ty.covers(domain(right), item_type(left)):
         return TRUE if form is Form.SUBSET else left
     both = ty.join(left.type, right.type)
     if item_type(left) and item_type(right) and (both == left.type or (form is Form.SUBSET and both == right.type)):
@@ -107,7 +110,7 @@ def contains(ty: Types, among: Term, item: Term) -> Term:
     if not among.type or not item.type:
         return UNDEFINED
     if not ty.overlap(item_type(among), item.type):
-        return FALSE
+        return FALSE if item_type(among) else logic.if_empty(among, FALSE)
     if ty.covers(domain(among), item.type):
         return TRUE
     if among.form is Form.SET and len(among.args) == 1:
@@ -235,7 +238,7 @@ def fold(
     """Applies `step(element, result)` to the elements in the order of `choose`. `words` name its two arguments."""
     item, result = each_of(words[0], among), Local(words[1], first.type)
     if not item.type or not first.type:
-        return first if among.type else UNDEFINED
+        return logic.if_empty(among, first) if first.type else UNDEFINED
     for _ in range(_MOST_WIDENINGS):
         body = step(item.term, result.term)
         if (wider := ty.join(result.type, body.type)) == result.type:

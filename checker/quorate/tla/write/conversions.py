@@ -33,7 +33,7 @@ def between_members(ty: Types, term: Term, wanted: Member) -> Term:
     """A term that is written at the wanted member without this conversion."""
     have = term.type[0]
     if have in (SetOf(()), Seq(())):
-        return sets.NO_ELEMENTS if isinstance(have, SetOf) else functions.NO_ENTRIES
+        return logic.if_empty(term, sets.NO_ELEMENTS if isinstance(have, SetOf) else functions.NO_ENTRIES)
     if isinstance(wanted, SetOf):
         item = sets.each_of("e", term)
         return Term(Form.IMAGE, term.type, (term, TRUE, item.term), binds=(item,))
