@@ -8,7 +8,7 @@ from unittest import mock
 import pytest
 import z3
 from quorate.language.analyses.endless import endless_orders
-from quorate.prove.liveness.finiteness import Finiteness
+from quorate.language.analyses.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.prove import planned, prove
 from quorate.prove.solver.discharge import ProofOptions

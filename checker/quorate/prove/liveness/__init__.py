@@ -7,7 +7,7 @@ the state before it. So it can also be stated about the state after another step
 * A step can help by reaching the goal only if it writes nothing that the ranking reads. This keeps formulas small.
 * A step past the end of an order counts as enabled and is never taken, as in an instance. An axiom that orders have no
   end would contradict each finite scope. Instead, the solver gets only facts that are true of the natural numbers
-  (`orders`). `finiteness` accepts a set only if the form of its condition makes it finite there.
+  (`orders`). `analyses.finiteness` accepts a set only if the form of its condition makes it finite there.
 * The interpreter confirms counterexamples to these obligations. It computes the sets and the helpful steps of a state
   itself, without the formulas.
 """

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.finiteness import Finiteness
 from quorate.prove.liveness.claim import Claim
-from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import missing_maxima, missing_sizes, unknown_counts
 from quorate.prove.liveness.unsupported import unsupported
 from quorate.prove.planning.obligations import ProofPlan

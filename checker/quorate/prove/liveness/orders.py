@@ -21,11 +21,11 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import conjuncts
+from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
 from quorate.language.traverse import everything, reached, subterms
 from quorate.prove.counting.first_order import SizeRemover
-from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.evaluate import counted_type

@@ -8,12 +8,12 @@ from quorate.interpret.replay import place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.traverse import everything
 from quorate.prove.kernel import Accepted, Lack
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.liveness.ends import Ends
-from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.liveness.unsupported import unsupported
 from quorate.prove.planning.obligations import ProofPlan

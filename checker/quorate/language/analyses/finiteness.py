@@ -136,6 +136,9 @@ class Finiteness:
                 return any(_covers(field, part) for field in given) and self._finite(formula.messages, loose, known)
             case ir.Binary(operator="in") if truth and _covers(formula.left, part):
                 return self._finite(formula.right, loose, known)
+            case ir.Binary(operator="in") if truth:
+                members = self._far(formula.right, part, loose)
+                return isinstance(members, ir.SetLiteral) and not members.items
             case ir.Binary(operator=operator, left=left, right=right) if operator in ir.OPPOSITES:
                 relation = operator if truth else ir.OPPOSITES[operator]
                 if relation in ("<", "<=", "==") and _covers(left, part) and loose.isdisjoint(free(right)):
