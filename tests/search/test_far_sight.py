@@ -161,6 +161,22 @@ AT_THE_TOP = "forall b in Level: b <= slow"
 ENDS = {
     "a goal that lags": f"{BEHIND}liveness L\n    eventually {AT_THE_TOP}\n",
     "a step that lags": f"{BEHIND}action finish\n    fair\n    require {AT_THE_TOP}\n    done := true\n{AGAIN}",
+    "one of several schedules": f"""{CLIMB}    tries := 0
+state tries: 0..3 = 0
+action finish
+    fair
+    require tries == 3
+    done := true
+action give_up
+    fair
+    tries := 3
+action retry
+    fair
+    require tries < 2
+    tries := tries + 1
+liveness L
+    eventually done or (tries == 2 and forall b in Level: b <= now)
+""",
     "fairness": f"{CLIMB}action finish\n    fair where forall b in Level: b <= now\n    done := true\n{AGAIN}",
 }
 
@@ -173,7 +189,7 @@ def test_a_loop_up_to_an_end_that_the_spec_observes_is_no_violation(text: str) -
 
 
 def test_a_loop_is_in_doubt_if_the_steps_after_the_end_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ends, "_MOST_STEPS", 1)
+    monkeypatch.setattr(ends, "_MOST_STATES", 1)
     assert result(verdict_of(HEAD + ENDS["a goal that lags"]), "L").status is Status.UNKNOWN
 
 
@@ -188,6 +204,9 @@ WITHOUT_END = [
     "forall b in Level: exists c in Level: c > b and c not in spent",
     "not exists b in Level: forall c in Level where c not in spent: c <= b",
     f"forall b in {UNSPENT}: exists c in {UNSPENT}: c > b",
+    "forall b in Level: exists c in Level: c != zero and c.prev == b",
+    "{b.prev for b in Level where b != zero} == {b in Level | true}",
+    "{b in Level | forall c in Level: c <= b} == {}",
 ]
 
 
@@ -219,6 +238,14 @@ def test_the_entries_of_a_map_that_starts_blank_bound_a_quantifier(first: str, t
     guard = f"forall b in Level: exists c in Level: {test} and c > b"
     found = result(verdict_of(f"{HEAD}{votes}{steps}    require {guard}\n"), "L")
     assert found.status is (Status.VIOLATED if is_violated else Status.UNKNOWN)
+
+
+@pytest.mark.parametrize(("first", "status"), [("{}", Status.VIOLATED), ("{true}", Status.UNKNOWN)])
+def test_the_members_of_a_map_of_empty_sets_bound_a_quantifier(first: str, status: Status) -> None:
+    votes = f"state votes: Map[Level, Set[Bool]] = [c in Level -> {first}]\n"
+    steps = replaced(SPENDS, ("spent := spent union {now.prev}", "votes[now.prev] := {true}"))
+    guard = "forall b in Level: exists c in Level: true in votes[c] and c > b"
+    assert result(verdict_of(f"{HEAD}{votes}{steps}    require {guard}\n"), "L").status is status
 
 
 @pytest.mark.parametrize(

@@ -13,8 +13,8 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.search.liveness.advice import advice
-from quorate.search.liveness.endless.attempt import Attempt, EndsWith, Unconfirmed
-from quorate.search.liveness.endless.ends import shortened
+from quorate.search.liveness.endless.attempt import Attempt, Unconfirmed
+from quorate.search.liveness.endless.ends import ignores_the_end
 from quorate.search.liveness.endless.forever import Period, measured, period
 from quorate.search.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
 from quorate.search.liveness.endless.loops import LoopCandidate, candidates
@@ -136,10 +136,8 @@ class _Confirmation:
         """The result for a run that comes back to a state, or is shown to go on forever."""
         if not self.candidate.loop or run.is_closed:
             return self.closed(run)
-        short = list(shortened(run))
-        if order := next((each.order for each in short if each.observes_the_end), None):
-            raise EndsWith(order)
-        if any(each.is_in_doubt for each in short):
+        ignored = [ignores_the_end(run, order) for order in run.moving if order in self.bounds.orders]
+        if not all(ignored):
             return None
         guess = period(run)
         with suppress(NotARun, SpecError, TooCostly, Unconfirmed):

@@ -1,88 +1,120 @@
-"""Whether the spec observes the end of an order that a loop uses up. Then the order is finite in the real system."""
+"""Whether the spec observes the end of an order that a loop uses up. Then the order is finite in the real system.
+
+Only an open term (`analyses/open_terms.py`) can depend on the end. One that needs a stored element to be near the end
+shows when the run is repeated in a short order. One that finds the last element by itself has the same value in all
+finite orders, so only its form can show it.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from functools import cached_property
+from collections import deque
+from collections.abc import Collection, Iterable
 
 from quorate.interpret.interpreter import State
 from quorate.interpret.runs import Run
-from quorate.search.liveness.endless.last_element import ranges_over
+from quorate.language import ir
+from quorate.language.analyses.finiteness import Finiteness
+from quorate.language.analyses.open_terms import Wanted, formulas_of, open_orders, signed_parts
+from quorate.language.traverse import binders, children, computed_names, subterms
+from quorate.search.liveness.endless.attempt import EndsWith
 from quorate.search.liveness.endless.unrolling import RepeatedRun
 from quorate.search.liveness.endless.view import ClauseView
-from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.longer.counterparts import Counterparts
 from quorate.search.liveness.longer.resizing import begun, label_of
-from quorate.support.frozen import frozen
 
 _ROUNDS = 3  # for which the short order has room
-_MOST_STEPS = 200  # after the end of the short order has stopped the run
+_MOST_STATES = 2_000  # that fair steps reach at the end of the short order
 
 
-@frozen
-class ShortRun:
-    """The `states` of a run that are left in the system of a `view`, in which the `order` is short."""
+class OpenTerms:
+    """The open terms for some orders, in the steps of a spec and in further formulas."""
 
-    run: RepeatedRun
-    order: str
-    view: ClauseView
-    states: tuple[State, ...]
-
-    @cached_property
-    def _longer(self) -> Counterparts:
-        return Counterparts(self.view.system.interpreter, self.run.system)
-
-    @cached_property
-    def _rest(self) -> list[tuple[State, State]]:
-        """The last state and those after it, each with its counterpart, while the fair steps take turns.
-
-        A position that lags behind reaches the end only there. Steps to the goal of both systems are left out.
-        """
-        system, goal, turns = self.view.system, self.run.view.violation.goal, dict[Group | None, int]()
-        found, seen = [(self.states[-1], self.run.states[len(self.states) - 1])], set[tuple[State, Group | None]]()
-        root = [action for action in system.bounds.spec.actions if action.fairness], self.view.target.clause.goal
-        can_test = ranges_over(system.bounds.spec, root, self.order)
-        while can_test and len(found) < _MOST_STEPS:
-            state, counterpart = found[-1]
-            fair = [each for each in system.enabled(state).steps if each.group is not None]
-            pairs = zip(fair, self._longer.of_steps([each.taken for each in fair], counterpart), strict=True)
-            onward = [(step, other) for step, other in pairs if other and not goal(other)]
-            step, other = min(onward, key=lambda pair: turns.get(pair[0].group, 0), default=(None, None))
-            if step is None or other is None or (state, step.group) in seen:
-                break
-            seen.add((state, step.group))
-            turns[step.group] = len(found)
-            found.append((step.taken.state, other))
-        return found
+    def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str]) -> None:
+        self._finiteness = Finiteness(spec, frozenset(orders))
+        roots = [each for action in spec.actions for each in formulas_of(spec, action)]
+        roots += ((formula, True) for formula in formulas)
+        inlined = self._finiteness.analysis.inlined
+        self._terms = [part for root, wanted in roots for part in signed_parts(inlined(root), wanted)]
+        built = (x for x, _ in self._terms if isinstance(x, ir.SetOf | ir.MapOf) and self._tries_all(x))
+        self._collects = not all(map(self._finiteness.has_finite_parts, built))
 
     @property
-    def observes_the_end(self) -> bool:
-        """Whether a state from the loop on has the goal, or a fair step that a longer order lacks or does not force."""
-        longer, start = self._longer, self.run.rounds[0]
-        for state, counterpart in (*zip(self.states[start:], self.run.states[start:], strict=False), *self._rest[1:]):
-            fair = [each.taken for each in self.view.system.enabled(state).steps if each.group is not None]
-            unfair = {label_of(each.taken) for each in self.run.system.enabled(counterpart).steps if each.group is None}
-            pairs = zip(fair, longer.of_steps(fair, counterpart), strict=True)
-            is_alike = all(other and longer.agree(s.state, other) and label_of(s) not in unfair for s, other in pairs)
-            if self.view.violation.goal(state) or not is_alike:
-                return True
+    def exist(self) -> bool:
+        return any(self._is_open(x, wanted) for x, wanted in self._terms)
+
+    @property
+    def may_find_the_last(self) -> bool:
+        """Whether one is within a term about all elements, or computes a value from all of them, as `max` does."""
+        outer = [x for x, _ in self._terms if binders(x) and (self._tries_all(x) or self._is_open(x))]
+        inner = (part for x in outer for child in children(x) for part in subterms(child))
+        computing = (x for x in outer if not isinstance(x, ir.Quantified))
+        return any(map(self._is_open, (*inner, *computing)))
+
+    def _is_open(self, x: ir.Expr, wanted: Wanted = None) -> bool:
+        """Unless a set or map is built from all elements, each one has only the few that steps have put there."""
+        return (self._collects or self._tries_all(x)) and bool(open_orders(self._finiteness, x, wanted))
+
+    def _tries_all(self, x: ir.Expr) -> bool:
+        whole = (each for each in binders(x) if each.domain is None and each not in computed_names(x))
+        return any(self._finiteness.endless_in(each.type) for each in whole)
+
+
+def ignores_the_end(run: RepeatedRun, order: str) -> bool:
+    """Whether the spec is shown to do nothing else if an order ends after a few rounds. Raises EndsWith if it does.
+
+    A position that lags behind reaches the end only after the run has stopped. So if there are open terms, this also
+    tries all schedules of the fair steps, from each state of the run that has the last element.
+    """
+    system, number = run.system, run.system.facts.orders.index(order)
+    tops = [run.view.outline(state).tops[number] for state in run.states]
+    last = tops[run.rounds[_ROUNDS]]
+    sizes = (last + 1 if n == number else size for n, size in enumerate(system.sizes))
+    short = ClauseView(system.with_sizes(sizes), run.view.target)
+    is_open = OpenTerms(run.spec, [run.view.target.clause.goal], [order]).exist
+    if (part := begun(Run(run.states[0], tuple(run.steps[:-1])), short.system.interpreter)) is None:
+        return not is_open
+    both, pairs = _Comparison(short, run, order), list(zip(part.states, run.states, strict=False))
+    for pair in pairs[run.rounds[0] :]:
+        both.successors(*pair)
+    if not is_open:
+        return True
+    at_the_end = both.reached([*pairs[tops.index(last, run.rounds[0]) :], pairs[-1]])
+    if len(at_the_end) >= _MOST_STATES:
         return False
+    # Other steps may make the goal of `eventually always` false again, so the run need not be harmless.
+    return not any(run.view.violation.again(b) and not short.violation.again(a) for a, b in both.reached(pairs[-1:]))
 
-    @property
-    def is_in_doubt(self) -> bool:
-        """Whether the fair steps go on too long, or the goal of `eventually always` is true only as the order ends.
 
-        Other steps may make it false again, so this does not show that the run is harmless.
+class _Comparison:
+    """Pairs of a state with a short order and its counterpart in the system of a run."""
+
+    def __init__(self, short: ClauseView, run: RepeatedRun, order: str) -> None:
+        self._short, self._long, self._order, self._budget = short, run.view, order, run.budget
+        self._counterparts = Counterparts(short.system.interpreter, run.system)
+
+    def reached(self, starts: Collection[tuple[State, State]]) -> set[tuple[State, State]]:
+        """The pairs that fair steps reach, up to a limit. Raises EndsWith."""
+        seen, todo = set(starts), deque(starts)
+        while todo and len(seen) < _MOST_STATES:
+            self._budget.check()
+            new = [pair for pair in self.successors(*todo.popleft()) if pair not in seen]
+            seen.update(new)
+            todo.extend(new)
+        return seen
+
+    def successors(self, state: State, counterpart: State) -> list[tuple[State, State]]:
+        """The states of both after each fair step, unless the long system has the goal there.
+
+        Raises EndsWith if the short one has the goal, or a fair step that the long one lacks or does not force.
         """
-        short, long = self.view.violation, self.run.view.violation
-        return len(self._rest) >= _MOST_STEPS or any(long.again(b) and not short.again(a) for a, b in self._rest)
-
-
-def shortened(run: RepeatedRun) -> Iterator[ShortRun]:
-    """The run in a short version of each order that it uses up."""
-    system, tops = run.system, [run.view.outline(run.states[run.rounds[at]]).tops for at in (_ROUNDS, -1)]
-    for number, name in enumerate(system.bounds.orders):
-        if tops[0][number] < tops[1][number]:
-            short = system.with_sizes(tops[0][number] + 1 if n == number else k for n, k in enumerate(system.sizes))
-            if (part := begun(Run(run.states[0], tuple(run.steps[:-1])), short.interpreter)) is not None:
-                yield ShortRun(run, name, ClauseView(short, run.view.target), part.states)
+        if self._short.violation.goal(state):
+            raise EndsWith(self._order)
+        fair = [each.taken for each in self._short.system.enabled(state).steps if each.group is not None]
+        unfair = {label_of(each.taken) for each in self._long.system.enabled(counterpart).steps if each.group is None}
+        found = []
+        for step, other in zip(fair, self._counterparts.of_steps(fair, counterpart), strict=True):
+            if other is None or label_of(step) in unfair or not self._counterparts.agree(step.state, other):
+                raise EndsWith(self._order)
+            if not self._long.violation.goal(other):
+                found.append((step.state, other))
+        return found

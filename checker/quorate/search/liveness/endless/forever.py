@@ -21,8 +21,8 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.language import ir
+from quorate.search.liveness.endless.ends import OpenTerms
 from quorate.search.liveness.endless.facts import Element, StatePart
-from quorate.search.liveness.endless.last_element import asks_for_the_last
 from quorate.search.liveness.endless.unrolling import RepeatedRun
 from quorate.search.liveness.longer.headroom import headroom
 from quorate.search.liveness.longer.numbers import Numbers
@@ -125,7 +125,7 @@ def _needed(run: RepeatedRun, moving: list[str], window: int, numbers: Numbers) 
         return math.inf, math.inf
     assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
     formulas = [target.clause.goal, *target.property_.assumed, *assumed]
-    if asks_for_the_last(start, (spec.actions, formulas)):
+    if OpenTerms(spec, formulas, orders).may_find_the_last:
         return math.inf, math.inf
 
     def distance(names: Collection[str], beside: float) -> float:
@@ -139,10 +139,11 @@ def _needed(run: RepeatedRun, moving: list[str], window: int, numbers: Numbers) 
 
 
 def _in_play(run: RepeatedRun) -> ir.Spec:
-    """The spec with the actions that the run takes, and with the fair ones unless they need a message that it lacks."""
-    spec, taken = run.system.bounds.spec, {step.action for step in run.steps}
+    """The spec of the run without the handlers of messages that it never has."""
+    spec = run.spec
     stores = [(number, v.message) for number, v in enumerate(spec.variables) if v.kind in ("sent", "flying")]
     present = {kind for number, kind in stores if any(state[number] for state in run.states)}
     absent = {kind for _, kind in stores if kind not in present and spec.network_of(kind).kind != "fifo"}
-    fair = {n for n, a in enumerate(spec.actions) if a.fairness and not (a.handles and a.message in absent)}
-    return replace(spec, actions=tuple(a for number, a in enumerate(spec.actions) if number in taken | fair))
+    taken = [run.system.bounds.spec.actions[number] for number in {step.action for step in run.steps}]
+    kept = (a for a in spec.actions if a in taken or not (a.handles and a.message in absent))
+    return replace(spec, actions=tuple(kept))

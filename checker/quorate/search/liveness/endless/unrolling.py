@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from operator import ge
 
 from quorate.interpret.interpreter import State, Taken
+from quorate.language import ir
 from quorate.search.liveness.endless.graph import SPARE, Node, ShiftEdge
 from quorate.search.liveness.endless.view import ClauseView, Key
 from quorate.search.liveness.longer.resizing import initial_states
@@ -28,7 +30,7 @@ class RepeatedRun:
 
     def __init__(self, view: ClauseView, start: Node, source: ClauseView, budget: Budget) -> None:
         """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and EvaluationError."""
-        self.view, self.system, self._source, self._budget = view, view.system, source, budget
+        self.view, self.system, self._source, self.budget = view, view.system, source, budget
         self.steps: list[Taken] = []
         self._node, stem = start.stem()
         starts = initial_states(self.system.interpreter, view.target.world)
@@ -57,12 +59,18 @@ class RepeatedRun:
         first, last = (self.view.outline(self.states[self.rounds[at]]).tops for at in (len(self.rounds) // 2, -1))
         return [name for name, a, b in zip(self.system.facts.orders, first, last, strict=True) if a < b]
 
+    @property
+    def spec(self) -> ir.Spec:
+        """The spec with only the fair actions and those that the run takes."""
+        spec, taken = self.system.bounds.spec, {step.action for step in self.steps}
+        return replace(spec, actions=tuple(a for number, a in enumerate(spec.actions) if a.fairness or number in taken))
+
     def _is_like(self, state: State, before: Key | None, node: Node) -> bool:
         return self.view.key(state, before) == node.key and all(map(ge, self.view.outline(state).extent, node.extent))
 
     def _follow(self, edge: ShiftEdge) -> None:
         """Takes the action of an edge to a state like its target, if possible in the same fairness group."""
-        self._budget.check()
+        self.budget.check()
         wanted, here = edge.step.group, self.view.outline(self.states[-1])
         name = wanted and self._source.name(wanted, self._source.outline(self._node.state))
         same = [s for s in self.system.enabled(self.states[-1]).steps if s.taken.action == edge.step.taken.action]
