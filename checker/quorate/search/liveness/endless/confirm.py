@@ -158,7 +158,7 @@ class _Confirmation:
                 self.check_fair(longer, _loop_start(longer), None)
         found = self.shown(run, _loop_start(run), len(run.steps), "exactly", hint)
         given = found.interpreter.instance.worlds[0].domains.sizes.items() >= bounds.orders.items()
-        invented = () if given else run.system.tables
+        invented = () if given else run.system.start.tables
         return replace(found, is_fair_with_more=more is not None and not bounds.counted, invented=invented)
 
     def forever(self, short: RepeatedRun, guess: Period) -> EndlessRun | None:

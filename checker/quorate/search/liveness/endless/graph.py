@@ -60,9 +60,9 @@ class Node:
 
 
 class OutlineGraph:
-    """The graph for one target, as far as it is explored. It allows `extra` timeouts and messages beyond the limits."""
+    """The graph for one target, as far as it is explored. Timeouts and messages can exceed their limits."""
 
-    def __init__(self, view: ClauseView, extra: float) -> None:
+    def __init__(self, view: ClauseView) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
         self._alike: dict[Key, list[Node]] = {}
@@ -72,7 +72,6 @@ class OutlineGraph:
         self.limits = [self.bounds.limits_of(action) for action in range(len(self.bounds.spec.actions))]
         self.initial: list[Node] = []
         self._begun = False
-        self._extra = extra
 
     @property
     def has_left_bounds(self) -> bool:
@@ -161,18 +160,17 @@ class OutlineGraph:
             if all(map(ge, extent, known.extent)):
                 return known, extent != known.extent
         over = {name: count - most for (name, most), count in zip(self.bounds.limits.items(), used, strict=True)}
-        messages = self.bounds.excess(self.system.interpreter, state)
         if any(more > 0 for name, more in over.items() if name != "timeouts"):
             return None  # that would be another model of failures, in which the property need not hold
-        if (
-            over.get("timeouts", 0) > self._extra
-            or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
-            or (messages > self._extra and self.bounds.spec.has_transit)
-        ):
+        if any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True)):
             return None
-        inside = all(more <= 0 for more in (messages, *over.values()))
-        inside &= all(top < size for top, size in zip(outline.tops, self.bounds.counters.values(), strict=True))
-        node = Node(state, key, extent, used, inside and (parent is None or parent.inside), reached)
+        inside = (
+            (parent is None or parent.inside)
+            and over.get("timeouts", 0) <= 0
+            and all(top < size for top, size in zip(outline.tops, self.bounds.counters.values(), strict=True))
+            and self.bounds.allows_messages(self.system.interpreter, state)
+        )
+        node = Node(state, key, extent, used, inside, reached)
         self._alike[key].append(node)
         self.nodes.append(node)
         (self._inside if node.inside else self._outside).append(node)

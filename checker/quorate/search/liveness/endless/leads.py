@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from itertools import chain
-from math import inf
 
 from quorate.interpret.runs import Run
 from quorate.search.liveness.endless.attempt import Attempt
@@ -53,7 +52,7 @@ class Follower:
             system = self._systems[sizes] = self._systems.get(sizes) or System(self._bounds, sizes)
             if (stem := retaken(run, system.interpreter)) is None:
                 return None
-            graph = OutlineGraph(ClauseView(system, target), inf)
+            graph = OutlineGraph(ClauseView(system, target))
             for node in onwards(graph, graph.begin_after(stem)):
                 self._attempt.budget.check()
                 tops = zip(graph.view.outline(node.state).tops, system.sizes, strict=True)

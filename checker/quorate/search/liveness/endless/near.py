@@ -8,7 +8,6 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Sequence
 from itertools import chain, islice
-from math import inf
 
 from quorate.language import ir
 from quorate.search.liveness.endless.attempt import Attempt
@@ -24,7 +23,6 @@ MOST_WORK = 8_000
 
 _BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
 _FINER, _METERED = 3, PER_SECOND  # the further searches, and their work together
-_MORE = 2  # timeouts and messages beyond the limit in the first search
 _FIRST = 128  # states in the first turn
 
 
@@ -47,7 +45,7 @@ def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> EndlessR
             found = _in_turns(graphs[0].system.finer(meter), [each.view.target for each in graphs], attempt, _BEYOND)
             if isinstance(found, EndlessRun):
                 return found
-            if graphs[0].system.tables:  # no run can be shown to repeat with them, and they grow fast
+            if graphs[0].system.start.tables:  # no run can be shown to repeat with them, and they grow fast
                 break
             graphs = [new for old, new in zip(graphs, found, strict=False) if len(new.nodes) > len(old.nodes)]
     return None
@@ -82,7 +80,7 @@ class _Search:
     """The work on one target."""
 
     def __init__(self, view: ClauseView, attempt: Attempt) -> None:
-        self.graph, self._budget = OutlineGraph(view, inf if view.system.detail else _MORE), attempt.budget
+        self.graph, self._budget = OutlineGraph(view), attempt.budget
         self.trials = Trials(self.graph, attempt)
         self._in_order, self._by_walks = self.graph.in_order(), random_walks(self.graph)
 

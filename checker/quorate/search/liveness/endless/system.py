@@ -31,11 +31,10 @@ class System(FairSteps):
 
     def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
         self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
-        super().__init__(bounds.lifted(self.sizes))
-        self._meter = meter or Meter(sys.maxsize)
-        self._steps = super().enabled
+        self._meter, interpreter = meter or Meter(sys.maxsize), bounds.lifted(self.sizes)
         with suppress(TooCostly):  # the spec is long, whatever the sizes are
-            self._steps = FairSteps(MeteredInterpreter(self.interpreter, self._meter)).enabled
+            interpreter = MeteredInterpreter(interpreter, self._meter)
+        super().__init__(interpreter)
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.counters))
         self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
@@ -55,11 +54,6 @@ class System(FairSteps):
     def finer(self, meter: Meter) -> System:
         """The system with longer orders and more detail."""
         return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, meter)
-
-    @property
-    def tables(self) -> tuple[str, ...]:
-        """The constants with an entry for each element of an order."""
-        return tuple(c.name for c in self.bounds.spec.constants if self.start.is_table(c.type))
 
     @cached_property
     def _per_step(self) -> int:
@@ -82,7 +76,7 @@ class System(FairSteps):
             meter, limit = self._meter, self._meter.limit
             meter.limit = min(limit, meter.spent + _PER_STATE)
             try:
-                self._enabled[state] = self._steps(state)
+                self._enabled[state] = super().enabled(state)
             finally:
                 meter.limit = limit
             self.work += 1

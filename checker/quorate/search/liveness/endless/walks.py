@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter, deque
-from collections.abc import Callable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from itertools import cycle
 from random import Random
 
@@ -12,60 +12,55 @@ from quorate.search.liveness.fair_steps import Group
 from quorate.support.frozen import frozen
 
 _WALK, _LONG_WALK = 80, 240  # steps from an initial state, and after a stem
-_PATIENCE = 8  # steps after a stem that pass over the same oldest fair step
 _VISITS = 4  # of one node after a stem
 
 
-def random_walks(graph: OutlineGraph) -> Iterator[object]:
+def random_walks(graph: OutlineGraph) -> Iterator[Node]:
     """Explores along random runs from the initial nodes. Yields after each state.
 
     Each second run is wary. The others find the loops in which a fair step to the goal is enabled now and then.
     """
     chance = Random(0)
     for is_wary in cycle((False, True)) if graph.initial else ():
-        yield from _Scheduler(graph, chance, 0.7, lambda _: False, is_wary).walk(chance.choice(graph.initial), _WALK)
+        yield from _Scheduler(graph, chance, 0.7, is_wary).walk(chance.choice(graph.initial), _WALK)
 
 
 def onwards(graph: OutlineGraph, start: Node) -> Iterator[Node]:
-    """Explores along one run, until it meets the goal, is unfair or goes in circles.
+    """Explores along one run, until it meets the goal or goes in circles.
 
     It always takes the step that has waited longest, so it soon repeats itself.
     """
-    if not start.key.assumed:
-        return
-    visits, oldest = Counter[Node](), deque[Group | None](maxlen=_PATIENCE)
-    for at, group in _Scheduler(graph, Random(0), 1, graph.system.strong).walk(start, _LONG_WALK):
-        visits[at] += 1
-        oldest.append(group)
-        if not at.key.assumed or visits[at] > _VISITS or (group and oldest.count(group) == _PATIENCE):
+    visits = Counter[Node]()
+    for node in _Scheduler(graph, Random(0), 1).walk(start, _LONG_WALK) if start.key.assumed else ():
+        visits[node] += 1
+        if not node.key.assumed or visits[node] > _VISITS:
             return
-        yield at
+        yield node
 
 
 @frozen
 class _Scheduler:
     """With the probability `strictness`, it takes the step that has waited longest, of those that avoid the goal.
 
-    A group that `keeps_waiting` does not lose its turn while it is disabled. If it `is_wary`, it takes another
+    A strongly fair group does not lose its turn while it is disabled. If it `is_wary`, it takes another
     action than one that enables a fair step to the goal, or ends: a lease is renewed before the tick that would end it.
     """
 
     graph: OutlineGraph
     chance: Random
     strictness: float
-    keeps_waiting: Callable[[Group], bool]
     is_wary: bool = False
 
-    def walk(self, node: Node, steps: int) -> Iterator[tuple[Node, Group | None]]:
-        """The nodes of a run, each with the enabled group that has waited longest, if one has waited."""
+    def walk(self, node: Node, steps: int) -> Iterator[Node]:
+        """The nodes of a run."""
         waiting: list[Group] = []
         for _ in range(steps):
             edges = self.graph.expand(node)
             groups = dict.fromkeys(edge.step.group for edge in edges if edge.step.group is not None)
-            yield node, next((group for group in waiting if group in groups), None)
+            yield node
             if not edges:
                 return
-            kept = (group for group in waiting if group in groups or self.keeps_waiting(group))
+            kept = (group for group in waiting if group in groups or self.graph.system.strong(group))
             waiting = [*dict.fromkeys([*kept, *groups])]
             edge = self._choice(node, edges, waiting)
             while self.is_wary and self._gives_up(node, edge.target):

@@ -98,11 +98,9 @@ class Bounds:
     def _message_count(self) -> ir.Expr | None:
         return None if self.messages is None else message_count(self.spec, self.spec.span)
 
-    def excess(self, interpreter: Interpreter, state: State) -> int:
-        """The number of messages in a state beyond their limit."""
-        if self.messages is None or self._message_count is None:
-            return 0
-        return max(0, int(interpreter.evaluate(self._message_count, state)) - self.messages)
+    def allows_messages(self, interpreter: Interpreter, state: State) -> bool:
+        """Whether the messages of a state are within their limit."""
+        return self._message_count is None or interpreter.evaluate(self._message_count, state) <= self.messages
 
     def limits_of(self, action: int) -> list[str]:
         """The limits that count the steps of an action. A crash within a timeout counts as both."""

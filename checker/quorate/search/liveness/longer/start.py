@@ -19,10 +19,15 @@ class Start:
     orders: Collection[str]
 
     @property
+    def tables(self) -> tuple[str, ...]:
+        """The constants with an entry for each element."""
+        return tuple(c.name for c in self.spec.constants if self.is_table(c.type))
+
+    @property
     def has_tables(self) -> bool:
         """Whether a constant, or a variable that starts with `any`, has an entry for each element."""
         chosen = (v.type for v in self.spec.variables if v.initial is None and not v.holds_messages)
-        return any(map(self.is_table, (*chosen, *(c.type for c in self.spec.constants))))
+        return bool(self.tables) or any(map(self.is_table, chosen))
 
     def is_table(self, type_: ty.Type) -> bool:
         """Whether a constant of this type says something about each element of an order."""
