@@ -161,6 +161,13 @@ AT_THE_TOP = "forall b in Level: b <= slow"
 ENDS = {
     "a goal that lags": f"{BEHIND}liveness L\n    eventually {AT_THE_TOP}\n",
     "a step that lags": f"{BEHIND}action finish\n    fair\n    require {AT_THE_TOP}\n    done := true\n{AGAIN}",
+    "maps that become equal": f"""{BEHIND}    copied[slow] := true
+    copied[zero] := true
+state copied: Map[Level, Bool] = [b in Level -> false]
+state wanted: Map[Level, Bool] = [b in Level -> true]
+liveness L
+    eventually copied == wanted
+""",
     "one of several schedules": f"""{CLIMB}    tries := 0
 state tries: 0..3 = 0
 action finish

@@ -9,10 +9,12 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Collection, Iterable
+from dataclasses import replace
 
 from quorate.interpret.interpreter import State
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.open_terms import Wanted, formulas_of, open_orders, signed_parts
 from quorate.language.traverse import binders, children, computed_names, subterms
@@ -31,7 +33,8 @@ class OpenTerms:
 
     def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str]) -> None:
         self._finiteness = Finiteness(spec, frozenset(orders))
-        roots = [each for action in spec.actions for each in formulas_of(spec, action)]
+        actions = (replace(action, body=(*action.body, *action.ghost_updates)) for action in spec.actions)
+        roots = [each for action in actions for each in formulas_of(spec, action)]
         roots += ((formula, True) for formula in formulas)
         inlined = self._finiteness.analysis.inlined
         self._terms = [part for root, wanted in roots for part in signed_parts(inlined(root), wanted)]
@@ -51,8 +54,13 @@ class OpenTerms:
         return any(map(self._is_open, (*inner, *computing)))
 
     def _is_open(self, x: ir.Expr, wanted: Wanted = None) -> bool:
-        """Unless a set or map is built from all elements, each one has only the few that steps have put there."""
-        return (self._collects or self._tries_all(x)) and bool(open_orders(self._finiteness, x, wanted))
+        """Unless a collection is built from all elements, each set has only the few that steps have put there."""
+        can_be = self._collects or self._tries_all(x) or self._compares_maps(x)
+        return can_be and bool(open_orders(self._finiteness, x, wanted))
+
+    def _compares_maps(self, x: ir.Expr) -> bool:
+        parts = self._finiteness.parts(x.left.type) if isinstance(x, ir.Binary) and x.type == ty.Bool() else ()
+        return any(isinstance(part, ty.Map) and self._finiteness.endless_in(part.key) for part in parts)
 
     def _tries_all(self, x: ir.Expr) -> bool:
         whole = (each for each in binders(x) if each.domain is None and each not in computed_names(x))
