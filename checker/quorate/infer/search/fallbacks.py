@@ -38,8 +38,8 @@ class Fallbacks:
             search.add_scope(each)
 
     def additions(self) -> Additions:
-        clauses = self.search.needed()
-        lines: dict[tuple[str, str], set[str | int]] = {line: {line[0]} for line in sorted(self.narrowed)}
+        clauses, steps = self.search.needed(), {p.name for p in self.plan.spec.properties if p.kind == "step"}
+        lines: dict[tuple[str, str], set[str | int]] = {line: {line[0]} - steps for line in sorted(self.narrowed)}
         for goal, o in self.search.roots.items():
             if o.named:
                 names = (p if isinstance(p, str) else clauses.index(p) for p in self.search.support(goal))

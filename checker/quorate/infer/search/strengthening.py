@@ -314,25 +314,34 @@ class Strengthening:
         return True
 
     def reduce(self) -> None:
-        """After a successful attempt, do without each clause that the others can replace, the costliest first."""
+        """After a successful attempt, do without each clause that the obligations do not need, the costliest first."""
+        essential = set[Conjecture]()
         for clause in reversed(self.pools.by_cost(self.needed())):
-            needed = self.needed()
-            if clause in needed:
-                self._replace(clause, self.pools.by_cost(other for other in needed if other != clause))
+            if clause in self.needed() and not self._remove(clause, essential):
+                essential.add(clause)
 
-    def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
-        """Replace a clause by the rest, if possible. Its first user is tried first, as it most likely needs it."""
-        pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(rest))
-        users = [pair for pair in pairs if clause in self.supports[pair]]
+    def _remove(self, clause: Conjecture, essential: set[Conjecture]) -> bool:
+        """Remove a clause and, as in Houdini, all that fail without it. False if an obligation would fail too.
+
+        The first user of each clause is tried first, as it most likely needs it.
+        """
+        rest, gone, supports = self.pools.by_cost(set(self.needed()) - {clause}), [clause], self.supports.copy()
         usable = self._usable(whole := self.goals.implied(clause), rest)
         implied = {solver: solver.decide(whole, usable, len(usable)) for solver in self.solvers}
-        supports = {}
-        for goal, solver in sorted(users, key=lambda pair: pair != self.askers[clause]):
+        pairs = [(goal, solver) for solver in self.solvers for goal in self.goals_of(rest)]
+        while users := [pair for pair in pairs if not supports[pair].isdisjoint(gone)]:
+            goal, solver = pair = first if (first := self.askers[gone[-1]]) in users else users[0]
             self.working(goal)
             is_named = isinstance(goal.origin, Obligation) and goal.origin.named
-            if isinstance(found := implied[solver], frozenset) and not is_named:
-                found |= self.supports[goal, solver] - {clause}
-            elif not isinstance(found := self._cheapest(goal, solver, rest), frozenset):
-                return
-            supports[goal, solver] = found
-        self.supports |= supports
+            if isinstance(found := implied[solver], frozenset) and not is_named and len(gone) == 1:
+                supports[pair] = found | (supports[pair] - {clause})
+            elif isinstance(found := self._cheapest(goal, solver, rest), frozenset):
+                supports[pair] = found
+            elif isinstance(goal.origin, Obligation) or goal.origin in essential:
+                return False
+            else:
+                gone.append(goal.origin)
+                rest.remove(goal.origin)
+                pairs = [each for each in pairs if each[0].origin != goal.origin]
+        self.supports = supports
+        return True

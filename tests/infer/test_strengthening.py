@@ -1,0 +1,52 @@
+"""The selection of clauses, on a search whose pool is given."""
+
+from contextlib import closing
+from unittest import mock
+
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search.fallbacks import Fallbacks
+from quorate.infer.search.goals import Goals
+from quorate.infer.search.strengthening import Attempt, Strengthening
+from quorate.prove.prove import planned
+from quorate.prove.solver.profile import Profile
+
+from tests.prove.proving import spec
+
+ALARM = """
+spec Alarm
+state a: Bool = false
+state b: Bool = false
+state c: Bool = false
+state rings: Bool = false
+action swap
+    let before = a
+    a := b or c
+    b := before
+action ring
+    require a and c
+    rings := true
+step Silent
+    rings == old(rings)
+"""
+
+
+def search_for(text):
+    return closing(Strengthening(Goals(planned(spec(text))), mock.Mock, Profile(), lambda _: None))
+
+
+def test_clauses_that_only_need_each_other_are_removed_together():
+    formulas = spec(ALARM + "lemma Pool\n    not a\n    not b\n    not c\n").properties[-1].clauses
+    with search_for(ALARM) as search:
+        Fallbacks(search)
+        search.require(o for o in search.goals.plan.obligations if not o.decided)
+        search.offer(Conjecture(name, formulas[cost], cost) for cost, name in enumerate("abc"))
+        assert search.attempt(Attempt(0, 1, 1)) is None and len(search.needed()) == 3
+        search.reduce()
+        assert [each.key for each in search.needed()] == ["c"] and search.is_closed
+
+
+def test_the_proof_of_a_step_property_does_not_name_it_as_a_premise():
+    with search_for(ALARM + "invariant Quiet\n    not rings\n") as search:
+        fallbacks = Fallbacks(search)
+        fallbacks.narrowed |= {("Silent", "ring"), ("Quiet", "ring")}
+        assert [each.name for each in fallbacks.additions().proofs] == ["Quiet"]
