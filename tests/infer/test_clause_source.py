@@ -256,3 +256,37 @@ def test_an_action_with_very_many_choices_gets_limited_work(monkeypatch):
     sample = sampling.InstanceSample(circuit, instantiate(spec, spec.instances[0]), random.Random(0))
     sample.more(1000)
     assert 2 < sample.count <= 2 * (1 + attempts)
+
+
+MIXED = """
+spec Mixed
+sort Node
+type Key = 2..4 | Node
+state level: Map[Key, 0..2] = [k in Key -> 0]
+state asked: Map[Set[Node], Bool] = []
+action lift(n in Node)
+    level[n] := 1
+    level[3] := 2
+    asked[{n}] := true
+invariant Right
+    level[2] == 0 and level[4] == 0 and level[3] != 1
+    forall n in Node: level[n] == 0 or level[n] == 1 and level[3] == 2
+invariant Wrong
+    level[3] == 0
+    forall k in Key: level[k] != 1
+instance two
+    Node = 2
+"""
+
+
+@pytest.mark.slow
+def test_sparse_maps_are_sampled_and_those_with_a_union_of_keys_are_read():
+    source = ClauseSource(spec_of(MIXED))
+    clauses = [clause for p in source.spec.properties for clause in p.clauses]
+    assert [source.survives(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, True, False, False]
+    assert "candidates cannot mention `asked`" in source.notes
+
+
+def test_a_definition_with_a_map_as_its_parameter_is_called_with_a_variable():
+    text = LOCK + "define alone(n in Node, m in Map[Node, Bool]) = forall k in Node: m[k] => k == n\n"
+    assert ClauseGrammar(circuit_of(text).gates).left_out == []

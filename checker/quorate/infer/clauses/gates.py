@@ -9,6 +9,7 @@ from typing import Any, TypeAlias
 
 from quorate.infer.clauses.tables import Subsets, Tables, Tabulated, Untabulated, is_scalar
 from quorate.language import types as ty
+from quorate.language.ir import UnionDecl
 from quorate.support.frozen import frozen_by_identity
 
 MOST_HOLES, MOST_REGISTERS = 8, 64  # as in the runtime
@@ -22,19 +23,20 @@ class Gate(IntEnum):
     CONSTANT = 0  # number
     REGISTER = 1  # register
     ELEMENTS = 2  # domain
-    LOAD = 3  # table, first key
-    KEY = 4  # gate, next key
-    NOT = 5
-    AND = 6
-    EQUAL = 7
-    LESS = 8
-    ADD = 9
-    SUBTRACT = 10
-    MULTIPLY = 11
-    BIT = 12  # number, position
-    SELECT = 13
-    SOME = 14  # register, domain, body
-    SUM = 15  # register, domain, body
+    LEAST = 3  # domain
+    LOAD = 4  # table, first key
+    KEY = 5  # gate, next key
+    NOT = 6
+    AND = 7
+    EQUAL = 8
+    LESS = 9
+    ADD = 10
+    SUBTRACT = 11
+    MULTIPLY = 12
+    BIT = 13  # number, position
+    SELECT = 14
+    SOME = 15  # register, domain, body
+    SUM = 16  # register, domain, body
 
 
 Wires: TypeAlias = Any
@@ -169,7 +171,12 @@ class GateList:
         if isinstance(type_, ty.Option):
             inside = self.some(type_.item, lambda item: test(OptionWires(TRUE, item)))
             return self.either(test(OptionWires(FALSE, None)), inside)
-        if isinstance(type_, ty.Record | ty.Message) and not ty.union(self.spec, type_):
+        if (union := ty.union(self.spec, type_)) and union.untagged:
+            members = enumerate(union.members.values())
+            return reduce(
+                self.either, (self.some(each, partial(self._as_member, union, i, test)) for i, each in members)
+            )
+        if isinstance(type_, ty.Record | ty.Message) and not union:
             fields = ty.fields(self.spec, type_)
 
             def chosen(values: tuple[Wires, ...]) -> int:
@@ -182,6 +189,11 @@ class GateList:
             subsets = self.tables.domain(Subsets(type_.item))
             return self.over(Gate.SOME, subsets, lambda bits: test(self.bit_set(type_.item, bits)))
         return self.over(Gate.SOME, self.tables.domain(type_), test)
+
+    def _as_member(self, union: UnionDecl, case: int, test: Test, value: Wires) -> int:
+        """The test of the value of a union that has this value as one of its members."""
+        fields = (OptionWires(TRUE, value) if i == case else OptionWires(FALSE, None) for i in range(len(union.cases)))
+        return test((self.constant(case), *fields))
 
     # --- values
 
@@ -197,10 +209,23 @@ class GateList:
         if isinstance(type_, ty.Set | ty.Bag):
             return self._read_set(stored, type_.item, keys)
 
-        def at(key: int) -> Wires:
-            return self.read(stored.parts[0], (*keys, key))
+        def at(key: Wires) -> Wires:
+            union = ty.union(self.spec, type_.key) if isinstance(type_, ty.Map) else None
+            return self.read(stored.parts[0], (*keys, self._position(union, key) if union else key))
 
         return SequenceWires(self._load(stored, keys), at) if isinstance(type_, ty.Seq) else at
+
+    def _position(self, union: UnionDecl, value: Wires) -> int:
+        """The number of values of a union of scalars that come before this one."""
+        found: Wires = None
+        before = FALSE
+        for member, part in zip(union.members.values(), value[1:], strict=True):
+            domain = self.tables.domain(member)
+            if part.item is not None:
+                own = self.gate(Gate.SUBTRACT, part.item, self.gate(Gate.LEAST, domain))
+                found = self.select(part.present, self.gate(Gate.ADD, before, own), found)
+            before = self.gate(Gate.ADD, before, self.gate(Gate.ELEMENTS, domain))
+        return int(found)
 
     def slot(self, stored: Tabulated, keys: tuple[int, ...]) -> OptionWires:
         """The item of a set in the slot that is the last of the keys."""

@@ -10,6 +10,7 @@ from math import prod
 
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
 from quorate.infer.clauses.core import LANES, CSampling, core
+from quorate.infer.clauses.sparse_states import TotalMaps, with_sparse_states
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
@@ -17,6 +18,7 @@ from quorate.language import ir
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.language.control_paths import Choose, paths
 from quorate.language.traverse import reached
+from quorate.native.compiler.shapes import Shapes
 from quorate.native.compiler.state_packing import Layout
 from quorate.native.walks.walker import ALLOWED, Walker, first_capacity
 from quorate.search.problem import Problem
@@ -47,14 +49,15 @@ class InstanceSample:
 
     def __init__(self, circuit: LoadedCircuit, instance: Instance, chance: random.Random) -> None:
         self.instance, self._circuit, self._chance = instance, circuit, chance
-        interpreter = Interpreter(instance)
+        interpreter = Interpreter(with_sparse_states(instance))
         starts = interpreter.few_initial(MOST_STARTS)
         starts = interpreter.some_initial(MOST_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
         self._walker = _ProofWalker.compiled(problem, first_capacity(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
-        self._packing = packing_of(circuit.tables, instance, program.layout)
+        self._totals = TotalMaps(circuit.tables, Shapes(instance.worlds[0].domains, program.capacity), program.layout)
+        self._packing = packing_of(circuit.tables, instance, self._totals.layout)
         self._states = bytearray()
         views = list(_views(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
         costs = [min(_cost(instance, action), WORK + 1) for action in instance.spec.actions] or [0]  # C has one
@@ -103,7 +106,7 @@ class InstanceSample:
         return blocks
 
     def _blocks(self, numbers: Sequence[int]) -> list[StateBlock]:
-        new = [self._states[self._size * i : self._size * (i + 1)] for i in numbers]
+        new = [self._totals.added_to(self._states[self._size * i : self._size * (i + 1)]) for i in numbers]
         groups = (b"".join(new[i : i + LANES]) for i in range(0, len(new), LANES))
         return [StateBlock(self._circuit, self._packing, group) for group in groups]
 

@@ -90,17 +90,26 @@ class Tables:
 
     def domain(self, type_: ty.Type | Subsets) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
-        if type_ not in self.domains:
+        if type_ not in self.domains or isinstance(type_, ty.Record):
             raise Untabulated
         return self.domains[type_]
 
     def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> int:
         for each in declared:
             try:
-                self.roots[each.name] = self._tabulate(each.type, ())
+                self.roots[each.name] = self._by_members(each.type) or self._tabulate(each.type, ())
             except Untabulated:
                 self.left_out.append(each.name)
         return len(self.keys)
+
+    def _by_members(self, type_: ty.Type) -> Tabulated | None:
+        """A map whose keys are a union of scalars. Its domain numbers the values of one member after the other."""
+        if not isinstance(type_, ty.Map) or not (union := ty.union(self.spec, type_.key)) or not union.untagged:
+            return None
+        for member in union.members.values():
+            self._add_domain(member)
+        domain = self.domains.setdefault(type_.key, len(self.domains))
+        return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (domain,)),))
 
     def _add_domain(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):

@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import copies_of, counted, on_link, positions
 from quorate.language.ir import build
-from quorate.language.traverse import everything, subterms
+from quorate.language.traverse import everything, free, subterms
 
 READ = 3
 """The cost of a variable or a definition. phrases.py explains the unit."""
@@ -28,6 +28,8 @@ IN_TRANSIT = 4
 
 MOST_GIVEN = 4
 """A pattern for messages gives at most this number of fields, or all."""
+MOST_CALLS = 4
+"""The most choices of variables for the maps that one definition takes."""
 
 _UNWRITTEN = ("limit", "observer")
 _WORDS = {"copies": ir.QueueLength, "ahead": ir.Ahead, "positions": ir.Positions}  # a spec can declare these names
@@ -139,10 +141,16 @@ class Operators:
     def _definitions(self) -> Iterator[Operator]:
         for each in self.spec.definitions:
             if each.name in self._names and not is_alias(each):
-                parameters = tuple(self._make.binder(binder.type) for binder in each.parameters)
-                arguments, span = tuple(map(self._make.local, parameters)), self._make.span
-                call = ir.Call(each.name, arguments, type=ty.erased(each.type), span=span)
-                yield Operator(parameters, call, each.type, READ)
+                names = [self._make.binder(binder.type) for binder in each.parameters]
+                for arguments in itertools.islice(itertools.product(*map(self._arguments, names)), MOST_CALLS):
+                    call = ir.Call(each.name, arguments, type=ty.erased(each.type), span=self._make.span)
+                    yield Operator(tuple(name for name in names if name.uid in free(call)), call, each.type, READ)
+
+    def _arguments(self, parameter: ir.Binder) -> list[ir.Expr]:
+        """The parameter itself, or for a map the variables of its type, because no other term is a whole map."""
+        maps = (v for v in self._stored if isinstance(v.type, ty.Map) and v.role is None)
+        fitting = [self._make.read(v) for v in maps if ty.erased(v.type) == ty.erased(parameter.type)]
+        return fitting or [self._make.local(parameter)]
 
     # --- the parts of values
 

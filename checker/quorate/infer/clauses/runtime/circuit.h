@@ -20,7 +20,9 @@
 typedef int8_t Cell;
 
 /* See `Gate` in gates.py. */
-enum { CONSTANT, REGISTER, ELEMENTS, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, BIT, SELECT, SOME, SUM };
+enum {
+    CONSTANT, REGISTER, ELEMENTS, LEAST, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, BIT, SELECT, SOME, SUM
+};
 
 typedef struct {
     int32_t operation, a, b, c;
@@ -66,6 +68,7 @@ static int value_in_lane(Evaluation *e, int32_t number)
     case CONSTANT: return g->a;
     case REGISTER: return e->registers[g->a];
     case ELEMENTS: return block->size[g->a];
+    case LEAST: return block->low[g->a];
     case LOAD: {
         const int32_t *domain = e->circuit->tables[g->a].domain;
         size_t cell = 0;
@@ -154,7 +157,7 @@ static const Cell *values(Evaluation *e, int32_t number, Cell *out)
     const Gate *gates = e->circuit->gates, *g = &gates[number];
     Cell first[LANES], second[LANES], one = 0;
     e->work += 3;
-    if (g->operation <= ELEMENTS) return memset(out, value_in_lane(e, number), LANES);
+    if (g->operation <= LEAST) return memset(out, value_in_lane(e, number), LANES);
     if (g->operation == LOAD) return look_up(e, g->a, e->circuit->tables[g->a].domain, g->b, 0, out);
     if (g->operation >= SOME) {
         int32_t outer = e->registers[g->a];

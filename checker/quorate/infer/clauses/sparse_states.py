@@ -1,0 +1,58 @@
+"""Compiled code stores a map with compound keys as a set of entries, while proofs and tables have total maps."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+
+from quorate.infer.clauses.tables import Tables, is_scalar
+from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.instance import Instance
+from quorate.language import types as ty
+from quorate.language.analyses.defaults import default, has_default
+from quorate.language.passes.sparse_maps.selection import with_sparse_maps
+from quorate.language.traverse import everything
+from quorate.native.compiler.shapes import Shapes
+from quorate.native.compiler.state_packing import Field, Layout, decode, encode
+from quorate.search.engine import Unavailable
+
+
+def with_sparse_states(instance: Instance) -> Instance:
+    """The instance as it can be compiled. All its worlds must have the same domains. Raises Unavailable."""
+    spec = with_sparse_maps(instance.spec)
+    if spec is instance.spec:
+        return instance
+    if any(isinstance(part, ty.Entry) and is_scalar(part.key) for part in everything(spec)):  # it would have tables
+        raise Unavailable("a map has too many numbers as keys")
+    domains = replace(instance.worlds[0].domains, spec=spec, _listed={})
+    return replace(instance, spec=spec, worlds=tuple(replace(world, domains=domains) for world in instance.worlds))
+
+
+class TotalMaps:
+    """Appends the total form of each sparse map that has tables to packed states. `layout` is that of the results."""
+
+    def __init__(self, tables: Tables, shapes: Shapes, sparse: Layout) -> None:
+        self._domains, self._code = shapes.domains, cache(self._total)
+        self._maps: list[tuple[ty.Map, Field, Field]] = []
+        fields, end = dict(sparse.by_name), 64 * sparse.state_words
+        for each in tables.variables:
+            if each.name in tables.roots and isinstance(each.type, ty.Map) and isinstance(each.type.key, ty.Record):
+                fields[each.name] = total = Field(each.name, shapes.of(each.type), end)
+                self._maps.append((each.type, sparse.by_name[each.name], total))
+                end += total.shape.bits
+        self.layout = replace(sparse, fields=tuple(fields.values()))
+
+    def added_to(self, state: bytearray) -> bytes | bytearray:
+        if not self._maps:
+            return state
+        number = int.from_bytes(state, "little")
+        totals = sum(self._code(i, number & sparse.mask) for i, (_, sparse, _) in enumerate(self._maps))
+        return (number | totals).to_bytes(8 * self.layout.state_words, "little")
+
+    def _total(self, position: int, bits: int) -> int:
+        (type_, sparse, total), spec = self._maps[position], self._domains.spec
+        entries, absent = dict(decode(sparse.shape, bits >> sparse.at)), None
+        if has_default(type_.value, spec.orders):
+            absent = Evaluator(self._domains, {}).compile(default(type_.value, spec.span))((), {})
+        values = (entries.get(key, absent) for key in self._domains.values(type_.key, spec.span))
+        return encode(total.shape, values) << total.at
