@@ -158,7 +158,37 @@ step Grows
     exists before in old({seen}): before subset seen
 """
 
+
+def numbered(text, sort):
+    """The spec with an interval in place of a sort."""
+    declared = f"constant last: Int\nassume last > 0\ntype {sort} = 1..last"
+    return replaced(text, (f"sort {sort}", declared)).replace(f"size({sort})", "last")
+
+
+IDLE = """
+spec Idle
+sort Job
+enum Stage = new, busy, done
+state stage: Map[Job, Stage] = [j in Job -> new]
+state open: 0..size(Job) = 0
+define shown = [j in Job -> stage[j] == done or stage[j] == busy and open > 0]
+action begin(j in Job)
+    require stage[j] == new
+    stage[j] := busy
+    open := open + 1
+action finish(j in Job)
+    require stage[j] == busy
+    stage[j] := done
+    open := open - 1
+invariant Counted
+    open == size({j in Job | stage[j] == busy})
+step OneAtATime
+    (exists j in Job: not old(shown[j]) and shown == old(updated(shown, j, true))) or shown == old(shown)
+"""
+
 DESIGNS = {
+    "control states in an interval": (numbered(PIPELINE, "Job"), "Counted.3 by build", "({done}) ==", "({built}) =="),
+    "a stuttering step": (numbered(IDLE, "Job"), "OneAtATime by finish", "open > 0", "open > 1"),
     "a filtered sequence": (SHELF, "NotLent by lend", "where each != b", "where each == b"),
     "a literal set of sets": (GROWING, "Grows by add", "keys union {k}", "{k}"),
     "control states": (
@@ -216,9 +246,10 @@ invariant Some
 """
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(16))
 def test_the_laws_of_cells_hold_in_all_small_structures(seed):
-    plan = planned(spec(random_counts(Random(seed))))
+    text = random_counts(Random(seed))
+    plan = planned(spec(numbered(text, "P") if seed >= 12 else text))
     (o,) = (o for o in plan.obligations if o.name == "Some by go")
     laws = [*cells.laws(o.goal, [f.formula for f in o.hypotheses], plan.vocabulary, cells.Detail.ELEMENTS)]
     check = FiniteCheck(scope(plan, 2 + seed % 2), 10.0)

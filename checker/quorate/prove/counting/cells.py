@@ -1,7 +1,7 @@
 """Sizes as sums of one integer for each control state, such as the number of processes at each label.
 
-The values of some enums and tests split a sort into *cells*. If a set has all elements of a cell or none, except for a
-few *points* such as the process that takes a step, its size is linear in the sizes of the cells.
+The values of some enums and tests split a sort or an interval into *cells*. If a set has all elements of a cell or
+none, except for a few *points* such as the process that takes a step, its size is linear in those of the cells.
 """
 
 from __future__ import annotations
@@ -13,11 +13,12 @@ from itertools import product, starmap
 from math import prod
 
 from quorate.language import types as ty
+from quorate.prove.counting.first_order import SizeRemover
 from quorate.prove.counting.linear import ONE, added
 from quorate.prove.counting.regions import finite_sort, size_of
-from quorate.prove.counting.sums import totals
+from quorate.prove.counting.sums import interval_size, totals
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Element, LogicVariable, Sort, Vocabulary
+from quorate.prove.logic.symbols import Element, LogicVariable, Sort, Stored, Uninterpreted, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.solver.smtlib_names import identity
 from quorate.support.frozen import frozen, frozen_by_identity
@@ -43,22 +44,55 @@ def counts_control_states(formulas: Iterable[Term], vocabulary: Vocabulary) -> b
 def laws(goal: Term, facts: Iterable[Term], vocabulary: Vocabulary, detail: Detail) -> Iterator[Term]:
     """Closed formulas about the sizes in these formulas, which are true in each finite structure."""
     counts = _counts([goal, *facts], vocabulary)
-    for sort in dict.fromkeys(x.bound[0].sort for x in counts):
-        features, sets = dict[Term, int](), list[_Set]()
-        for each in (_opened(x) for x in counts if x.bound[0].sort == sort):
-            more = features | {f: vocabulary.enums.get(f.sort, 2) for f in _features(each.usual, _element(sort))}
+    for whole in dict.fromkeys(counts.values()):
+        features, sets, sort = dict[Term, int](), list[_Set](), whole.sort
+        for each in (_opened(x) for x in counts if counts[x] == whole):
+            own = (f for f in _features(each.usual, _element(sort)) if f not in whole.limits)
+            more = features | {f: vocabulary.enums.get(f.sort, 2) for f in own}
             if prod(more.values()) <= _MOST_CELLS:
                 features, sets = more, [*sets, each]
-        cells = _cells(sort, frozenset(features.items()))
-        yield t.eq(added([cell.size for cell in cells]), size_of(sort, vocabulary))
+        cells = _cells(whole, frozenset(features.items()))
+        yield t.eq(added([cell.size for cell in cells]), whole.size)
         yield from (_as_sum(each, cells) for each in sets)
-        named = (x for x in t.subterms(goal) if x.op == "app" and x.sort == sort and not x.args)
+        named = (x for x in t.subterms(goal) if x.sort == sort and _names_an_element(x))
         points = dict.fromkeys((*(point for each in sets for point in each.points), *named))
         yield _with_points(cells, tuple(points)[:_MOST_POINTS], detail)
 
 
-def _counts(formulas: Iterable[Term], vocabulary: Vocabulary) -> list[Term]:
-    return [x for x in totals(formulas) if x.op == "count" and not x.free and finite_sort(x.bound, vocabulary)]
+@frozen
+class _Universe:
+    """The values of a sort for which the `_element` is within the `limits`. Their number is finite."""
+
+    sort: Sort
+    size: Term
+    limits: tuple[Term, ...] = ()
+
+
+def _counts(formulas: Iterable[Term], vocabulary: Vocabulary) -> dict[Term, _Universe]:
+    """The sizes of sets that are within a universe."""
+    closed = (x for x in totals(formulas) if x.op == "count" and not x.free)
+    return {x: whole for x in closed if (whole := _universe(x, vocabulary))}
+
+
+def _universe(count: Term, vocabulary: Vocabulary) -> _Universe | None:
+    x = _element(count.bound[0].sort)
+    if finite_sort(count.bound, vocabulary):
+        return _Universe(x.sort, size_of(x.sort, vocabulary))
+    if [v.sort for v in count.bound] != [t.INT] or (member := _opened(count).member).op != "and":
+        return None
+    is_constant = SizeRemover(vocabulary).is_constant
+    sides = [part.args for part in member.args if part.op == "le" and not part.quantified]
+    low = next((a for a, b in sides if b == x and is_constant(a)), None)
+    high = next((b for a, b in sides if a == x and is_constant(b)), None)
+    if low is None or high is None:
+        return None
+    return _Universe(t.INT, interval_size(low, high), (t.le(low, x), t.le(x, high)))
+
+
+def _names_an_element(x: Term) -> bool:
+    """Whether it is a symbol without arguments. A stored integer is left out, because most are counters."""
+    is_stored = isinstance(x.name, Uninterpreted) and isinstance(x.name.owner, Stored)
+    return x.op == "app" and not x.args and not (is_stored and x.sort == t.INT)
 
 
 def _element(sort: Sort) -> Term:
@@ -90,7 +124,7 @@ def _opened(count: Term) -> _Set:
 
 @frozen_by_identity
 class _Cell:
-    """The elements of a sort for which the features have these `values`. It `has` the `_element`."""
+    """The elements of a universe for which the features have these `values`. It `has` the `_element`."""
 
     sort: Sort
     values: Mapping[Term, Term]
@@ -99,14 +133,15 @@ class _Cell:
 
 
 @lru_cache(maxsize=64)
-def _cells(sort: Sort, features: frozenset[tuple[Term, int]]) -> tuple[_Cell, ...]:
+def _cells(whole: _Universe, features: frozenset[tuple[Term, int]]) -> tuple[_Cell, ...]:
     """The cells for these features, each of which has its number of values."""
 
     def cases(feature: Term, number: int) -> list[tuple[Term, Term]]:
         values = (t.app(Element(i, feature.sort), (), feature.sort) for i in range(number))
         return [(feature, value) for value in ((t.TRUE, t.FALSE) if feature.sort == t.BOOL else values)]
 
-    rows = product(*starmap(cases, sorted(features, key=lambda each: identity(each[0]))))
+    sort, inside = whole.sort, ([(limit, t.TRUE)] for limit in whole.limits)
+    rows = product(*inside, *starmap(cases, sorted(features, key=lambda each: identity(each[0]))))
     tests = ((dict(row), t.and_(*starmap(t.eq, row))) for row in rows)
     return tuple(_Cell(sort, values, has, t.count((_element(sort),), has)) for values, has in tests)
 

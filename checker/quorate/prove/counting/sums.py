@@ -55,6 +55,10 @@ def totals(formulas: Iterable[Term]) -> list[Term]:
     return list({unknown_size(x).symbol: x for f in formulas for x in _totals(f)}.values())
 
 
+def interval_size(low: Term, high: Term) -> Term:
+    return t.ite(t.le(low, high), added([t.arithmetic("sub", high, low), ONE]), _ZERO)
+
+
 @lru_cache(maxsize=256)
 def _totals(formula: Term) -> tuple[Term, ...]:
     whole = with_axioms(formula)
@@ -167,7 +171,7 @@ class _Laws:
             if low is None or high is None:
                 return
             inside += [t.le(low, v), t.le(v, high)]
-            sizes.append(t.ite(t.le(low, high), added([t.arithmetic("sub", high, low), ONE]), _ZERO))
+            sizes.append(interval_size(low, high))
         size = reduce(partial(t.arithmetic, "mul"), sizes)
         parts = {x for x in t.subterms(size) if x.op == "app"}
         factors = (a for x in products for a, b in (x.args, x.args[::-1]) if not parts.isdisjoint(t.subterms(b)))

@@ -46,6 +46,14 @@ def skolemized(term: Term, constant: Callable[[Sort], Term]) -> Term:
             return term
 
 
+def without_existentials(goal: Term) -> Term:
+    """A disjunction without its existential parts, which implies the whole.
+
+    In `(exists p: Step(p)) or unchanged`, the negation of the first part can give a solver new terms without end.
+    """
+    return t.or_(*(part for part in goal.args if part.op != "exists")) if goal.op == "or" else goal
+
+
 def clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
     """Formulas whose conjunction is equisatisfiable with `formula`, as flat universal clauses where possible.
 

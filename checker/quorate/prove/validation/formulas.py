@@ -67,9 +67,10 @@ class Formulas:
     def laws_of_sizes(self, goal: Term, facts: Sequence[Term]) -> list[list[Term]]:
         """The laws of each kind about the sizes and sums in the formulas. Their unknowns get their real values."""
         formulas, vocabulary = [goal, *facts], self.plan.vocabulary
-        self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas)}
+        counting = [*cells.laws(goal, facts, vocabulary, cells.Detail.ELEMENTS)]
+        self.evaluator.sizes |= {unknown_size(x).symbol: (x, parameters(x)) for x in sums.totals(formulas + counting)}
         of_sums = sums.laws(goal, facts, vocabulary, sums.Reach.PAIRS)
-        of_cells = cells.laws(goal, facts, vocabulary, cells.Detail.ELEMENTS)
+        of_cells = map(sums.as_integers, counting)
         return [found for kind in (laws(counted(formulas), vocabulary), of_sums, of_cells) if (found := [*kind])]
 
     def _is_confirmed(self, formula: Term) -> bool:
