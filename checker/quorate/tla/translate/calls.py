@@ -10,6 +10,7 @@ from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.parameters import Parameters
+from quorate.tla.translate.sums import as_sum
 from quorate.tla.translate.terms import UNDEFINED, Form, Local, Name, Routine, Term, subterms
 from quorate.tla.translate.types import EMPTY, INT, Type, Types, is_inhabited
 
@@ -193,8 +194,9 @@ class Calls:
                 hint = "merge the operators into one"
                 raise Unsupported(f"`{definition.name}` is in a recursion within a recursion", definition.span, hint)
             if active.types == types and self._ty.join(result, term.type) == result:
+                term = as_sum(self._ty, routine, term) or term
                 routine.body, routine.is_recursive = logic.as_type(term, result), bool(term.open)
-                routine.measure = None if self._ty.cautious else _measure(self._ty, routine, term)
+                routine.measure = _measure(self._ty, routine, term) if term.open and not self._ty.cautious else None
                 return routine
             types, result = active.types, self._ty.join(result, term.type)
         message = f"the values of `{definition.name}` are nested ever more deeply"

@@ -39,7 +39,7 @@ def record(ty: Types, fields: tuple[str, ...], items: Sequence[Term]) -> Term:
         return UNDEFINED
     member, gap = Record(fields), None
     for name, item in zip(fields, items, strict=True):
-        gap = ty.store(member, name, item.type) or gap
+        gap = ty.store(member, name, item.type, item.literal) or gap
         if name.lower().endswith(_TAGS) and item.literal is not None and not isinstance(item.literal, int):
             ty.names.setdefault(member, set()).add(getattr(item.literal, "name", item.literal))
     return Term(Form.RECORD, (member,), tuple(items), gap=gap)
@@ -226,7 +226,7 @@ def _with_field(ty: Types, whole: Term, name: Any, new: Term) -> Term:
     member: Any = whole.type[0]
     if isinstance(member, Tuple):
         return tuple_of([new if i == name else _field(ty, whole, i) for i in range(1, len(member.items) + 1)])
-    gap = ty.store(member, name, new.type)
+    gap = ty.store(member, name, new.type, new.literal)
     return Term(Form.WITH, whole.type, (whole, new), name, gap=gap) if new.type else UNDEFINED
 
 

@@ -181,6 +181,7 @@ class Types:
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
+        self._literals: dict[tuple[Record, str], set[Atom | int | None]] = {}
         self._in_partial_maps: set[Atom] = set()
         self._keys: set[Type] = set()
         self._nested: dict[Record, set[Record]] = {}
@@ -357,11 +358,18 @@ class Types:
         """Widens a variable. If it need not take the `whole` type, deep values can be left out."""
         self._widen(name, type_ if whole else self._pruned(type_, None, self._deepest), f"the variable `{name}`")
 
-    def store(self, record: Record, name: str, type_: Type) -> Gap | None:
-        """Widens a field. Returns the gap if it leaves out values of the type."""
+    def store(self, record: Record, name: str, type_: Type, literal: Atom | int | None) -> Gap | None:
+        """Widens a field for a value, which may be a `literal`. Returns the gap if it leaves out values of the type."""
+        self._literals.setdefault((record, name), set()).add(literal)
         self._widen((record, name), kept := self._pruned(type_, record, self._deepest), f"the field `{name}`")
         gap = Gap(f"the field `{name}` can contain a value like that around it", "types cannot be recursive")
         return None if kept == type_ else gap
+
+    def tagged(self, union: Type, name: str, tag: Atom) -> Record | None:
+        """Of several records with a field, the only one in which it can be the tag. Call it after the last pass."""
+        records = [each for each in union if isinstance(each, Record) and name in each.fields]
+        fitting = [each for each in records if self._literals.get((each, name), {None}) & {tag, None}]
+        return fitting[0] if len(fitting) == 1 < len(records) else None
 
     def refresh(self) -> None:
         """Begins a pass."""

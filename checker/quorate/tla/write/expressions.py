@@ -197,11 +197,14 @@ class Expressions:
                 return self._relation(args[0], negated=True)
             case Form.NOT:
                 return Code(Group("not ", self.formula(args[0], P.NOT)), P.NOT)
+            case Form.EQUAL if implied := self._implied_member(*args):
+                return _infix(self._relation(term, negated=False).doc, "and", self.formula(implied, P.NOT), P.AND)
             case Form.EQUAL | Form.IN | Form.IS:
                 return self._relation(term, negated=False)
             case Form.AND | Form.OR:
                 sign, precedence = ("and ", P.AND) if term.form is Form.AND else ("or ", P.OR)
-                parts = [part for each in args for part in (Mark.BREAK, sign, self.formula(each, P.NOT))]
+                least = P.AND if term.form is Form.AND else P.NOT
+                parts = [part for each in args for part in (Mark.BREAK, sign, self.formula(each, least))]
                 return Code(Group(*parts[2:]), precedence)
             case Form.IMPLIES:
                 return _infix(self.formula(args[0], P.OR), "=>", self.formula(args[1], P.IMPLIES), P.IMPLIES)
@@ -215,6 +218,13 @@ class Expressions:
                 with self.scope.block():
                     return self._loop(term)
         return None
+
+    def _implied_member(self, field: Term, tag: Term) -> Term | None:
+        """`m is R`, if only that record of a union can satisfy `m.type == tag`. A proof then skips the other ones."""
+        if field.form is not Form.FIELD or tag.literal is None or field.size > logic.SMALL:
+            return None
+        record = self.ty.tagged(field.args[0].type, field.data, tag.literal)
+        return record and logic.is_member(field.args[0], record)
 
     def _relation(self, term: Term, *, negated: bool) -> Code:
         both, (first, *others) = term.data, term.args
