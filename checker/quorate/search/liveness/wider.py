@@ -23,8 +23,8 @@ from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
 from quorate.language.passes.widening.allowed import allows_windows
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
-from quorate.language.passes.widening.estimates import Unsupported
 from quorate.language.passes.widening.loose import without_queues
+from quorate.language.passes.widening.sums import Unsupported
 from quorate.language.passes.widening.tokens import with_reused_tokens
 from quorate.language.passes.widening.windows import windowed_counters, with_windows, without_cuts
 from quorate.language.traverse import reached

@@ -13,8 +13,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import reduce
-from typing import NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -22,33 +20,23 @@ from quorate.language.analyses.counters import Field, counter_in
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import is_some
 from quorate.language.ir import build
+from quorate.language.passes.widening.sums import (
+    Term,
+    Unsupported,
+    Window,
+    cancelled,
+    choice,
+    defined,
+    number,
+    origin,
+    plus,
+    retyped,
+    sum_of,
+)
 from quorate.language.traverse import children, free, freshened, rebuild, substitute
 from quorate.source import Span
 
 _MOST_WORK = 20_000  # parts of formulas, since each `if` in a comparison doubles it
-
-
-class Unsupported(Exception):
-    """The spec has a use that is not allowed."""
-
-
-class Window(NamedTuple):
-    """The numbers from 0 to `width`. If the window `moves`, 0 is vague, and otherwise `width`.
-
-    A step changes a number by at most `stride`, or else it is undefined.
-    """
-
-    width: int
-    stride: int
-    moves: bool
-
-
-class Term(NamedTuple):
-    """A part of a sum, with the name of its `counter` if it has one."""
-
-    sign: int
-    value: ir.Expr
-    counter: str | None = None
 
 
 class Estimates:
@@ -99,7 +87,7 @@ class Estimates:
                 name = ir.Binder(binder.name, t.Int(), None, binder.span)
                 parts.append(Term(sign, part if isinstance(part, ir.Const) else build.use(name)))
                 yield from self.named(name, part)
-            self._sums[binder.uid] = _total(parts, binder.span)
+            self._sums[binder.uid] = sum_of(parts, binder.span)
         else:
             if (counter := self._source(value)) is not None:
                 self.places[binder.uid] = counter
@@ -132,11 +120,14 @@ class Estimates:
             case _:
                 return None
 
-    def _normal(self, x: ir.Expr) -> ir.Expr:
-        """The expression without definitions and updated maps, and with each `if` outside of sums and comparisons."""
+    def _count_work(self) -> None:
         self._work += 1
         if self._work > _MOST_WORK:
             raise Unsupported
+
+    def _normal(self, x: ir.Expr) -> ir.Expr:
+        """The expression without definitions and updated maps, and with each `if` outside of sums and comparisons."""
+        self._count_work()
         if not self.concerns(x):
             return x
         match x:
@@ -163,9 +154,7 @@ class Estimates:
         return x
 
     def _formula(self, x: ir.Expr, must: bool) -> ir.Expr:
-        self._work += 1
-        if self._work > _MOST_WORK:
-            raise Unsupported
+        self._count_work()
         if not self.concerns(x):
             return x
         match x:
@@ -231,7 +220,7 @@ class Estimates:
                 return shapes
             items = self._normal(rebuild(x, [build.unwrapped(left), build.unwrapped(right)]))
             return choice(build.all_of(some), self._formula(items, must), shapes)
-        terms = _cancelled([*self._terms(left), *self._terms(right, -1)])
+        terms = cancelled([*self._terms(left), *self._terms(right, -1)])
         self.compared.append(terms)
         total, lower, higher = self._sum(terms, None, span)
         at_most = build.compare(total, "<" if x.operator == "<" else "<=", number(0, span))
@@ -273,7 +262,7 @@ class Estimates:
         for sign, x, counter in parts:
             if counter:
                 (lower if self._windows[counter].moves == (sign > 0) else higher).append(self.is_vague(x, counter))
-        return _total(parts, span), lower, higher
+        return sum_of(parts, span), lower, higher
 
     def _place(self, x: ir.Expr) -> ir.Expr:
         """The value that a place of a counter has in its window."""
@@ -302,7 +291,7 @@ class Estimates:
     def _fitted(self, x: ir.Expr, counter: str) -> ir.Expr:
         """The number in the window of a counter. It is undefined if the real one may be negative."""
         window, span = self._windows[counter], x.span
-        terms = self.stored[counter, span] = _cancelled([*self._terms(x)])
+        terms = self.stored[counter, span] = cancelled([*self._terms(x)])
         total, lower, higher = self._sum(terms, counter, span)
         end, sign = number(0 if window.moves else window.width, span), 1 if window.moves else -1
         inside = plus(total, end, -1) if window.moves else plus(end, total, -1)  # the distance from the open end
@@ -362,53 +351,6 @@ class Estimates:
         where = freshened(build.any_of([is_first, *doubts])) if self._analysis.total(*doubts) else None
         self.guesses.append(ir.Pick(binder, where, x.span))
         return guess
-
-
-def origin(counter: str, span: Span) -> ir.Read:
-    """The variable that has the real number 0 in a window that moves."""
-    return ir.Read(f"zero of {counter}", type=t.Int(), span=span)
-
-
-def retyped(type_: t.Type, item: t.Type) -> t.Type:
-    """The type with another one inside of its maps and options."""
-    match type_:
-        case t.Option(inner):
-            return t.Option(retyped(inner, item))
-        case t.Map(key, inner):
-            return t.Map(key, retyped(inner, item))
-        case _:
-            return item
-
-
-def number(value: int, span: Span) -> ir.Expr:
-    return ir.Const(value, type=t.Int(), span=span)
-
-
-def plus(left: ir.Expr, right: ir.Expr, sign: int = 1) -> ir.Expr:
-    return ir.Binary("+" if sign > 0 else "-", left, right, type=t.Int(), span=right.span)
-
-
-def choice(test: ir.Expr, then: ir.Expr, other: ir.Expr) -> ir.Expr:
-    return ir.If(test, then, other, type=t.erased(then.type), span=then.span)
-
-
-def defined(test: ir.Expr, value: ir.Expr) -> ir.Expr:
-    """The value if the test is true. Otherwise it is undefined."""
-    return choice(test, value, build.unwrapped(ir.NoneValue(type=t.Option(value.type), span=value.span)))
-
-
-def _total(terms: Sequence[Term], span: Span) -> ir.Expr:
-    return reduce(lambda so_far, each: plus(so_far, each.value, each.sign), terms, number(0, span))
-
-
-def _cancelled(terms: Sequence[Term]) -> list[Term]:
-    kept: list[Term] = []
-    for term in terms:
-        if (opposite := term._replace(sign=-term.sign)) in kept:
-            kept.remove(opposite)
-        else:
-            kept.append(term)
-    return kept
 
 
 def _is_within(bag: ir.Expr, longer: ir.Expr) -> bool:

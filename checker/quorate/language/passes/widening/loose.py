@@ -19,7 +19,7 @@ from quorate.language import types as t
 from quorate.language.analyses.enabled import consumes
 from quorate.language.ir import build
 from quorate.language.passes.widening.allowed import allows_bags
-from quorate.language.passes.widening.estimates import choice, number, plus
+from quorate.language.passes.widening.sums import choice, number, plus
 from quorate.language.traverse import children, everything, freshened, reached, rewritten, substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen

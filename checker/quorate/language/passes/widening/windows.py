@@ -21,35 +21,28 @@ certain. Fairness needs more, because an action may be enabled here although the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
-from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import counter_in
-from quorate.language.analyses.enabled import Enabled, consumes
+from quorate.language.analyses.enabled import Enabled
 from quorate.language.analyses.endless import node_orders
-from quorate.language.analyses.ranges import is_some
 from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.ir import build
-from quorate.language.passes.widening.estimates import (
-    Estimates,
+from quorate.language.passes.widening.loose import each_in
+from quorate.language.passes.widening.sums import (
     Term,
     Unsupported,
     Window,
-    choice,
-    number,
-    origin,
-    plus,
     retyped,
 )
-from quorate.language.passes.widening.loose import Credit, credits_of, each_in, holding, is_patient
-from quorate.language.traverse import Body, bottom_up, everything, expressions, free, freshened, reached, rewritten
+from quorate.language.passes.widening.windowed_state import STORES, WindowedState, is_decrement
+from quorate.language.traverse import Body, everything, expressions, free, freshened, reached, rewritten
 
 _WIDEST = 24
-_STORES = "flying", "sent"
-_FITTING, _COUNTED, _MOVED = "fit the windows", "has taken a fair step", "has moved messages"
+_FITTING = "fit the windows"
 
 
 def windowed_counters(spec: ir.Spec) -> list[str]:
@@ -57,7 +50,7 @@ def windowed_counters(spec: ir.Spec) -> list[str]:
     found, refused = set[str | None](), set[str | None]()
     for variable in spec.variables:
         message = t.Message(str(variable.message))
-        fields = t.fields(spec, message) if variable.kind in _STORES else [("", variable.type)]
+        fields = t.fields(spec, message) if variable.kind in STORES else [("", variable.type)]
         for _, type_ in fields:
             found.add(own := counter_in(type_))
             refused.update(map(counter_in, t.types_in(retyped(type_, t.Bool()) if own else type_, spec)))
@@ -96,7 +89,7 @@ def with_windows(graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str
         stored = [terms for (counter, _), terms in trial.estimates.stored.items() if counter == name]
         compared = [terms for terms in trial.estimates.compared if own(terms)]
         stride, far = max([1, *map(offset, stored)]), {0, *map(offset, compared)}
-        if all(own(terms) == 1 for terms in compared) or name in map(trial.estimates.places.get, trial.falling):
+        if all(own(terms) == 1 for terms in compared) or name in map(trial.estimates.places.get, trial.state.falling):
             return Window(max(stride, *far) + 1, stride, moves=False)
         ahead = [offset(terms) for terms in stored if own(terms)]  # the deadlines of a clock are ahead of it
         lead = max(ahead) if sum(ahead) > 1 else 0
@@ -110,22 +103,8 @@ def with_windows(graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str
 
 class _Pass:
     def __init__(self, spec: ir.Spec, windows: Mapping[str, Window], *, forgets: bool) -> None:
-        self._spec, self._windows, span = spec, windows, spec.span
-        self._moving = [name for name, window in windows.items() if window.moves]
-        stores = (v for v in spec.variables if v.kind in _STORES)
-        self._stores = {v.name: v for v in stores if v.kind == "flying" or self._fields(v.message, windows)}
-        self._forgetting = {name for name, store in self._stores.items() if forgets and self._can_forget(store)}
-        if forgets and not self._forgetting:
-            raise Unsupported
-        assigned = (x for x in everything((spec.actions, spec.procedures)) if isinstance(x, ir.Assign))
-        counters = {v.name: counter_in(v.type) for v in spec.variables}
-        self.falling = sorted({x.variable for x in assigned if counters[x.variable] in windows and _decrement(x)})
-        self._credits = credits_of(spec, self._stores.values())
-        self._credits |= {name: Credit.of(name, span, at_first=True) for name in self.falling}
-        none = build.truth(False, span)
-        untracked = {name: self._credits[name].lasts if name in self._forgetting else none for name in self._stores}
-        self.estimates = Estimates(spec, windows, untracked)
-        self._counted, self._moved = (ir.VariableDecl(x, span, t.Bool(), none, "state") for x in (_COUNTED, _MOVED))
+        self._spec, self._windows, self.state = spec, windows, WindowedState(spec, windows, forgets=forgets)
+        self.estimates = self.state.estimates
         unbounded = rewritten(spec, lambda statement: () if isinstance(statement, ir.Within) else (statement,))
         plain = tuple(replace(v, kind="state", origin=None) for v in spec.variables)  # each change counts here
         self._real = replace(unbounded, variables=plain)
@@ -146,75 +125,30 @@ class _Pass:
             for clause in property_.clauses
         )
         assumed = tuple(estimates.formula(each, must=False) for each in property_.assumed)
-        zeros = (
-            ir.VariableDecl(
-                origin(x, span).name, span, self._type(t.Order(x)), number(self._windows[x].width, span), "state"
-            )
-            for x in self._moving
-        )
-        credits_ = self._credits.values()
-        lasting = {name for name, store in self._stores.items() if store.kind == "sent"}
+        lasting = {name for name, store in self.state.stores.items() if store.kind == "sent"}
         return replace(
             spec,
-            variables=(
-                *zeros,
-                *map(self._variable, spec.variables),
-                self._counted,
-                self._moved,
-                *(c.variable for c in credits_),
+            variables=self.state.variables(),
+            messages=tuple(
+                replace(m, fields=tuple((f, self.state.type(x)) for f, x in m.fields)) for m in spec.messages
             ),
-            messages=tuple(replace(m, fields=tuple((f, self._type(x)) for f, x in m.fields)) for m in spec.messages),
-            actions=(*actions, *(each.expiry for name, each in self._credits.items() if name not in lasting)),
-            procedures=(*procedures, ir.ProcedureDecl(_FITTING, span, (), tuple(self._fitting()))),
+            actions=(*actions, *(each.expiry for name, each in self.state.credits.items() if name not in lasting)),
+            procedures=(*procedures, ir.ProcedureDecl(_FITTING, span, (), tuple(self.state.fitting()))),
             definitions=tuple(each for each in spec.definitions if not estimates.concerns(each.body)),
             liveness=(replace(property_, clauses=tuple(clauses), assumed=assumed),),
             rankings=(),
         )
 
-    def _type(self, type_: t.Type) -> t.Type:
-        if (window := self._windows.get(counter_in(type_) or "")) is None:
-            return type_
-        span = self._spec.span
-        return retyped(type_, t.Range(number(0, span), number(window.width + window.stride * window.moves, span)))
-
-    def _variable(self, variable: ir.VariableDecl) -> ir.VariableDecl:
-        counter = self.estimates.places.get(variable.name)
-        if counter and variable.initial is None:
-            raise Unsupported
-        if variable.initial is None or variable.name in self._stores:
-            return variable
-        zeros = {origin(x, variable.span): number(self._windows[x].width, variable.span) for x in self._moving}
-        initial = bottom_up(
-            self.estimates.value(variable.initial, counter), lambda x: zeros.get(x, x) if isinstance(x, ir.Read) else x
-        )
-        return replace(variable, type=self._type(variable.type), initial=initial)
-
     def _names(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
         """The names with their new types. The window must not affect which values they can have."""
         if any(each.domain and self.estimates.concerns(each.domain) for each in binders):
             raise Unsupported
-        return tuple(replace(b, type=self._type(b.type)) if b.uid in self.estimates.places else b for b in binders)
-
-    def _fields(self, kind: str | None, counters: Collection[str]) -> dict[str, str]:
-        """The fields of a kind of messages that have one of these counters, each with its counter."""
-        fields = t.fields(self._spec, t.Message(str(kind)))
-        return {field: name for field, type_ in fields if (name := counter_in(type_)) and name in counters}
-
-    def _takers(self, kind: str | None) -> list[ir.ActionDecl]:
-        return [action for action in self._spec.actions if action.receives and action.message == kind]
-
-    def _can_forget(self, store: ir.VariableDecl) -> bool:
-        """Whether no guard sees an old message once the credit has expired. Only slow steps look at a bag."""
-        has_slow = any(v.origin is ir.Origin.SLOWING for v in self._spec.variables)
-        awaited = (each for each in self._takers(store.message) if each.fairness and has_slow and store.kind != "sent")
-        return bool(self._fields(store.message, self._moving)) and all(
-            is_patient(self._spec, each) and consumes(self._spec, each) for each in awaited
-        )
+        return tuple(replace(b, type=self.state.type(b.type)) if b.uid in self.estimates.places else b for b in binders)
 
     def _actions(self, action: ir.ActionDecl, real: ir.ActionDecl) -> Iterator[ir.ActionDecl]:
         """The action, and a copy for the messages that are not tracked. `real` has no bounds."""
         estimates, span, fairness = self.estimates, action.span, action.fairness
-        store = next((v for v in self._stores.values() if action.receives and v.message == action.message), None)
+        store = next((v for v in self.state.stores.values() if action.receives and v.message == action.message), None)
         self._names(action.parameters[:-1] if store else action.parameters)
         parts = [*reached(self._spec, action.body)]
         places = (x.variable for x in parts if isinstance(x, ir.Assign))
@@ -222,15 +156,15 @@ class _Pass:
         if not (is_own or store or any(each in estimates.places for each in places)):
             yield action
             return
-        aging = [each.aging for each in self._credits.values()]
+        aging = [each.aging for each in self.state.credits.values()]
         body: Body = (*aging, *self.body(action.body), ir.Invoke(_FITTING, (), span))
         yield replace(action, body=self._or_idle(real, body, store) if fairness else body)
-        if store and store.name in self._forgetting:
+        if store and store.name in self.state.forgetting:
             *others, m = action.parameters
             old = replace(m, domain=None, uid=ir.new_uid())
-            m = replace(m, domain=build.where(old, build.any_of([*self._vague(old, self._moving)])))
+            m = replace(m, domain=build.where(old, build.any_of([*self.state.vague(old, self.state.moving)])))
             body = (
-                ir.Require(self._credits[store.name].lasts, span),
+                ir.Require(self.state.credits[store.name].lasts, span),
                 *aging,
                 *self.body(action.body, untracked=True),
                 body[-1],
@@ -242,19 +176,19 @@ class _Pass:
         estimates, span = self.estimates, real.span
         if real.qualified in self._spec.liveness[0].excluded:
             raise Unsupported
-        is_contested = store and len(self._takers(store.message)) > 1
-        doubts = [*self._vague(real.parameters[-1], self._windows)] if is_contested else []
-        if store and self._fields(store.message, self._moving):
-            doubts.append(build.read(self._moved))
+        is_contested = store and len(self.state.takers(store.message)) > 1
+        doubts = [*self.state.vague(real.parameters[-1], self._windows)] if is_contested else []
+        if store and self.state.fields(store.message, self.state.moving):
+            doubts.append(build.read(self.state.moved))
         enabled = Enabled(self._real).formula(replace(real, parameters=()))
         estimates.outer, compared = None, [*estimates.compared]
         may, must = (estimates.formula(enabled, must=each) for each in (False, True))
         estimates.compared = compared
         is_idle = ir.Binder("idle", t.Bool(), None, span)
-        unmoved = ir.Assign(self._moved.name, build.truth(False, span), span)
+        unmoved = ir.Assign(self.state.moved.name, build.truth(False, span), span)
         idle = ir.Require(build.any_of([*doubts, build.not_(must)]), span), unmoved
         either = ir.Choice(((build.use(is_idle), idle),), body, span)
-        return ir.Require(may, span), ir.Pick(is_idle, None, span), either, build.negate_once(self._counted)
+        return ir.Require(may, span), ir.Pick(is_idle, None, span), either, build.negate_once(self.state.counted)
 
     def body(self, body: Body, *, untracked: bool = False) -> Body:
         """The statements with their guesses. With `untracked`, the message that they receive is not in its bag."""
@@ -289,20 +223,20 @@ class _Pass:
                 tests = [estimates.value(test) for test, _ in branches]
                 *blocks, last = (self.body(x, untracked=untracked) for x in (*(x for _, x in branches), otherwise))
                 yield ir.Choice(tuple(zip(tests, blocks, strict=True)), last, span)
-            case ir.Assign(name, ir.BagWithout(ir.Read(), ir.Local())) if name in self._stores:
+            case ir.Assign(name, ir.BagWithout(ir.Read(), ir.Local())) if name in self.state.stores:
                 stays = ir.Binder("stays", t.Bool(), None, span)
                 if not untracked:
-                    yield ir.Pick(stays, build.compare(build.use(stays), "=>", self._credits[name].lasts), span)
+                    yield ir.Pick(stays, build.compare(build.use(stays), "=>", self.state.credits[name].lasts), span)
                     yield ir.Choice(((build.not_(build.use(stays)), (statement,)),), (), span)
-            case ir.Assign(name, value) if name in self._stores:
-                yield replace(statement, value=self._update(value, self._stores[name]))
+            case ir.Assign(name, value) if name in self.state.stores:
+                yield replace(statement, value=self._update(value, self.state.stores[name]))
             case ir.Assign(name, value):
                 new = estimates.value(value, estimates.places.get(name))
-                if name in self.falling and _decrement(statement):
+                if name in self.state.falling and is_decrement(statement):
                     is_vague = estimates.is_vague(_entry(new), estimates.places[name])
-                    yield ir.Require(build.compare(is_vague, "=>", self._credits[name].lasts), span)
-                elif name in self.falling:
-                    yield self._credits[name].renewal
+                    yield ir.Require(build.compare(is_vague, "=>", self.state.credits[name].lasts), span)
+                elif name in self.state.falling:
+                    yield self.state.credits[name].renewal
                 yield replace(statement, value=new)
             case _:
                 raise Unsupported
@@ -322,7 +256,7 @@ class _Pass:
             case ir.BagWithAll(whole, ir.SetOf(names, _, ir.Construct(values)) as new) if all(
                 free(value).isdisjoint(each.uid for each in names)
                 for value, (field, _) in zip(values, t.fields(self._spec, t.Message(str(store.message))), strict=True)
-                if field in self._fields(store.message, self._windows)
+                if field in self.state.fields(store.message, self._windows)
             ):
                 return replace(x, bag=self._update(whole, store), messages=self.estimates.value(new))
             case ir.Binary("union", whole, new):
@@ -330,111 +264,7 @@ class _Pass:
             case _:
                 raise Unsupported
 
-    def _field(self, message: ir.Binder, name: str) -> ir.Expr:
-        assert isinstance(message.type, t.Message)
-        type_ = t.erased(self._type(dict(t.fields(self._spec, message.type))[name]))
-        return ir.FieldOf(build.use(message), name, type=type_, span=message.span)
-
-    def _vague(self, message: ir.Binder, counters: Collection[str]) -> Iterator[ir.Expr]:
-        """For each field with one of these counters, the condition that it has a vague number."""
-        for field, counter in self._fields(t.show(message.type), counters).items():
-            yield _some(self._field(message, field), partial(self.estimates.is_vague, counter=counter))
-
-    def _fitting(self) -> Iterator[ir.Statement]:
-        """The end of a step. It moves the windows, and leaves each tracked message once."""
-        span, places = self._spec.span, self.estimates.places
-        shifts = {name: ir.Binder("shift", t.Int(), None, span) for name in self._moving}
-        for name, shift in shifts.items():
-            own = [v for v in self._spec.variables if places.get(v.name) == name]
-            reads = [build.read(replace(v, type=self._type(v.type))) for v in own]
-            distance = number(0, span)
-            for i in range(1, self._windows[name].stride + 1):
-                is_last = partial(_equals, self._windows[name].width + i)
-                found = [_some(each, is_last) for each in reads]
-                for store in self._stores.values():
-                    for field, m in ((each, each_in(store)) for each in self._fields(store.message, [name])):
-                        found.append(build.quantified("exists", [m], _some(self._field(m, field), is_last)))
-                distance = choice(build.any_of(found), number(i, span), distance)
-            yield ir.Let(shift, distance, span)
-            lowered = tuple(ir.Assign(x.name, _lowered(x, shift), span) for x in (*reads, origin(name, span)))
-            yield ir.Choice(((build.not_(_equals(0, build.use(shift))), lowered),), (), span)
-        moved = [build.truth(False, span)]
-        for name, store in self._stores.items():
-            moving, m = self._fields(store.message, self._moving), each_in(store)
-            if any(each.fairness for each in self._takers(store.message)):
-                had = build.old(build.quantified("exists", [each_in(store)], build.truth(True, span)))
-                moved += (
-                    build.all_of([build.not_(_equals(0, build.use(shifts[x]))), freshened(had)])
-                    for x in moving.values()
-                )
-            values = {field: self._field(m, field) for field, _ in t.fields(self._spec, t.Message(str(store.message)))}
-            values |= {field: _lowered(values[field], shifts[counter]) for field, counter in moving.items()}
-            new = ir.Construct(tuple(values.values()), type=m.type, span=span)
-            image: ir.Expr = ir.SetOf((m,), None, new, type=t.Set(m.type), span=span)
-            if name in self._forgetting:
-                m = ir.Binder("m", m.type, image, span)
-                image = build.where(m, build.not_(build.any_of([*self._vague(m, self._moving)])))
-            kept = ir.Binder("kept", image.type, None, span)
-            yield ir.Let(kept, image, span)
-            if store.kind == "flying" or name in self._forgetting:
-                count = (ir.Size if store.kind == "sent" else ir.QueueLength)(
-                    build.read(store), type=t.Int(), span=span
-                )
-                has_more = build.compare(count, ">", ir.Size(build.use(kept), type=t.Int(), span=span))
-                yield ir.Choice(((has_more, (self._credits[name].renewal,)),), (), span)
-            yield holding(store, build.use(kept))
-        yield from (each.inheriting for each in self._credits.values() if each.sources)
-        yield ir.Assign(self._moved.name, build.any_of(moved), span)
-
-
-def _decrement(statement: ir.Assign) -> bool:
-    """Whether the statement only lowers its variable, or one entry of it."""
-    place: tuple[object, ...] = (statement.variable,)
-    value = statement.value
-    while isinstance(value, ir.WithAt) and _path(value.operand) == place:
-        place, value = (*place, value.key), value.value
-    match value:
-        case ir.Binary("-", operand, ir.Const(amount)):
-            return _path(operand) == place and amount > 0
-        case _:
-            return isinstance(value, ir.Previous) and _path(value.operand) == place
-
-
-def _path(x: ir.Expr) -> tuple[object, ...]:
-    """The variable and the keys of an entry."""
-    return (*_path(x.operand), x.key) if isinstance(x, ir.At) else (x.name if isinstance(x, ir.Read) else None,)
-
 
 def _entry(update: ir.Expr) -> ir.Expr:
     """The new value of the entry that an update of a map changes."""
     return _entry(update.value) if isinstance(update, ir.WithAt) else freshened(update)
-
-
-def _equals(value: int, x: ir.Expr) -> ir.Expr:
-    return build.compare(x, "==", number(value, x.span))
-
-
-def _some(value: ir.Expr, test: Callable[[ir.Expr], ir.Expr]) -> ir.Expr:
-    """The condition that a number in the value passes a test."""
-    match value.type:
-        case t.Map(key, _):
-            each = ir.Binder("key", key, None, value.span)
-            return build.quantified("exists", [each], _some(build.at(value, build.use(each)), test))
-        case t.Option():
-            return build.all_of([is_some(value), _some(build.unwrapped(value), test)])
-        case _:
-            return test(value)
-
-
-def _lowered(value: ir.Expr, shift: ir.Binder) -> ir.Expr:
-    """The value after a move of its window."""
-    match value.type:
-        case t.Map(key, _):
-            each = ir.Binder("key", key, None, value.span)
-            return build.map_of(each, _lowered(build.at(value, build.use(each)), shift))
-        case t.Option():
-            inner = ir.Lift(_lowered(build.unwrapped(value), shift), type=value.type, span=value.span)
-            return choice(is_some(value), inner, value)
-        case _:
-            is_inside = build.compare(value, ">", build.use(shift))
-            return choice(is_inside, plus(value, build.use(shift), -1), number(0, value.span))
