@@ -22,11 +22,11 @@ def holds_with_windows(spec, most=30_000):
     return wider.satisfies(spec.liveness[0].name, 0, windows=True)
 
 
-def compared(seed):
+def compared(seed, text_of=window_text):
     """Whether a random spec holds with windows. Then no run may violate it, within its bounds or beyond them."""
-    text = window_text(seed)
+    text = text_of(seed)
     holds = holds_with_windows(spec_of(text))
-    assert holds_with_windows(spec_of(window_text(seed, as_order=True))) == holds, f"as an order:\n{text}"
+    assert holds_with_windows(spec_of(text_of(seed, as_order=True))) == holds, f"as an order:\n{text}"
     if holds:
         with patch.object(WiderSystem, "satisfies", return_value=False):
             assert answer(text) != VIOLATED, text
@@ -45,10 +45,13 @@ def test_random_specs_that_hold_with_windows_are_not_violated():
 @pytest.mark.parametrize(
     "design",
     [
+        "held_out/outbox_offline_sync",
+        "held_out/queue_batch_linger",
         "seen/election_terms",
         "seen/lease_clock",
         "unseen/election_witness_pair",
         "unseen/lease_cache_recall",
+        "unseen/outbox_cumulative_ack",
         "unseen/queue_tenant_rotation",
         "unseen/upload_resume",
     ],

@@ -3,6 +3,7 @@
 from random import Random
 
 NETWORKS = [*["reordering"] * 4, "fifo", "fifo, breaking", "lossy, reordering", "lossy, duplicating, reordering"]
+NETWORKS += ["fair lossy, reordering", "fair lossy, duplicating, reordering"]
 
 
 def window_text(seed, *, as_order=False):
@@ -53,7 +54,8 @@ def window_text(seed, *, as_order=False):
         )
 
     def step(head, names, sends):
-        fairness = some("fair", chance=0.9)
+        kinds = ["fair"] if head.startswith("on") else [*["fair"] * 4, "strongly fair", "fair where x"]
+        fairness = some(*kinds, chance=0.9 * (not head.startswith("on") or "fair" not in network))
         guard = some(f"require {test(names)}", chance=0.15 if head.startswith("on") else 0.6)
         guard += some(f"pick p in Bool where p or {test(names)}\n        x := p", chance=0.1)
         changes = [change(names, sends) for _ in range(r.choice([1, 2, 2, 3]))]
@@ -63,6 +65,11 @@ def window_text(seed, *, as_order=False):
         return test(["Node.a", "Node.b"], "Node.x")
 
     forms = ["eventually {}", "always eventually {}", "eventually always {}", f"{goal()} leads to {{}}"]
+    forms += [
+        f"forall v in Count: Node.a {r.choice(['>=', '>', '=='])} v leads to "
+        f"Node.{r.choice('abc')} {r.choice(['>=', '>=', '>', '==', '!=', '<'])} v{r.choice(['', ' or {}'])}",
+        "{} leads to Node.b > old(Node.b)",
+    ]
     lines = [
         "order Count from zero" if as_order else "type Count = 0..",
         *[f"message {kind}{field} from Node to Node" for kind in ("Ask", "Tell")] * talks,
@@ -90,10 +97,77 @@ def window_text(seed, *, as_order=False):
             "    assuming no Node.retry",
         ),
         *some("    assuming no lose Ask", chance=0.5 * (talks and network == "lossy, reordering")),
-        *some(f"    assuming {goal()}", chance=0.1),
+        *some(f"    assuming {goal()}", f"    assuming always eventually {goal()}", chance=0.2),
         "    " + r.choice(forms).format(goal()),
         "instance i",
         "    Count = 6" if as_order else "    Count <= 5",
         *["    messages <= 3"] * talks,
     ]
     return "\n".join([*lines, "    allow deadlock", ""])
+
+
+def reader_text(seed, *, as_order=False):
+    """A writer, and a reader that can fall behind. Most choices are those of a correct design."""
+    r = Random(seed)
+
+    def usually(correct, *others):
+        return r.choice(others) if r.random() < 0.12 else correct
+
+    network, fault = r.choice([*NETWORKS[3:], *NETWORKS[-2:]]), usually("crash", "partition")
+    reader, ends = r.choice(["W.cursor", "R.applied"]), "assuming no W.write\n    "
+    premise, goal = (usually(">=", ">", "==") for _ in range(2))
+    claims = [
+        f"forall v in Count: W.written {premise} v leads to {reader} {goal} v",
+        f"forall i in Bool, v in Count: v <= W.written and i leads to R.best[i] {goal} v or {usually('not i', 'odd')}",
+        f"{reader} {usually('<', '<=')} W.written leads to {reader} > old({reader})",
+        f"{usually(ends, '')}{r.choice(['eventually always', 'always eventually'])} {reader} == W.written",
+    ]
+    sent = r.choice(["cursor + 1", "cursor + 1", "written", "slot"])
+    accepts = "m.n == applied + 1" if "cursor" in sent else "m.n > applied"
+    text = f"""
+type Count = 0..
+constant odd: Bool
+record Note(set: Set[Bool])
+message Row(n: Count, note: Note) from W to R
+message Ack(n: Count) from R to W
+network {network}
+{"" if "fair" in network else "fair handlers"}
+{"fair heal" * (fault == "partition")}
+single role W
+    fault {fault}
+    durable written: Count = {usually("0", "0 + 1")}
+    {usually("durable", "volatile") if fault == "crash" else "durable"} cursor: Count = 0
+    durable slot: Count = 0
+    action write
+        require {usually("true", "written <= cursor + 1", "written == cursor")}
+        written := written + 1
+    timeout push
+        {usually("fair", "strongly fair", "fair where odd")}
+        require {usually("cursor < written", "true", "cursor + 1 < written", "cursor + 1 == written", "cursor == 0")}
+        if {usually("slot <= cursor", "true", "slot == 0") if sent == "slot" else "false"}
+            slot := written
+        send Row({usually(sent, "cursor", "cursor + 1 + 1")}, Note({{odd}})) to R
+    on Ack(m)
+        if {usually("m.n > cursor", "true", "m.n == cursor + 1", "m.n == written", "m.n == slot")}
+            cursor := {usually("m.n", "cursor + 1")}
+single role R
+    durable applied: Count = 0
+    durable best: Map[Bool, Count] = []
+    on Row(m)
+        if {usually(accepts, "true", "m.n == applied + 1", "m.n <= 0 + 1 + 1", "true in m.note.set")}
+            applied := m.n
+            best[{usually("true", "odd", "(max k in 1..2) == 2")}] := m.n
+        {usually("", "    ")}send Ack({usually("applied", "m.n")}) to W
+liveness Ends
+    {usually("assuming no W.crash" if fault == "crash" else "assuming no partition", "")}
+    {usually("assuming no lose Row", "") * (network == "lossy, reordering")}
+    {usually("assuming no lose Ack", "") * (network == "lossy, reordering")}
+    {r.choice(claims)}
+instance i
+    Count <= 4
+    {usually("odd = true", "")}
+    {"messages <= 3" * ("duplicating" not in network)}
+    allow deadlock
+"""
+    ordered = text.replace("type Count = 0..", "order Count from zero").replace("Count <= 4", "Count = 5")
+    return ordered.replace(" + 1", ".next").replace(" 0", " zero") if as_order else text

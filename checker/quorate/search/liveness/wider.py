@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import partial
+from itertools import islice, product
 from typing import NamedTuple
 
 from quorate.bounds import Bound, EndOf
@@ -24,6 +25,7 @@ from quorate.language.passes.widening.allowed import allows_windows
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
 from quorate.language.passes.widening.loose import without_queues
+from quorate.language.passes.widening.positions import sufficient_specs
 from quorate.language.passes.widening.sums import Unsupported
 from quorate.language.passes.widening.tokens import with_reused_tokens
 from quorate.language.passes.widening.windows import windowed_counters, with_windows, without_cuts
@@ -37,8 +39,9 @@ from quorate.search.liveness.questions import FairRuns, Question, RunsOf, Undefi
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 
-_LEAST_STATES, _FACTOR = 200_000, 4  # the most states: so many, and a multiple of those of the instance
+_LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple of those of the instance
 _LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
+_MOST_GROUPS, _MOST_TOO_LARGE = 4, 2  # for one clause: of `sufficient_specs`, and of searches that do not end
 _ROOM = 3  # the factor for larger bounds
 
 _Test = Callable[[FairRuns, Question], bool]
@@ -61,7 +64,7 @@ class WiderSystem:
     runs_of: RunsOf
     met: Collection[Bound]
     _known: dict[tuple[str, bool], bool] = field(default_factory=dict)
-    _was_too_large: bool = False
+    _too_large: int = 0
 
     def satisfies(self, name: str, states: int, *, windows: bool = False) -> bool:
         """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped.
@@ -70,9 +73,12 @@ class WiderSystem:
         """
         if (name, windows) not in self._known:
             decl = replace(self.decl, only=(name,), limits=())
-            tried = (self._with_windows if windows else self._systems)(for_liveness(self.spec, decl), decl)
-            systems = (each for each in tried if scope.bounds_only_stop_steps(each.spec, each.decl))
-            self._known[name, windows] = any(self._each_graph(each, states, _holds) for each in systems)
+            declared = for_liveness(self.spec, decl)
+            self._known[name, windows] = (
+                all(self._holds_with_windows(declared, c, decl, states) for c in declared.liveness[0].clauses)
+                if windows
+                else self._holds_in_one(self._systems(declared, decl), states)
+            )
         return self._known[name, windows]
 
     def has_room(self, name: str, states: int) -> bool:
@@ -94,6 +100,16 @@ class WiderSystem:
         )
         return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
+    def _holds_in_one(self, systems: Iterator[_System], states: int) -> bool:
+        return any(
+            scope.bounds_only_stop_steps(x.spec, x.decl) and self._each_graph(x, states, _holds) for x in systems
+        )
+
+    def _holds_with_windows(self, declared: ir.Spec, clause: ir.LeadsTo, decl: ir.InstanceDecl, states: int) -> bool:
+        self._too_large = 0
+        groups = islice(sufficient_specs(declared, clause), _MOST_GROUPS)
+        return any(all(self._holds_in_one(self._with_windows(x, decl), states) for x in group) for group in groups)
+
     def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         """The systems to try. Reused tokens come last, since bags that have them cannot be widened."""
         stopped = without_counters(declared)
@@ -104,18 +120,22 @@ class WiderSystem:
 
     def _with_windows(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
-        spec = without_counters(declared)
+        spec = with_duplicates(declared, decl)
         unordered = without_queues(spec)
         if not allows_windows(unordered, decl):
             return
         counters = windowed_counters(unordered)
         if (counters or unordered is not spec) and not self._meets_bound(for_fair_runs(spec, decl), counters):
             is_flooded = "messages" in dict(self.decl.limits) or not spec.has_transit
-            for forgets in (is_flooded, not is_flooded):
-                change = partial(with_windows, decl=decl, counters=counters, forgets=forgets)
-                yield _System(without_cuts(unordered, counters), decl, change)
-                if forgets and self._was_too_large:
-                    return
+            resends = any(network.fair for network in spec.networks)
+            plain = replace(unordered, network=unordered.network and replace(unordered.network, fair=False))
+            earlier = self._too_large
+            for margin, forgets in product((0, 1), (is_flooded, not is_flooded)):
+                change = partial(
+                    with_windows, decl=decl, counters=counters, forgets=forgets, resends=resends, margin=margin
+                )
+                if self._too_large < _MOST_TOO_LARGE and not (margin and self._too_large > earlier):
+                    yield _System(without_cuts(plain, counters), decl, change)
 
     @property
     def _limits(self) -> tuple[tuple[str, int], ...]:
@@ -133,7 +153,6 @@ class WiderSystem:
     def _each_graph(self, system: _System, states: int, test: _Test) -> bool:
         """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
         spec, decl, change = system
-        self._was_too_large = False
         try:
             _, graphs, refused = smallest_graphs(spec, decl)
             for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
@@ -143,7 +162,7 @@ class WiderSystem:
                         if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
                             return False
         except (TooManyStates, Undefined, SpecError, Unsupported) as failure:
-            self._was_too_large = isinstance(failure, TooManyStates)
+            self._too_large += isinstance(failure, TooManyStates)
             return False
         except Stopped as stop:
             if stop.limit != "memory":

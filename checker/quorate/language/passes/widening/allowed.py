@@ -11,11 +11,12 @@ from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist, named
+from quorate.language.passes.resending import can_resend
 from quorate.language.traverse import everything, reached
 
 _FORMULAS = (
     (groups.TYPES | groups.TOTAL | groups.PARTIAL)
-    | named(ir.Binder, "name uid type domain")
+    | named(ir.Binder, "name uid type domain sparse")
     | named(ir.Local, "name uid")
     | named(ir.Read, "name")
     | named(ir.Call, "name arguments")
@@ -26,6 +27,7 @@ _FORMULAS = (
     | named(ir.Quantified, "binders where body", kind="forall exists")
     | named(ir.SetOf, "binders where item")
     | named(ir.MapOf, "binder body")
+    | named(ir.Extreme, "binder where key", kind="max min")
 )
 _SYSTEM = (
     groups.STATEMENTS
@@ -38,14 +40,15 @@ _SYSTEM = (
     | named(ir.EnumDecl, "values")
     | named(ir.RecordDecl, "fields")
     | named((ir.RoleDecl, ir.ConstantDecl), "type")
-    | named(ir.VariableDecl, "type initial role message", kind="state durable volatile fault sent flying")
+    | named(ir.VariableDecl, "type initial role message", kind="state durable volatile fault cut sent flying")
     | named(ir.ActionDecl, "role parameters body message fairness", kind="action timeout on lose crash stop")
+    | named(ir.ActionDecl, kind="partition heal")
     | named(ir.ProcedureDecl, "parameters body")
     | named(ir.DefinitionDecl, "parameters type body")
     | named(ir.Property, "clauses", kind="assume")
 )
 _MESSAGES = (
-    named(ir.Network, "lossy", kind="set bag")
+    named(ir.Network, "lossy fair", kind="set bag")
     | named(ir.MessageDecl, "fields sender receiver")
     | named(ir.Message, "name")
     | named(ir.Send, "variable value")
@@ -56,15 +59,17 @@ _MESSAGES = (
     | named(ir.BagItems, "bag")
 )
 _LIVENESS = (
-    named(ir.Liveness, "clauses assumed excluded slow")
+    named(ir.Liveness, "clauses assumed excluded recurring slow")
+    | named(ir.Recurrence, "binders goal")
     | named(ir.SlowStep, "action condition")
     | named(ir.LeadsTo, "binders premise goal", form="eventually, eventually always")
-    | named(ir.Fairness, "where", strength="weak")
+    | named(ir.Fairness, "where", strength="weak strong")
 )
 ALLOWED = Allowlist("a system with windows", _FORMULAS | _SYSTEM | _MESSAGES | _LIVENESS)
 
 _ORIGINS = None, ir.Origin.BOUND, ir.Origin.ADDRESSED, ir.Origin.NOT_STOPPED
-_FIELDS = t.Bool, t.Range, t.Sort, t.Order, t.Enum, t.Option
+_PARTITIONS = ir.Origin.REACHED, ir.Origin.LINK_INTACT, ir.Origin.LINK_BROKEN
+_FIELDS = t.Bool, t.Range, t.Sort, t.Order, t.Enum, t.Option, t.Set, t.Record
 _STEPS = "action", "timeout", "on"
 
 
@@ -78,16 +83,29 @@ def allows_windows(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     slow = {step.action for each in spec.liveness for step in each.slow}
     return (
         ALLOWED.obstacle(spec) is None
-        and all(x.origin in _ORIGINS for x in reached(spec, used) if isinstance(x, ir.HasOrigin))
-        and all(c.name in given or c.origin is ir.Origin.BOUND for c in spec.constants)
+        and all(x.origin in (*_ORIGINS, *_PARTITIONS) for x in reached(spec, used) if isinstance(x, ir.HasOrigin))
+        and all(c.name in given or c.origin is ir.Origin.BOUND or has_no_numbers(spec, c.type) for c in spec.constants)
         and all(m.receiver for m in spec.messages)
         and all(isinstance(x, _FIELDS) for m in spec.messages for _, type_ in m.layout for x in t.types_in(type_))
-        and all(a.kind in _STEPS and a.fairness.where is None for a in spec.actions if a.fairness)
+        and all(_allows_fairness(spec, a, a.fairness) for a in spec.actions if a.fairness)
+        and all(n.kind == "set" and can_resend(spec, decl, *spec.liveness) for n in spec.networks if n.fair)
         and all(a.kind in ("action", "timeout") for a in spec.actions if a.qualified in slow)
         and node_types(spec).isdisjoint(passed_orders(spec, (spec.actions, spec.liveness)))
         and _only_carries_messages(spec, used)
         and _only_stores_predecessors(spec, used)
     )
+
+
+def has_no_numbers(spec: ir.Spec, type_: t.Type) -> bool:
+    """Whether a type is made only of nodes, sorts, enums and truth values."""
+    plain = t.Bool, t.Sort, t.Enum, t.Option, t.Set, t.Map
+    return all(isinstance(x, plain) or x in node_types(spec) for x in t.types_in(type_, spec))
+
+
+def _allows_fairness(spec: ir.Spec, action: ir.ActionDecl, fairness: ir.Fairness) -> bool:
+    if action.kind == "on":
+        return fairness.where is None and (fairness.strength == "strong") == spec.network_of(action.message).fair
+    return action.kind in ("action", "timeout", "heal")
 
 
 def _only_stores_predecessors(spec: ir.Spec, used: tuple[object, ...]) -> bool:
@@ -127,6 +145,8 @@ def allows_bags(spec: ir.Spec) -> bool:
         parts = reached(spec, action.body)
         return {type(x) for x in parts if isinstance(x, ir.Enqueue | ir.Dequeue | ir.Empty)}
 
+    if any(v.kind == "cut" for v in spec.variables):
+        return False
     return all(is_empty(v.initial) for v in spec.variables if v.kind == "channels") and all(
         uses(action) <= ({ir.Enqueue, ir.Dequeue} if action.kind in _STEPS else {ir.Empty}) for action in spec.actions
     )

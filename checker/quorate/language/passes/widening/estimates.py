@@ -1,6 +1,6 @@
 """Expressions about counters of which only a window is known, for `windows`.
 
-A number at the open end of its window is *vague*: it also stands for all numbers beyond that end. A formula gets two
+A number at an open end of its window is *vague*: it also stands for all numbers beyond that end. A formula gets two
 estimates: it *must* be true for all numbers that the state stands for, or it *may* be true for some. A value gets
 *guesses*, which the step picks, and one choice of them gives the counterpart of the real value. Where a step cannot
 guess, as under a quantifier, an uncertain value is undefined, so that the wider system proves nothing.
@@ -27,6 +27,7 @@ from quorate.language.passes.widening.sums import (
     cancelled,
     choice,
     defined,
+    equals,
     number,
     origin,
     plus,
@@ -102,8 +103,15 @@ class Estimates:
         return next((each.counter for each in self._terms(x) if each.counter and each.sign > 0), None)
 
     def is_vague(self, value: ir.Expr, counter: str) -> ir.Expr:
+        return build.any_of([test for _, test in self._open_ends(value, counter)])
+
+    def _open_ends(self, value: ir.Expr, counter: str) -> Iterator[tuple[int, ir.Expr]]:
+        """Each direction in which the window is open, with the condition that the value is at that end."""
         window = self._windows[counter]
-        return build.compare(value, "==", number(0 if window.moves else window.width, value.span))
+        if window.has_origin:
+            yield -1, equals(0, value)
+        if not window.moves:
+            yield 1, equals(window.width, value)
 
     def _has_messages(self, x: ir.Expr) -> bool:
         return not self._kinds.isdisjoint(t.types_in(x.type, self._spec))
@@ -255,13 +263,13 @@ class Estimates:
     ) -> tuple[ir.Expr, list[ir.Expr], list[ir.Expr]]:
         """The sum in the window of `target`, and conditions that the real one can be lower, or higher."""
         parts = [Term(sign, self._place(x) if name else self._parts(x), name) for sign, x, name in terms]
-        for name in (name for name, window in self._windows.items() if window.moves):
+        for name in (name for name, window in self._windows.items() if window.has_origin):
             missing = (name == target) - sum(each.sign for each in terms if each.counter == name)
             parts += [Term(1 if missing > 0 else -1, origin(name, span), name)] * abs(missing)
         lower, higher = list[ir.Expr](), list[ir.Expr]()
         for sign, x, counter in parts:
-            if counter:
-                (lower if self._windows[counter].moves == (sign > 0) else higher).append(self.is_vague(x, counter))
+            for direction, test in self._open_ends(x, counter) if counter else ():
+                (higher if direction == sign else lower).append(test)
         return sum_of(parts, span), lower, higher
 
     def _place(self, x: ir.Expr) -> ir.Expr:
@@ -293,20 +301,30 @@ class Estimates:
         window, span = self._windows[counter], x.span
         terms = self.stored[counter, span] = cancelled([*self._terms(x)])
         total, lower, higher = self._sum(terms, counter, span)
-        end, sign = number(0 if window.moves else window.width, span), 1 if window.moves else -1
-        inside = plus(total, end, -1) if window.moves else plus(end, total, -1)  # the distance from the open end
-        outwards, inwards = (lower, higher) if window.moves else (higher, lower)
-        guess = self._guess(x, t.Range(number(0, span), number(window.stride, span)), outwards)
-        is_guessed = build.compare(inside, "<=", number(window.stride if guess else 0, span))
-        guessed = choice(build.compare(guess, "<", inside), plus(end, guess, sign), total) if guess else total
-        found = choice(build.any_of(outwards), defined(is_guessed, guessed), total) if outwards else total
-        found = choice(build.compare(inside, "<=", number(0, span)), end, found)
-        found = defined(build.not_(build.any_of(inwards)), found) if inwards else found
+
+        def at_end(*, is_low: bool) -> ir.Expr:
+            end, sign = number(0 if is_low else window.width, span), 1 if is_low else -1
+            inside = plus(total, end, -1) if is_low else plus(end, total, -1)  # the distance from the open end
+            outwards, inwards = (lower, higher) if is_low else (higher, lower)
+            guess = self._guess(x, t.Range(number(0, span), number(window.stride, span)), outwards)
+            is_guessed = build.compare(inside, "<=", number(window.stride if guess else 0, span))
+            guessed = choice(build.compare(guess, "<", inside), plus(end, guess, sign), total) if guess else total
+            found = choice(build.any_of(outwards), defined(is_guessed, guessed), total) if outwards else total
+            found = choice(build.compare(inside, "<=", number(0, span)), end, found)
+            return defined(build.not_(build.any_of(inwards)), found) if inwards else found
+
+        found = at_end(is_low=window.moves)
+        if window.pin:
+            is_high = build.any_of([*higher, build.compare(total, ">=", number(window.width, span))])
+            found = choice(is_high, found, at_end(is_low=True))
         if all(sign > 0 and (name or (isinstance(part, ir.Const) and part.value >= 0)) for sign, part, name in terms):
             return found
-        real, can_be_lower, _ = self._sum(terms, None, span)
-        is_natural = build.compare(real, ">=", number(0, span))
-        return defined(build.all_of([is_natural, *map(build.not_, can_be_lower)]), found)
+        least = [each for each in terms if not each.counter or each.sign < 0]  # no counter is negative
+        is_natural = (
+            build.all_of([build.compare(real, ">=", number(0, span)), *map(build.not_, can_be_lower)])
+            for real, can_be_lower, _ in (self._sum(each, None, span) for each in (least, terms))
+        )
+        return defined(build.any_of([*is_natural]), found)
 
     def _real(self, x: ir.Expr) -> ir.Expr:
         if not self.concerns(x):

@@ -11,13 +11,17 @@ from quorate.language import types as t
 from quorate.language.ir import build
 from quorate.source import Span
 
+PINS = "the pin", "before the pin"
+"""Two variables that have the `pin` of their window and the number before it, whatever their declarations say."""
+
 
 class Unsupported(Exception):
     """The spec has a use that is not allowed."""
 
 
 class Window(NamedTuple):
-    """The numbers from 0 to `width`. If the window `moves`, 0 is vague, and otherwise `width`.
+    """The numbers from 0 to `width`. If the window `moves`, 0 is vague, and otherwise `width`. If it has a `pin`,
+    both are, and that place has any one real number.
 
     A step changes a number by at most `stride`, or else it is undefined.
     """
@@ -25,6 +29,12 @@ class Window(NamedTuple):
     width: int
     stride: int
     moves: bool
+    pin: int = 0
+
+    @property
+    def has_origin(self) -> bool:
+        """Whether its 0 is vague, and so is not the real one."""
+        return self.moves or self.pin > 0
 
 
 class Term(NamedTuple):
@@ -36,7 +46,7 @@ class Term(NamedTuple):
 
 
 def origin(counter: str, span: Span) -> ir.Read:
-    """The variable that has the real number 0 in a window that moves."""
+    """The variable that has the real number 0 in a window that moves or is pinned."""
     return ir.Read(f"zero of {counter}", type=t.Int(), span=span)
 
 
@@ -53,6 +63,10 @@ def retyped(type_: t.Type, item: t.Type) -> t.Type:
 
 def number(value: int, span: Span) -> ir.Expr:
     return ir.Const(value, type=t.Int(), span=span)
+
+
+def equals(value: int, x: ir.Expr) -> ir.Expr:
+    return build.compare(x, "==", number(value, x.span))
 
 
 def plus(left: ir.Expr, right: ir.Expr, sign: int = 1) -> ir.Expr:

@@ -2,8 +2,9 @@
 
 A counter is all that has one unbounded type, or one order that is not of nodes. If steps compare its places with each
 other and never count down, its window *moves* with the greatest number so far, and all that is older becomes 0.
-Otherwise it stays at 0, and greater numbers become its last one. Any width is sound. The spec must be `allowed`, so
-all fairness is weak, and for one choice of the parameters. All bags become `loose`.
+Otherwise it stays at 0, and greater numbers become its last one. A window around a pin of `positions` does not move
+either, and is vague at both ends. Any width is sound. The spec must be `allowed`, so all fairness is for one choice of
+the parameters, and that of handlers is weak, except on `fair_links`. All bags become `loose`.
 
 Each real step has a counterpart, since guards, premises and assumptions need only be possible, while a goal must be
 certain. Fairness needs more, because an action may be enabled here although the real one is not:
@@ -11,11 +12,13 @@ certain. Fairness needs more, because an action may be enabled here although the
 * Each fair step that concerns a counter or a loose bag negates a variable, so it counts as taken.
 * Such an action can also be *idle*, and do only this, unless the real one is certain to be enabled. The counterpart of
   a real run does so in turn for each fairness group. So each group is either idle again and again, or from some point
-  on enabled only if the real one is. The property must not exclude such an action.
+  on enabled only if the real one is. This keeps weak and strong fairness. The property must not exclude such an
+  action, and its `fair where` must not concern a counter. The tick of a recurrence is fair only where that is certain.
 * A handler is fair to each message, and messages move with the window until they are vague. So it can be idle after
   a move. Its fairness to such a message then matters only if the window finally rests.
 * A message with a vague number stands for several. Once the window rests, weak fairness is about one of them, which
   stays until its receiver takes it, or until its link breaks and loses all. If it has more takers, they can be idle.
+  A loss that the property excludes finally takes none.
 * A variable cannot count down forever unless it also gets other values. So it needs a `Credit` to stay vague.
 """
 
@@ -31,15 +34,12 @@ from quorate.language.analyses.enabled import Enabled
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.ir import build
+from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.widening.fair_links import with_fair_links
 from quorate.language.passes.widening.loose import each_in
-from quorate.language.passes.widening.sums import (
-    Term,
-    Unsupported,
-    Window,
-    retyped,
-)
+from quorate.language.passes.widening.sums import PINS, Term, Unsupported, Window, retyped
 from quorate.language.passes.widening.windowed_state import STORES, WindowedState, is_decrement
-from quorate.language.traverse import Body, everything, expressions, free, freshened, reached, rewritten
+from quorate.language.traverse import Body, expressions, free, freshened, reached, rewritten
 
 _WIDEST = 24
 _FITTING = "fit the windows"
@@ -64,18 +64,24 @@ def without_cuts(spec: ir.Spec, counters: Collection[str]) -> ir.Spec:
     return replace(spec, constants=tuple(replace(c, origin=None) if c.name in counters else c for c in spec.constants))
 
 
-def with_windows(graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str], *, forgets: bool) -> ir.Spec:
+def with_windows(
+    graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str], *, forgets: bool, resends: bool, margin: int
+) -> ir.Spec:
     """A result of `split_liveness` for `without_cuts`, with windows for these counters. Raises Unsupported.
 
-    If it `forgets`, messages that have left a window are not tracked.
+    If it `forgets`, messages that have left a window are not tracked. If it `resends`, it gets `fair_links`.
+    A pinned window begins a `margin` of steps earlier, so that a wrong guess at its edge does not reach the pin.
     """
-    trial = _Pass(graph, dict.fromkeys(counters, Window(1, 1, moves=False)), forgets=False)
+    pinned = {counter_in(v.type) for v in graph.variables if v.name in PINS}
+    if not pinned.issubset(counters) or (margin and not pinned):
+        raise Unsupported
+    trial = _Pass(graph, dict.fromkeys(counters, Window(1, 1, moves=False)), forgets=False, resends=resends)
     trial.applied()
     sizes = {v.name: v.type for v in graph.variables if counter_in(v.type) not in counters} | dict(decl.constants)
 
     def size(part: object) -> int:
         """A guess for the greatest value of an expression."""
-        parts = [*everything(part)]
+        parts = [*reached(graph, part)]
         named = (size(sizes.get(each.name)) for each in parts if isinstance(each, ir.Read))
         return max([0, *named, *(x.value for x in parts if isinstance(x, ir.Const) and x.type == t.Int())])
 
@@ -89,6 +95,10 @@ def with_windows(graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str
         stored = [terms for (counter, _), terms in trial.estimates.stored.items() if counter == name]
         compared = [terms for terms in trial.estimates.compared if own(terms)]
         stride, far = max([1, *map(offset, stored)]), {0, *map(offset, compared)}
+        if name in pinned:
+            reach = max(stride, *far)
+            pin = 1 + reach + margin * stride
+            return Window(pin + reach, stride, moves=False, pin=pin)
         if all(own(terms) == 1 for terms in compared) or name in map(trial.estimates.places.get, trial.state.falling):
             return Window(max(stride, *far) + 1, stride, moves=False)
         ahead = [offset(terms) for terms in stored if own(terms)]  # the deadlines of a clock are ahead of it
@@ -98,16 +108,18 @@ def with_windows(graph: ir.Spec, decl: ir.InstanceDecl, counters: Collection[str
     windows = {name: window(name) for name in counters}
     if any(each.width + each.stride > _WIDEST for each in windows.values()):
         raise Unsupported
-    return _Pass(graph, windows, forgets=forgets).applied()
+    wider = _Pass(graph, windows, forgets=forgets, resends=resends).applied()
+    return with_fair_links(wider) if resends else wider
 
 
 class _Pass:
-    def __init__(self, spec: ir.Spec, windows: Mapping[str, Window], *, forgets: bool) -> None:
-        self._spec, self._windows, self.state = spec, windows, WindowedState(spec, windows, forgets=forgets)
+    def __init__(self, spec: ir.Spec, windows: Mapping[str, Window], *, forgets: bool, resends: bool) -> None:
+        self._spec, self._windows, self._resends = spec, windows, resends
+        self.state = WindowedState(spec, windows, forgets=forgets, resends=resends)
         self.estimates = self.state.estimates
         unbounded = rewritten(spec, lambda statement: () if isinstance(statement, ir.Within) else (statement,))
         plain = tuple(replace(v, kind="state", origin=None) for v in spec.variables)  # each change counts here
-        self._real = replace(unbounded, variables=plain)
+        self._real = replace(unbounded, variables=(*plain, self.state.counted))
 
     def applied(self) -> ir.Spec:
         spec, estimates, span = self._spec, self.estimates, self._spec.span
@@ -129,6 +141,7 @@ class _Pass:
         return replace(
             spec,
             variables=self.state.variables(),
+            initially=tuple(self.state.initially()),
             messages=tuple(
                 replace(m, fields=tuple((f, self.state.type(x)) for f, x in m.fields)) for m in spec.messages
             ),
@@ -150,6 +163,11 @@ class _Pass:
         estimates, span, fairness = self.estimates, action.span, action.fairness
         store = next((v for v in self.state.stores.values() if action.receives and v.message == action.message), None)
         self._names(action.parameters[:-1] if store else action.parameters)
+        if fairness and fairness.where and estimates.concerns(fairness.where):
+            if not is_added(action):
+                raise Unsupported
+            estimates.outer = None
+            action = replace(action, fairness=replace(fairness, where=estimates.formula(fairness.where, must=True)))
         parts = [*reached(self._spec, action.body)]
         places = (x.variable for x in parts if isinstance(x, ir.Assign))
         is_own = any(isinstance(x, ir.Node) and estimates.concerns(x) for x in parts)
@@ -174,13 +192,17 @@ class _Pass:
     def _or_idle(self, real: ir.ActionDecl, body: Body, store: ir.VariableDecl | None) -> Body:
         """The body of a fair action, which counts as a change, and can be idle."""
         estimates, span = self.estimates, real.span
-        if real.qualified in self._spec.liveness[0].excluded:
+        if real.qualified in (excluded := self._spec.liveness[0].excluded):
             raise Unsupported
-        is_contested = store and len(self.state.takers(store.message)) > 1
+        takers = self.state.takers(store.message) if store else []
+        is_contested = sum(each.kind != "lose" or each.qualified not in excluded for each in takers) > 1
         doubts = [*self.state.vague(real.parameters[-1], self._windows)] if is_contested else []
-        if store and self.state.fields(store.message, self.state.moving):
+        if self._resends:
+            doubts = [*self.state.unending(real.parameters[-1])] if store else []
+            real = replace(real, body=(*real.body, build.negate_once(self.state.counted)))
+        elif store and self.state.fields(store.message, self.state.moving):
             doubts.append(build.read(self.state.moved))
-        enabled = Enabled(self._real).formula(replace(real, parameters=()))
+        enabled = Enabled(self._real).formula(replace(real, parameters=(), fairness=ir.Fairness("weak", None, span)))
         estimates.outer, compared = None, [*estimates.compared]
         may, must = (estimates.formula(enabled, must=each) for each in (False, True))
         estimates.compared = compared
@@ -233,11 +255,12 @@ class _Pass:
             case ir.Assign(name, value):
                 new = estimates.value(value, estimates.places.get(name))
                 if name in self.state.falling and is_decrement(statement):
-                    is_vague = estimates.is_vague(_entry(new), estimates.places[name])
+                    is_vague = self.state.is_last(_entry(new), estimates.places[name])
                     yield ir.Require(build.compare(is_vague, "=>", self.state.credits[name].lasts), span)
                 elif name in self.state.falling:
                     yield self.state.credits[name].renewal
                 yield replace(statement, value=new)
+                yield from self.state.after_assignment(name)
             case _:
                 raise Unsupported
 
