@@ -96,10 +96,10 @@ FAILING = {
     "reader_is_not_bounded": (READER, CATCHES_UP, ("    require read < written\n", "")),
     "weak_fairness": (READER, *GATE),
     "open_constant": (READER, OPEN, WHERE),
-    "uncertain_recurrence": (
-        READER,
-        ("    fair\n", ""),
-        (CLAIM, f"assuming always eventually read < written\n    {CLAIM}"),
+    "old_recurrence": (
+        CHASE,
+        ("require behind == last", "require not done"),
+        ("eventually done", "assuming always eventually behind < last\n    eventually false"),
     ),
     "each_message_is_new": (LINK,),
     "each_named_message_is_new": (LINK, ("send Row(n)", "let k = n\n        send Row(k)")),
