@@ -1,6 +1,6 @@
 """Expressions about counters of which only a window is known, for `windows`.
 
-A number at the open end of its window is *vague*: it also stands for all numbers beyond that end. A formula gets two
+A number at an open end of its window is *vague*: it also stands for all numbers beyond that end. A formula gets two
 estimates: it *must* be true for all numbers that the state stands for, or it *may* be true for some. A value gets
 *guesses*, which the step picks, and one choice of them gives the counterpart of the real value. Where a step cannot
 guess, as under a quantifier, an uncertain value is undefined, so that the wider system proves nothing.
@@ -13,8 +13,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import reduce
-from typing import NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -22,33 +20,24 @@ from quorate.language.analyses.counters import Field, counter_in
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import is_some
 from quorate.language.ir import build
+from quorate.language.passes.widening.sums import (
+    Term,
+    Unsupported,
+    Window,
+    cancelled,
+    choice,
+    defined,
+    equals,
+    number,
+    origin,
+    plus,
+    retyped,
+    sum_of,
+)
 from quorate.language.traverse import children, free, freshened, rebuild, substitute
 from quorate.source import Span
 
 _MOST_WORK = 20_000  # parts of formulas, since each `if` in a comparison doubles it
-
-
-class Unsupported(Exception):
-    """The spec has a use that is not allowed."""
-
-
-class Window(NamedTuple):
-    """The numbers from 0 to `width`. If the window `moves`, 0 is vague, and otherwise `width`.
-
-    A step changes a number by at most `stride`, or else it is undefined.
-    """
-
-    width: int
-    stride: int
-    moves: bool
-
-
-class Term(NamedTuple):
-    """A part of a sum, with the name of its `counter` if it has one."""
-
-    sign: int
-    value: ir.Expr
-    counter: str | None = None
 
 
 class Estimates:
@@ -99,7 +88,7 @@ class Estimates:
                 name = ir.Binder(binder.name, t.Int(), None, binder.span)
                 parts.append(Term(sign, part if isinstance(part, ir.Const) else build.use(name)))
                 yield from self.named(name, part)
-            self._sums[binder.uid] = _total(parts, binder.span)
+            self._sums[binder.uid] = sum_of(parts, binder.span)
         else:
             if (counter := self._source(value)) is not None:
                 self.places[binder.uid] = counter
@@ -114,8 +103,15 @@ class Estimates:
         return next((each.counter for each in self._terms(x) if each.counter and each.sign > 0), None)
 
     def is_vague(self, value: ir.Expr, counter: str) -> ir.Expr:
+        return build.any_of([test for _, test in self._open_ends(value, counter)])
+
+    def _open_ends(self, value: ir.Expr, counter: str) -> Iterator[tuple[int, ir.Expr]]:
+        """Each direction in which the window is open, with the condition that the value is at that end."""
         window = self._windows[counter]
-        return build.compare(value, "==", number(0 if window.moves else window.width, value.span))
+        if window.has_origin:
+            yield -1, equals(0, value)
+        if not window.moves:
+            yield 1, equals(window.width, value)
 
     def _has_messages(self, x: ir.Expr) -> bool:
         return not self._kinds.isdisjoint(t.types_in(x.type, self._spec))
@@ -132,11 +128,14 @@ class Estimates:
             case _:
                 return None
 
-    def _normal(self, x: ir.Expr) -> ir.Expr:
-        """The expression without definitions and updated maps, and with each `if` outside of sums and comparisons."""
+    def _count_work(self) -> None:
         self._work += 1
         if self._work > _MOST_WORK:
             raise Unsupported
+
+    def _normal(self, x: ir.Expr) -> ir.Expr:
+        """The expression without definitions and updated maps, and with each `if` outside of sums and comparisons."""
+        self._count_work()
         if not self.concerns(x):
             return x
         match x:
@@ -163,9 +162,7 @@ class Estimates:
         return x
 
     def _formula(self, x: ir.Expr, must: bool) -> ir.Expr:
-        self._work += 1
-        if self._work > _MOST_WORK:
-            raise Unsupported
+        self._count_work()
         if not self.concerns(x):
             return x
         match x:
@@ -231,7 +228,7 @@ class Estimates:
                 return shapes
             items = self._normal(rebuild(x, [build.unwrapped(left), build.unwrapped(right)]))
             return choice(build.all_of(some), self._formula(items, must), shapes)
-        terms = _cancelled([*self._terms(left), *self._terms(right, -1)])
+        terms = cancelled([*self._terms(left), *self._terms(right, -1)])
         self.compared.append(terms)
         total, lower, higher = self._sum(terms, None, span)
         at_most = build.compare(total, "<" if x.operator == "<" else "<=", number(0, span))
@@ -266,14 +263,14 @@ class Estimates:
     ) -> tuple[ir.Expr, list[ir.Expr], list[ir.Expr]]:
         """The sum in the window of `target`, and conditions that the real one can be lower, or higher."""
         parts = [Term(sign, self._place(x) if name else self._parts(x), name) for sign, x, name in terms]
-        for name in (name for name, window in self._windows.items() if window.moves):
+        for name in (name for name, window in self._windows.items() if window.has_origin):
             missing = (name == target) - sum(each.sign for each in terms if each.counter == name)
             parts += [Term(1 if missing > 0 else -1, origin(name, span), name)] * abs(missing)
         lower, higher = list[ir.Expr](), list[ir.Expr]()
         for sign, x, counter in parts:
-            if counter:
-                (lower if self._windows[counter].moves == (sign > 0) else higher).append(self.is_vague(x, counter))
-        return _total(parts, span), lower, higher
+            for direction, test in self._open_ends(x, counter) if counter else ():
+                (higher if direction == sign else lower).append(test)
+        return sum_of(parts, span), lower, higher
 
     def _place(self, x: ir.Expr) -> ir.Expr:
         """The value that a place of a counter has in its window."""
@@ -302,22 +299,32 @@ class Estimates:
     def _fitted(self, x: ir.Expr, counter: str) -> ir.Expr:
         """The number in the window of a counter. It is undefined if the real one may be negative."""
         window, span = self._windows[counter], x.span
-        terms = self.stored[counter, span] = _cancelled([*self._terms(x)])
+        terms = self.stored[counter, span] = cancelled([*self._terms(x)])
         total, lower, higher = self._sum(terms, counter, span)
-        end, sign = number(0 if window.moves else window.width, span), 1 if window.moves else -1
-        inside = plus(total, end, -1) if window.moves else plus(end, total, -1)  # the distance from the open end
-        outwards, inwards = (lower, higher) if window.moves else (higher, lower)
-        guess = self._guess(x, t.Range(number(0, span), number(window.stride, span)), outwards)
-        is_guessed = build.compare(inside, "<=", number(window.stride if guess else 0, span))
-        guessed = choice(build.compare(guess, "<", inside), plus(end, guess, sign), total) if guess else total
-        found = choice(build.any_of(outwards), defined(is_guessed, guessed), total) if outwards else total
-        found = choice(build.compare(inside, "<=", number(0, span)), end, found)
-        found = defined(build.not_(build.any_of(inwards)), found) if inwards else found
+
+        def at_end(*, is_low: bool) -> ir.Expr:
+            end, sign = number(0 if is_low else window.width, span), 1 if is_low else -1
+            inside = plus(total, end, -1) if is_low else plus(end, total, -1)  # the distance from the open end
+            outwards, inwards = (lower, higher) if is_low else (higher, lower)
+            guess = self._guess(x, t.Range(number(0, span), number(window.stride, span)), outwards)
+            is_guessed = build.compare(inside, "<=", number(window.stride if guess else 0, span))
+            guessed = choice(build.compare(guess, "<", inside), plus(end, guess, sign), total) if guess else total
+            found = choice(build.any_of(outwards), defined(is_guessed, guessed), total) if outwards else total
+            found = choice(build.compare(inside, "<=", number(0, span)), end, found)
+            return defined(build.not_(build.any_of(inwards)), found) if inwards else found
+
+        found = at_end(is_low=window.moves)
+        if window.pin:
+            is_high = build.any_of([*higher, build.compare(total, ">=", number(window.width, span))])
+            found = choice(is_high, found, at_end(is_low=True))
         if all(sign > 0 and (name or (isinstance(part, ir.Const) and part.value >= 0)) for sign, part, name in terms):
             return found
-        real, can_be_lower, _ = self._sum(terms, None, span)
-        is_natural = build.compare(real, ">=", number(0, span))
-        return defined(build.all_of([is_natural, *map(build.not_, can_be_lower)]), found)
+        least = [each for each in terms if not each.counter or each.sign < 0]  # no counter is negative
+        is_natural = (
+            build.all_of([build.compare(real, ">=", number(0, span)), *map(build.not_, can_be_lower)])
+            for real, can_be_lower, _ in (self._sum(each, None, span) for each in (least, terms))
+        )
+        return defined(build.any_of([*is_natural]), found)
 
     def _real(self, x: ir.Expr) -> ir.Expr:
         if not self.concerns(x):
@@ -362,53 +369,6 @@ class Estimates:
         where = freshened(build.any_of([is_first, *doubts])) if self._analysis.total(*doubts) else None
         self.guesses.append(ir.Pick(binder, where, x.span))
         return guess
-
-
-def origin(counter: str, span: Span) -> ir.Read:
-    """The variable that has the real number 0 in a window that moves."""
-    return ir.Read(f"zero of {counter}", type=t.Int(), span=span)
-
-
-def retyped(type_: t.Type, item: t.Type) -> t.Type:
-    """The type with another one inside of its maps and options."""
-    match type_:
-        case t.Option(inner):
-            return t.Option(retyped(inner, item))
-        case t.Map(key, inner):
-            return t.Map(key, retyped(inner, item))
-        case _:
-            return item
-
-
-def number(value: int, span: Span) -> ir.Expr:
-    return ir.Const(value, type=t.Int(), span=span)
-
-
-def plus(left: ir.Expr, right: ir.Expr, sign: int = 1) -> ir.Expr:
-    return ir.Binary("+" if sign > 0 else "-", left, right, type=t.Int(), span=right.span)
-
-
-def choice(test: ir.Expr, then: ir.Expr, other: ir.Expr) -> ir.Expr:
-    return ir.If(test, then, other, type=t.erased(then.type), span=then.span)
-
-
-def defined(test: ir.Expr, value: ir.Expr) -> ir.Expr:
-    """The value if the test is true. Otherwise it is undefined."""
-    return choice(test, value, build.unwrapped(ir.NoneValue(type=t.Option(value.type), span=value.span)))
-
-
-def _total(terms: Sequence[Term], span: Span) -> ir.Expr:
-    return reduce(lambda so_far, each: plus(so_far, each.value, each.sign), terms, number(0, span))
-
-
-def _cancelled(terms: Sequence[Term]) -> list[Term]:
-    kept: list[Term] = []
-    for term in terms:
-        if (opposite := term._replace(sign=-term.sign)) in kept:
-            kept.remove(opposite)
-        else:
-            kept.append(term)
-    return kept
 
 
 def _is_within(bag: ir.Expr, longer: ir.Expr) -> bool:
