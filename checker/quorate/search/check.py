@@ -211,7 +211,8 @@ def _liveness_results(
                 return runs(steps, options, progress, answer)
             interpreted = min(options.interpreted_fair_states, most // _SLOWER)
             fewer = replace(options, states=min(options.states or most, most), interpreted_fair_states=interpreted)
-            return runs(steps, fewer, progress, answer)
+            brief: OnProgress = None if progress is None else lambda now: progress(replace(now, is_brief=True))
+            return runs(steps, fewer, brief, answer)
 
         try:
             return check_liveness(spec, decl, runs_of, options.budget, answer.bounds.keys())

@@ -68,7 +68,7 @@ class Progress:
     results: tuple[Decision, ...] = ()
     """The results of this one check that are known before its verdict."""
     is_brief: bool = False
-    """The search will end or hand over before another engine could have compiled the spec."""
+    """The search has a low limit of its own, so it will soon end or hand over, however fast it grows."""
     is_confirming: bool = False
     """Whether the interpreter is testing a run that will probably end the search."""
     witnessed: frozenset[str] = frozenset()

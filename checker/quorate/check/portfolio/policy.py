@@ -76,6 +76,8 @@ class Policy:
         These are at least two levels, since hardly any protocol has all its states within a few steps.
         The forecast from the last levels counts instead if it is higher, as for very few levels that grow very fast.
         """
+        if now.is_brief:
+            return self.fraction
         growth = max(1, now.states) / max(1, now.states - now.frontier)
         ahead = 0.0 if now.growth is None else states_ahead(now.growth.levels, now.depth, Options())
         factor = max(exp(min(log(growth) * max(now.depth / 4, 2), 10)), ahead / max(1, now.states))
