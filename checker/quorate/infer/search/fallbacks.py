@@ -39,7 +39,9 @@ class Fallbacks:
 
     def additions(self) -> Additions:
         clauses, steps = self.search.needed(), {p.name for p in self.plan.spec.properties if p.kind == "step"}
-        lines: dict[tuple[str, str], set[str | int]] = {line: {line[0]} - steps for line in sorted(self.narrowed)}
+        lines: dict[tuple[str, str], set[str | int]] = {
+            (name, by): set() if name in steps else {name} for name, by in sorted(self.narrowed)
+        }
         for goal, o in self.search.roots.items():
             if o.named:
                 names = (p if isinstance(p, str) else clauses.index(p) for p in self.search.support(goal))

@@ -224,7 +224,7 @@ class Expressions:
         if field.form is not Form.FIELD or tag.literal is None or field.size > logic.SMALL:
             return None
         record = self.ty.tagged(field.args[0].type, field.data, tag.literal)
-        return record and logic.is_member(field.args[0], record)
+        return logic.is_member(field.args[0], record) if record else None
 
     def _relation(self, term: Term, *, negated: bool) -> Code:
         both, (first, *others) = term.data, term.args
