@@ -94,6 +94,14 @@ FAILING = {
     "goal_is_false_for_zero": (READER, ("read >= v", "read >= v and false")),
     "one_of_the_names": (READER, ("forall v", "forall b in Bool, v"), ("read >= v", "read >= v and not b")),
     "reader_is_not_bounded": (READER, CATCHES_UP, ("    require read < written\n", "")),
+    "map_without_keys": (
+        READER,
+        ("action write", "constant N: 0..1\nstate marks: Map[1..N, Count] = []\naction write"),
+        ("action follow", "action put(k in 1..N)\n    marks[k] := 1\naction follow"),
+        (CLAIM, "assuming no put\n    eventually always read < 1"),
+        ("Count <= 3", "Count <= 3\n    N = 0"),
+        ("write\n", "write\n    fair\n"),
+    ),
     "weak_fairness": (READER, *GATE),
     "open_constant": (READER, OPEN, WHERE),
     "old_recurrence": (

@@ -9,7 +9,8 @@ In a run that violates this one, `written` has at some time a value for which th
 
 Any other clause gets a pin if some variable is bounded in each of its runs: the least number that the variable finally
 stays below. A variable is bounded if the property excludes all steps that assign it, or if it finally does not exceed
-the pin of such a variable. Of a map, only the least entry counts.
+the pin of such a variable. Of a map, the least entry counts. A map with excluded steps uses its greatest entry instead,
+so that it has a pin even if it has no keys.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -70,7 +71,7 @@ def sufficient_specs(spec: ir.Spec, clause: ir.LeadsTo) -> Iterator[tuple[ir.Spe
             below = ir.LeadsTo((), None, build.not_(exceeds), spec.span, "eventually always")
             yield (
                 _pinned(spec, clause, type_, partial(_each_entry, build.read(variable), ">=")),
-                _pinned(spec, below, type_, partial(_each_entry, build.read(bounded), ">=")),
+                _pinned(spec, below, type_, partial(_each_entry, build.read(bounded), ">=", kind="exists")),
             )
 
 
@@ -213,10 +214,12 @@ def _entries(type_: t.Type) -> t.Type:
     return _entries(type_.value) if isinstance(type_, t.Map) else type_
 
 
-def _each_entry(value: ir.Expr, operator: ir.BinaryOperator, number: ir.Expr) -> ir.Expr:
-    """The comparison of a number, an option or each entry of a map with a number."""
+def _each_entry(
+    value: ir.Expr, operator: ir.BinaryOperator, number: ir.Expr, kind: Literal["forall", "exists"] = "forall"
+) -> ir.Expr:
+    """The comparison of a number, an option or each entry of a map with a number. `kind` combines the entries."""
     if isinstance(value.type, t.Map):
         key = ir.Binder("key", value.type.key, None, value.span)
-        return build.quantified("forall", [key], _each_entry(build.at(value, build.use(key)), operator, number))
+        return build.quantified(kind, [key], _each_entry(build.at(value, build.use(key)), operator, number, kind))
     is_option = isinstance(value.type, t.Option)
     return build.compare(value, operator, ir.Lift(number, type=value.type, span=value.span) if is_option else number)
