@@ -1,4 +1,4 @@
-"""Windows for a reader, on fair-lossy links, and with other fairness. Each failing case is really false."""
+"""Windows for a reader, on fair-lossy links, and with other fairness. Each failing case is false or undefined."""
 
 from collections import Counter
 
@@ -101,6 +101,13 @@ FAILING = {
         (CLAIM, "assuming no put\n    eventually always read < 1"),
         ("Count <= 3", "Count <= 3\n    N = 0"),
         ("write\n", "write\n    fair\n"),
+    ),
+    "undefined_premise": (READER, ("leads to", "and 10 / (7 - v) > 0 leads to")),
+    "undefined_goal": (
+        READER,
+        ("action write", "state s: 0..1 = 1\naction drop\n    require written > read + 1\n    s := 0\naction write"),
+        ("read := read + 1", "read := written\n    s := 1"),
+        ("read >= v", "read >= v and 1 / s == 1"),
     ),
     "weak_fairness": (READER, *GATE),
     "open_constant": (READER, OPEN, WHERE),

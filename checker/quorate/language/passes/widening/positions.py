@@ -102,7 +102,8 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
         return None
     match clause.binders, clause.taken:
         case (ir.Binder(domain=None) as name,), () if _is_counter(spec, name.type):
-            return _for_each(name, *(_unfolded(Analysis(spec), x, name) for x in (clause.premise, clause.goal)))
+            analysis = Analysis(spec)
+            return _for_each(analysis, name, *(_unfolded(analysis, x, name) for x in (clause.premise, clause.goal)))
         case (), (ir.StepMatch(None, ir.Const(True), ir.Binary(">" | "!=", x, ir.Old(earlier))),) if x == earlier:
             root = x
             while isinstance(root, ir.At):
@@ -115,10 +116,14 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
     return None
 
 
-def _for_each(name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | None:
-    """The premise must fix the name. It may also bound it from above, if the goal is harder for greater numbers."""
+def _for_each(analysis: Analysis, name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | None:
+    """The premise must fix the name. It may also bound it from above, if the goal is harder for greater numbers.
+
+    A part that is no longer evaluated for each number must be defined for all of them.
+    """
     limits = [found for each in conjuncts(premise) if (found := _limit(each, name))]
-    if not limits:
+    named = [each for each in conjuncts(premise) if name.uid in free(each)]
+    if not limits or not analysis.total(*named):
         return None
     value, operator = min(limits, key=lambda each: each[1] != "==")
     tests = [build.truth(True, premise.span)]
@@ -146,7 +151,7 @@ def _for_each(name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | N
         return lambda number: freshened(substitute(formula, {name.uid: number}))
 
     reaches, passes, premise = of(compared(goal, ">=")), of(compared(goal, ">")), build.all_of(tests)
-    if used <= {">=", ">"}:
+    if used <= {">=", ">"} and analysis.total(goal):
         return _Progress(name.type, premise, value, reaches, passes if ">" in used and operator != ">" else None)
     return _Progress(name.type, premise, value, of(goal), None) if operator == "==" else None
 
