@@ -1,4 +1,4 @@
-"""Windows for a reader, on fair-lossy links, and with other fairness. Each failing case is really false."""
+"""Windows for a reader, on fair-lossy links, and with other fairness. Each failing case is false or undefined."""
 
 from collections import Counter
 
@@ -94,6 +94,21 @@ FAILING = {
     "goal_is_false_for_zero": (READER, ("read >= v", "read >= v and false")),
     "one_of_the_names": (READER, ("forall v", "forall b in Bool, v"), ("read >= v", "read >= v and not b")),
     "reader_is_not_bounded": (READER, CATCHES_UP, ("    require read < written\n", "")),
+    "map_without_keys": (
+        READER,
+        ("action write", "constant N: 0..1\nstate marks: Map[1..N, Count] = []\naction write"),
+        ("action follow", "action put(k in 1..N)\n    marks[k] := 1\naction follow"),
+        (CLAIM, "assuming no put\n    eventually always read < 1"),
+        ("Count <= 3", "Count <= 3\n    N = 0"),
+        ("write\n", "write\n    fair\n"),
+    ),
+    "undefined_premise": (READER, ("leads to", "and 10 / (7 - v) > 0 leads to")),
+    "undefined_goal": (
+        READER,
+        ("action write", "state s: 0..1 = 1\naction drop\n    require written > read + 1\n    s := 0\naction write"),
+        ("read := read + 1", "read := written\n    s := 1"),
+        ("read >= v", "read >= v and 1 / s == 1"),
+    ),
     "weak_fairness": (READER, *GATE),
     "open_constant": (READER, OPEN, WHERE),
     "old_recurrence": (

@@ -9,7 +9,8 @@ In a run that violates this one, `written` has at some time a value for which th
 
 Any other clause gets a pin if some variable is bounded in each of its runs: the least number that the variable finally
 stays below. A variable is bounded if the property excludes all steps that assign it, or if it finally does not exceed
-the pin of such a variable. Of a map, only the least entry counts.
+the pin of such a variable. Of a map, the least entry counts. A map with excluded steps uses its greatest entry instead,
+so that it has a pin even if it has no keys.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -70,7 +71,7 @@ def sufficient_specs(spec: ir.Spec, clause: ir.LeadsTo) -> Iterator[tuple[ir.Spe
             below = ir.LeadsTo((), None, build.not_(exceeds), spec.span, "eventually always")
             yield (
                 _pinned(spec, clause, type_, partial(_each_entry, build.read(variable), ">=")),
-                _pinned(spec, below, type_, partial(_each_entry, build.read(bounded), ">=")),
+                _pinned(spec, below, type_, partial(_each_entry, build.read(bounded), ">=", kind="exists")),
             )
 
 
@@ -101,7 +102,8 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
         return None
     match clause.binders, clause.taken:
         case (ir.Binder(domain=None) as name,), () if _is_counter(spec, name.type):
-            return _for_each(name, *(_unfolded(Analysis(spec), x, name) for x in (clause.premise, clause.goal)))
+            analysis = Analysis(spec)
+            return _for_each(analysis, name, *(_unfolded(analysis, x, name) for x in (clause.premise, clause.goal)))
         case (), (ir.StepMatch(None, ir.Const(True), ir.Binary(">" | "!=", x, ir.Old(earlier))),) if x == earlier:
             root = x
             while isinstance(root, ir.At):
@@ -114,10 +116,14 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
     return None
 
 
-def _for_each(name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | None:
-    """The premise must fix the name. It may also bound it from above, if the goal is harder for greater numbers."""
+def _for_each(analysis: Analysis, name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | None:
+    """The premise must fix the name. It may also bound it from above, if the goal is harder for greater numbers.
+
+    A part that is no longer evaluated for each number must be defined for all of them.
+    """
     limits = [found for each in conjuncts(premise) if (found := _limit(each, name))]
-    if not limits:
+    named = [each for each in conjuncts(premise) if name.uid in free(each)]
+    if not limits or not analysis.total(*named):
         return None
     value, operator = min(limits, key=lambda each: each[1] != "==")
     tests = [build.truth(True, premise.span)]
@@ -145,7 +151,7 @@ def _for_each(name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | N
         return lambda number: freshened(substitute(formula, {name.uid: number}))
 
     reaches, passes, premise = of(compared(goal, ">=")), of(compared(goal, ">")), build.all_of(tests)
-    if used <= {">=", ">"}:
+    if used <= {">=", ">"} and analysis.total(goal):
         return _Progress(name.type, premise, value, reaches, passes if ">" in used and operator != ">" else None)
     return _Progress(name.type, premise, value, of(goal), None) if operator == "==" else None
 
@@ -213,10 +219,12 @@ def _entries(type_: t.Type) -> t.Type:
     return _entries(type_.value) if isinstance(type_, t.Map) else type_
 
 
-def _each_entry(value: ir.Expr, operator: ir.BinaryOperator, number: ir.Expr) -> ir.Expr:
-    """The comparison of a number, an option or each entry of a map with a number."""
+def _each_entry(
+    value: ir.Expr, operator: ir.BinaryOperator, number: ir.Expr, kind: Literal["forall", "exists"] = "forall"
+) -> ir.Expr:
+    """The comparison of a number, an option or each entry of a map with a number. `kind` combines the entries."""
     if isinstance(value.type, t.Map):
         key = ir.Binder("key", value.type.key, None, value.span)
-        return build.quantified("forall", [key], _each_entry(build.at(value, build.use(key)), operator, number))
+        return build.quantified(kind, [key], _each_entry(build.at(value, build.use(key)), operator, number, kind))
     is_option = isinstance(value.type, t.Option)
     return build.compare(value, operator, ir.Lift(number, type=value.type, span=value.span) if is_option else number)
