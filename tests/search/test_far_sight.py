@@ -22,6 +22,7 @@ CLIMB = "action climb\n    fair\n    now := now.next\n"
 FINISH = "action finish(b in marked)\n    fair\n    done := true\nliveness L\n    eventually done\n"
 JUMP = "action jump(b in Level)\n    fair\n    require b > now\n    now := b\n    done := not done\n"
 LAST = "liveness L\n    eventually forall b in Level: b <= now\n"
+IS_LAST = "forall c in Level: c <= b"
 AFTER = "state after_: Map[Level, Level?] = [b in Level -> if (exists c in Level: c > b) then b.next else none]\n"
 AGAIN = "liveness L\n    always eventually done\n"
 STEPPED = "action back\n    require false\n    now := now.next\n"
@@ -86,6 +87,17 @@ liveness L
     "neighbours from both sides": f"""state low: Level = zero
 {CLIMB}liveness L
     eventually {" and ".join(f"now{'.prev' * n} != zero" for n in range(20))} and now{".prev" * 20} == low{".next" * 20}
+""",
+    "a last element in a premise": f"{CLIMB}liveness L\n    (exists b in Level: {IS_LAST}) leads to done\n",
+    "a count in a premise": f"{CLIMB}liveness L\n    size({{b in Level | b > now}}) < 200 leads to done\n",
+    "a name for the last element": f"{CLIMB}liveness L\n    forall x in {{b in Level | {IS_LAST}}}: eventually done\n",
+    "a choice near the end": f"""state begun: Bool = false
+{CLIMB}    require begun
+action begin(b in Level)
+    require not begun and forall c in Level: c <= b or c.prev == b or c.prev.prev == b or c.prev.prev.prev == b
+    begun := true
+liveness L
+    begun leads to done
 """,
     "an assumed size": f"assume size(Level) >= 2\n{JUMP}{AGAIN}",
     "an assumed greatest size": f"assume size(Level) <= 100\n{CLIMB}{LAST}",
@@ -184,6 +196,21 @@ action retry
 liveness L
     eventually done or (tries == 2 and forall b in Level: b <= now)
 """,
+    "only in a long order": f"""{CLIMB}action finish
+    fair
+    require now > zero{".next" * 5} and forall b in Level: b <= now
+    done := true
+{AGAIN}""",
+    "a map in a message": f"""{BEHIND}    copied[slow] := true
+    copied[zero] := true
+    send Wanted(wanted)
+state copied: Map[Level, Bool] = [b in Level -> false]
+state wanted: Map[Level, Bool] = [b in Level -> true]
+network lossy, duplicating, reordering
+message Wanted(entries: Map[Level, Bool])
+liveness L
+    eventually sent Wanted(copied)
+""",
     "fairness": f"{CLIMB}action finish\n    fair where forall b in Level: b <= now\n    done := true\n{AGAIN}",
 }
 
@@ -214,6 +241,7 @@ WITHOUT_END = [
     "forall b in Level: exists c in Level: c != zero and c.prev == b",
     "{b.prev for b in Level where b != zero} == {b in Level | true}",
     "{b in Level | forall c in Level: c <= b} == {}",
+    f"{{b in {UNSPENT} | forall c in {UNSPENT}: c <= b}} == {{}}",
 ]
 
 

@@ -14,7 +14,7 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.endless.attempt import Attempt, Unconfirmed
-from quorate.search.liveness.endless.ends import ignores_the_end
+from quorate.search.liveness.endless.ends import ignores_the_end, may_observe
 from quorate.search.liveness.endless.forever import Period, measured, period
 from quorate.search.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
 from quorate.search.liveness.endless.loops import LoopCandidate, candidates
@@ -166,12 +166,13 @@ class _Confirmation:
         rounds, tops = int(guess.rounds), short.view.outline(short.states[-1]).tops
         sizes = [top + rounds * by + int(guess.headroom) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
         run = self.unrolled(len(short.rounds) - 1 + rounds, [*map(max, sizes, self.source.system.sizes)])
-        found, tops = period(run), run.view.outline(run.states[-1]).tops
-        if (
-            found is None
-            or found.rounds
-            or any(t + found.headroom >= n for t, n in zip(tops, run.system.sizes, strict=True))
-        ):
+        found, used = period(run), [*enumerate(run.view.outline(run.states[-1]).tops)]
+        used += (element for step in run.steps for element in run.system.facts.of_choices(step).elements)
+        if found is None or found.rounds or any(at + found.headroom >= run.system.sizes[order] for order, at in used):
+            return None
+        # A spec may observe only the end of a long order.
+        observable = (order for order in run.moving if order in self.bounds.orders and may_observe(run, order))
+        if not all(ignores_the_end(run, order, len(run.rounds) - 3) for order in observable):
             return None
         hint = self.check_fair(run, len(run.steps) - found.length, found.front)
         return self.shown(run, *found.first_round(run), "shifted", hint)

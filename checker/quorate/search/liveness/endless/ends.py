@@ -16,7 +16,7 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.language.analyses.open_terms import Wanted, formulas_of, open_orders, signed_parts
+from quorate.language.analyses.open_terms import Wanted, compared, formulas_of, open_orders, signed_parts
 from quorate.language.traverse import binders, children, computed_names, subterms
 from quorate.search.liveness.endless.attempt import EndsWith
 from quorate.search.liveness.endless.unrolling import RepeatedRun
@@ -45,10 +45,14 @@ class OpenTerms:
     def exist(self) -> bool:
         return any(self._is_open(x, wanted) for x, wanted in self._terms)
 
+    def are_in(self, formula: ir.Expr) -> bool:
+        """Whether one of the further formulas has such a term."""
+        return any(self._is_open(*part) for part in signed_parts(self._finiteness.analysis.inlined(formula), True))
+
     @property
     def may_find_the_last(self) -> bool:
         """Whether one is within a term about all elements, or computes a value from all of them, as `max` does."""
-        outer = [x for x, _ in self._terms if binders(x) and (self._tries_all(x) or self._is_open(x))]
+        outer = [x for x, _ in self._terms if binders(x) and (self._may_try_all(x) or self._is_open(x))]
         inner = (part for x in outer for child in children(x) for part in subterms(child))
         computing = (x for x in outer if not isinstance(x, ir.Quantified))
         return any(map(self._is_open, (*inner, *computing)))
@@ -59,30 +63,40 @@ class OpenTerms:
         return can_be and bool(open_orders(self._finiteness, x, wanted))
 
     def _compares_maps(self, x: ir.Expr) -> bool:
-        parts = self._finiteness.parts(x.left.type) if isinstance(x, ir.Binary) and x.type == ty.Bool() else ()
+        parts = (part for operand in compared(x) for part in self._finiteness.parts(operand.type))
         return any(isinstance(part, ty.Map) and self._finiteness.endless_in(part.key) for part in parts)
+
+    def _may_try_all(self, x: ir.Expr) -> bool:
+        """Whether a name ranges over a whole order, or over a set that may reach its end."""
+        names = [each for each in binders(x) if each not in computed_names(x)]
+        return self._tries_all(x) or (self._collects and bool(self._finiteness.unbounded(names, None)))
 
     def _tries_all(self, x: ir.Expr) -> bool:
         whole = (each for each in binders(x) if each.domain is None and each not in computed_names(x))
         return any(self._finiteness.endless_in(each.type) for each in whole)
 
 
-def ignores_the_end(run: RepeatedRun, order: str) -> bool:
-    """Whether the spec is shown to do nothing else if an order ends after a few rounds. Raises EndsWith if it does.
+def may_observe(run: RepeatedRun, order: str) -> bool:
+    """Whether the steps or the goal have an open term for an order."""
+    return OpenTerms(run.spec, [run.view.target.clause.goal], [order]).exist
+
+
+def ignores_the_end(run: RepeatedRun, order: str, rounds: int = _ROUNDS) -> bool:
+    """Whether the spec is shown to do nothing else if an order ends after these rounds. Raises EndsWith if it does.
 
     A position that lags behind reaches the end only after the run has stopped. So if there are open terms, this also
     tries all schedules of the fair steps, from each state of the run that has the last element.
     """
     system, number = run.system, run.system.facts.orders.index(order)
     tops = [run.view.outline(state).tops[number] for state in run.states]
-    last = tops[run.rounds[_ROUNDS]]
+    last = tops[run.rounds[rounds]]
     sizes = (last + 1 if n == number else size for n, size in enumerate(system.sizes))
     short = ClauseView(system.with_sizes(sizes), run.view.target)
-    is_open = OpenTerms(run.spec, [run.view.target.clause.goal], [order]).exist
+    is_open = may_observe(run, order)
     if (part := begun(Run(run.states[0], tuple(run.steps[:-1])), short.system.interpreter)) is None:
         return not is_open
     both, pairs = _Comparison(short, run, order), list(zip(part.states, run.states, strict=False))
-    for pair in pairs[run.rounds[0] :]:
+    for pair in pairs[run.rounds[rounds - _ROUNDS] :]:
         both.successors(*pair)
     if not is_open:
         return True

@@ -125,8 +125,12 @@ def _needed(run: RepeatedRun, moving: list[str], window: int, numbers: Numbers) 
         return math.inf, math.inf
     assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
     formulas = [target.clause.goal, *target.property_.assumed, *assumed]
-    if OpenTerms(spec, formulas, orders).may_find_the_last:
+    premises = [] if target.clause.premise is None else [target.clause.premise]
+    domains = [each.domain for each in target.clause.binders if each.domain is not None]  # evaluated in the instance
+    terms = OpenTerms(spec, [*formulas, *premises, *domains], orders)
+    if terms.may_find_the_last or any(map(terms.are_in, domains)):
         return math.inf, math.inf
+    formulas += filter(terms.are_in, premises)  # any other premise stays true with more elements
 
     def distance(names: Collection[str], beside: float) -> float:
         return Reach(spec, formulas, names).distance(beside)
