@@ -39,11 +39,13 @@ _NOT_ASSOCIATIVE = frozenset({
 
 
 def conflict(node: Node) -> tuple[Node, Node] | None:
-    """The symbols of an operation and of an operand that needs parentheses, in the order of the text."""
+    """The symbols of an operation and of an adjacent one that needs parentheses, in the order of the text."""
     for side, unary in (("lhs", "bound_prefix_op"), ("rhs", "bound_postfix_op")):
-        if (operand := node.child_by_field_name(side)) and operand.type in ("bound_infix_op", unary):
+        operand = node.child_by_field_name(side)
+        while operand and operand.type in ("bound_infix_op", unary):
             outer, inner = (each.children_by_field_name("symbol")[0] for each in (node, operand))
             is_chain = side == "lhs" and inner.type == outer.type in _RANGES and inner.type not in _NOT_ASSOCIATIVE
             if not is_chain and _RANGES.get(inner.type, _RELATION)[0] <= _RANGES.get(outer.type, _RELATION)[1]:
                 return (inner, outer) if side == "lhs" else (outer, inner)
+            operand = operand.child_by_field_name("rhs" if side == "lhs" else "lhs")
     return None
