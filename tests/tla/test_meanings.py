@@ -512,10 +512,16 @@ def test_ranges_cover_all_initial_sequences(condition: str, states: str, tmp_pat
         r"y' = DOMAIN ([v \in Values |-> 0] @@ (1 :> 1))",
         r"y' = y /\ Values \subseteq BOOLEAN",
         r"y' = {Len([i \in 1..Cardinality(Late) |-> Head(<<>>)])}",
+        r"y' = Collected(Late)",
+        r"y' = y \ (Values \cup Values \cup Values)",
+        r"y' = y /\ \A s \in {Values} : \A v \in s : FALSE",
+        r"y' = {Cardinality([{1} -> Values])}",
     ],
 )
 def test_undefined_items_do_not_make_an_empty_set(step: str, tmp_path: Path) -> None:
     text = "VARIABLES x, y\nLate == IF x = 70 THEN {[value |-> 1]} ELSE {}\nValues == {m.typo : m \\in Late}\n"
+    text += "RECURSIVE Collected(_)\nCollected(S) == IF S = {} THEN {} ELSE\n"
+    text += "  LET m == CHOOSE e \\in S : TRUE IN {m.typo} \\cup Collected(S \\ {m})\n"
     text += f"Init == x = 0 /\\ y = {{0}}\nNext == x < 80 /\\ x' = x + 1 /\\ ({step})"
     assert outcome(tmp_path, text) == "error"
     assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"

@@ -64,7 +64,8 @@ def all_functions(ty: Types, keys: Term, values: Term) -> Term:
         return UNDEFINED
     only_empty = sets.enumeration(ty, [NO_ENTRIES])
     if not sets.item_type(keys) or not sets.item_type(values):
-        return conditional(ty, equality(ty, keys, sets.NO_ELEMENTS), only_empty, sets.NO_ELEMENTS)
+        none = sets.NO_ELEMENTS if sets.item_type(values) else logic.if_empty(values, sets.NO_ELEMENTS)
+        return conditional(ty, equality(ty, keys, sets.NO_ELEMENTS), only_empty, none)
     member = _functions_on(ty, keys, sets.item_type(values))
 
     def listed(among: Term, range_: Term) -> Term:

@@ -5,20 +5,8 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Hashable, Iterable, Sequence
 
-from quorate.tla.translate.terms import (
-    FALSE,
-    TRUE,
-    UNDEFINED,
-    Form,
-    Local,
-    Routine,
-    Term,
-    number,
-    same,
-    subterms,
-    truth,
-)
-from quorate.tla.translate.types import BOOL, INT, Enum, Member, SetOf, Type, Types, find
+from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Routine, Term, number, same, truth
+from quorate.tla.translate.types import BOOL, INT, Enum, Member, SetOf, Type, Types, find, is_inhabited
 from quorate.tla.values import Atom
 
 SMALL = 12
@@ -75,7 +63,7 @@ def conditional(ty: Types, test: Term, yes: Term, no: Term) -> Term:
 
 def if_empty(whole: Term, result: Term) -> Term:
     """The result for a set or a sequence whose items have no type: it is empty, or else its items are undefined."""
-    if all(each.type for each in subterms(whole)):
+    if whole.is_typed and not whole.open and all(is_inhabited(name.type) for name in whole.free):
         return result
     count = Term(Form.SIZE if find(whole.type, SetOf) else Form.LENGTH, INT, (whole,))
     return Term(Form.IF, result.type, (comparison("<=", count, number(0)), result, UNDEFINED)) if whole.type else whole

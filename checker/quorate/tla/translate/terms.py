@@ -98,6 +98,7 @@ class Term:
 
     It `reads` variables before the step, and `next` ones after it. `open` has the routines of which it is a part, and
     that it calls. `cost` estimates the work of an evaluation, and `costly` counts the uses of named terms with much.
+    It `is_typed` if no part has the empty type, including the parts of the routines that it calls.
 
     A term with a `gap` is undefined for some values that TLC has, and its type leaves these out. So nothing may be
     concluded from that type, unless the term is evaluated. `gaps` has those of all its parts.
@@ -110,6 +111,7 @@ class Term:
     binds: tuple[Local, ...] = ()
     gap: Gap | None = None
     gaps: frozenset[Gap] = field(init=False, default=_NONE)
+    is_typed: bool = field(init=False, default=True)
     size: int = field(init=False, default=1)
     free: frozenset[Local] = field(init=False, default=_NONE)
     reads: frozenset[str] = field(init=False, default=_NONE)
@@ -119,6 +121,7 @@ class Term:
     costly: Mapping[Term, int] = field(init=False, default_factory=dict)
 
     def __post_init__(self) -> None:
+        self.is_typed = bool(self.type)
         for position, each in enumerate(self.args):
             self.size += each.size
             self._depend_on(each, self.binds, _ROUNDS if position and self.binds and self.form is not Form.LET else 1)
@@ -146,6 +149,7 @@ class Term:
 
     def _depend_on(self, other: Term, bound: tuple[Local, ...], times: int) -> None:
         self.cost += times * other.cost
+        self.is_typed &= other.is_typed
         if other.costly:
             inner = {part: times * count for part, count in other.costly.items() if part.free.isdisjoint(bound)}
             self.costly = {**self.costly, **{part: count + self.costly.get(part, 0) for part, count in inner.items()}}
