@@ -14,7 +14,6 @@ import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cache
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
@@ -348,6 +347,7 @@ class InitialPredicate:
     def _enumerating(self, cells: set[Place]) -> list[Enumerate]:
         def each_value(cell: Place) -> Enumerate:
             type_, span = self._type(cell), self.analysis.spec.variables[cell[0]].span
-            return Enumerate(cell, type_, cache(lambda: self.domains.values(type_, span)))
+            name = ir.Binder("value", type_, None, span)  # an interpreter that counts its work counts its choices
+            return Enumerate(cell, type_, lambda: self.choices(name)(self.start, {}))
 
         return [each_value(cell) for cell in sorted(cells)]
