@@ -525,3 +525,52 @@ def test_undefined_items_do_not_make_an_empty_set(step: str, tmp_path: Path) -> 
     text += f"Init == x = 0 /\\ y = {{0}}\nNext == x < 80 /\\ x' = x + 1 /\\ ({step})"
     assert outcome(tmp_path, text) == "error"
     assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
+
+
+NESTED = r"""VARIABLES x, y
+Leaf == [kids |-> {}]
+Tree == [kids |-> IF x = 70 THEN {Leaf} ELSE {}]
+RECURSIVE Sum(_, _)
+Sum(r, S) == IF S = {} THEN 0 ELSE x * Cardinality(r.kids) + Sum(r, S \ {CHOOSE e \in S : TRUE})
+Init == x = 0 /\ y = Leaf
+Next == (x < 80 /\ x' = x + 1 /\ y' = y)
+"""
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "Sum(Tree, {x'}) = 0",
+        r"ENABLED (y' = Tree /\ Cardinality(y'.kids) = 0 /\ (x = 70 \/ y' = y))",
+        r"~ENABLED ((\E r \in {Tree} : Leaf \in r.kids /\ y' = r) \/ (x = 0 /\ Tree # y /\ y' = y))",
+        "Inner!IsLeaf",
+        r"LET f[r \in {Tree}] == x' * Cardinality(r.kids) = 0 /\ (x = 70 \/ r = y) IN f[Tree]",
+    ],
+)
+def test_a_value_without_a_translation_is_not_lost_by_substitution(formula: str, tmp_path: Path) -> None:
+    guard = r"IsLeaf == ENABLED (x' = Cardinality(tree.kids) /\ x' = 0 /\ (x = 70 \/ tree = y))"
+    (tmp_path / "Guard.tla").write_text(
+        f"---- MODULE Guard ----\nEXTENDS FiniteSets\nVARIABLES x, y, tree\n{guard}\n===="
+    )
+    text = f"{NESTED}Inner == INSTANCE Guard WITH tree <- Tree\nP == [][{formula}]_x\n-- PROPERTY P"
+    assert outcome(tmp_path, text).startswith("refused")
+    assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        r"y' = Tree /\ Cardinality(y'.kids) > 0 /\ x' = 99",
+        r"\E r \in {Tree} : \E k \in r.kids : x' = 99 /\ y' = y",
+        r"y' = y /\ (x' = x \/ \E r \in {Tree} : Leaf \in r.kids /\ x' = 99)",
+    ],
+)
+def test_a_value_without_a_translation_does_not_disable_a_step(step: str, tmp_path: Path) -> None:
+    text = f"{NESTED}  \\/ ({step})"
+    assert outcome(tmp_path, text).startswith("refused")
+    assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
+
+
+def test_a_temporal_quantifier_covers_a_value_without_a_translation(tmp_path: Path) -> None:
+    each = r"\A r \in {[kids |-> {Leaf}]} : \A k \in r.kids :"
+    assert outcome(tmp_path, f"{NESTED}P == {each} [](x < 70)\n-- PROPERTY P").startswith("refused")

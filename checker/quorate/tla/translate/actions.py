@@ -15,6 +15,7 @@ from quorate.tla.translate.context import Context
 from quorate.tla.translate.statements import Statement, Verb, nested, primed, writes
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Term
+from quorate.tla.translate.types import Gap
 
 _DEEPEST_INITIAL = 40
 
@@ -42,6 +43,7 @@ class Actions:
     def __init__(self, formulas: Context, variables: frozenset[str], deepest: int) -> None:
         self._formulas, self._variables, self._deepest = formulas, variables, deepest
         self._is_initial = self._is_hypothetical = False
+        self._gaps: dict[str, Gap] = {}  # of the variables whose types leave out some new values
 
     def step(self, conjuncts: Iterable[Closure]) -> list[Statement]:
         """The statements of a whole step. It fails where it leaves a variable without a value."""
@@ -73,9 +75,11 @@ class Actions:
                 raise Unsupported("`ENABLED` of `\\cdot` is not supported", statement.span, "write out its guards")
             if statement.verb is Verb.ASSIGN:
                 new = {**new, statement.variable: terms[0]}
+                if terms[0].gaps:
+                    return logic.conjunction([*parts, logic.after_gaps(terms, self._possible(rest, new))])
             elif statement.name is not None:
                 inner = logic.quantified(Form.EXISTS, statement.name, terms[0], self._possible(rest, new))
-                return logic.conjunction([*parts, inner])
+                return logic.conjunction([*parts, logic.after_gaps(terms, inner)])
             elif statement.blocks:
                 tail = rest if writes([statement]) & primed(rest) else []
                 branches = [self._possible([*block, *tail], new) for block in statement.blocks]
@@ -130,6 +134,10 @@ class Actions:
         """A formula to evaluate. Its term is folded by types, but in `ENABLED` an open variable can have any value."""
         if self._is_hypothetical:
             _require_values(closure.variables(self._formulas.mapped, primed=True), block, closure.expr.span)
+        elif self._gaps:  # an assignment can move behind a guard that relies on the type of its value
+            names = sorted(closure.variables({}, primed=True) & block.assigned & self._gaps.keys())
+            new = (Term(Form.NEXT, self._formulas.ty.variable(name), data=name, gap=self._gaps[name]) for name in names)
+            self._test(block, Verb.REQUIRE, logic.after_gaps(new, TRUE), closure.expr.span)
         return closure
 
     def _conjunct(self, closure: Closure, block: _Block) -> Sequence[Closure]:
@@ -186,7 +194,9 @@ class Actions:
                 among = sets.subsets(formulas.ty, value) if closure.op is Op.SUBSET_EQ else value
                 value = (name := sets.each_of(f"new_{variable}", among)).term
                 self._add(block, Statement(Verb.PICK, span, (among,), name=name))
-            formulas.ty.assign(variable, value.type, whole=self._is_initial or self._is_hypothetical)
+            gap = formulas.ty.assign(variable, value.type, whole=self._is_initial or self._is_hypothetical)
+            if gap := min(value.gaps, default=gap):
+                self._gaps[variable] = gap
         except Unsupported as error:
             concerned = "" if f"`{variable}`" in error.message else f", in the value of `{variable}`"
             raise type(error)(error.message + concerned, error.span or span, error.hint) from None
@@ -280,4 +290,5 @@ def _assigned_by_one(forall: Closure) -> Closure:
 
 def _is_disabled(statements: Sequence[Statement]) -> bool:
     is_false = bool(statements) and statements[-1].verb is Verb.REQUIRE and statements[-1].terms == (FALSE,)
-    return is_false and not any(each.verb is Verb.ASSERT for each in nested(statements))
+    can_fail = (each.verb is Verb.ASSERT or any(term.gaps for term in each.terms) for each in nested(statements))
+    return is_false and not any(can_fail)

@@ -140,7 +140,7 @@ class Formulas(Context):
         inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action)
         inner.mapped = names
         inner.doubts, inner._gaps = self.doubts, self._gaps
-        return Substitution(before=values)(inner.actions.enabled(action))
+        return logic.after_gaps(values.values(), Substitution(before=values)(inner.actions.enabled(action)))
 
     def _power(self, parts: list[Closure]) -> Term:
         def product(base: Term, exponent: Term) -> Term:

@@ -354,9 +354,11 @@ class Types:
     def field(self, record: Record, name: str) -> Type:
         return self._table.get((record, name), EMPTY)
 
-    def assign(self, name: str, type_: Type, *, whole: bool) -> None:
-        """Widens a variable. If it need not take the `whole` type, deep values can be left out."""
-        self._widen(name, type_ if whole else self._pruned(type_, None, self._deepest), f"the variable `{name}`")
+    def assign(self, name: str, type_: Type, *, whole: bool) -> Gap | None:
+        """Widens a variable. If it need not take the `whole` type, it can leave out deep values: returns that gap."""
+        kept = type_ if whole else self._pruned(type_, None, self._deepest)
+        self._widen(name, kept, f"the variable `{name}`")
+        return None if kept == type_ else Gap(f"`{name}` is nested ever more deeply", "types cannot be recursive")
 
     def store(self, record: Record, name: str, type_: Type, literal: Atom | int | None) -> Gap | None:
         """Widens a field for a value, which may be a `literal`. Returns the gap if it leaves out values of the type."""
