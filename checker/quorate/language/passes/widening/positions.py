@@ -122,8 +122,7 @@ def _for_each(analysis: Analysis, name: ir.Binder, premise: ir.Expr, goal: ir.Ex
     A part that is no longer evaluated for each number must be defined for all of them.
     """
     limits = [found for each in conjuncts(premise) if (found := _limit(each, name))]
-    named = [each for each in conjuncts(premise) if name.uid in free(each)]
-    if not limits or not analysis.total(*named):
+    if not limits or not analysis.total(premise):
         return None
     value, operator = min(limits, key=lambda each: each[1] != "==")
     tests = [build.truth(True, premise.span)]
@@ -169,7 +168,7 @@ def _limit(x: ir.Expr, name: ir.Binder) -> tuple[ir.Expr, str] | None:
 def _unfolded(analysis: Analysis, x: ir.Expr, name: ir.Binder) -> ir.Expr:
     if name.uid not in free(x):
         return x
-    if isinstance(x, ir.Call):
+    if isinstance(x, ir.Call) and analysis.total(*x.arguments):
         return _unfolded(analysis, analysis.unfolded(x), name)
     return rebuild(x, [_unfolded(analysis, each, name) for each in children(x)])
 
