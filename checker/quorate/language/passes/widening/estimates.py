@@ -20,6 +20,7 @@ from quorate.language.analyses.counters import Field, counter_in
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import is_some
 from quorate.language.ir import build
+from quorate.language.passes.widening.definedness import Definedness
 from quorate.language.passes.widening.sums import (
     Term,
     Unsupported,
@@ -74,6 +75,18 @@ class Estimates:
 
     def formula(self, x: ir.Expr, *, must: bool) -> ir.Expr:
         return freshened(self._formula(self._normal(x), must))
+
+    def checks(self, *exprs: ir.Expr) -> list[ir.Expr]:
+        """Formulas that are true if the real expressions are certain to be defined, and are undefined otherwise."""
+        conditions = Definedness(self._analysis, self._windows, self.concerns).of(*filter(self.concerns, exprs))
+        before, self.outer, self.compared = (self.outer, self.compared), None, []
+        found = [defined(self.formula(each, must=True), build.truth(True, each.span)) for each in conditions]
+        self.outer, self.compared = before
+        return found
+
+    def checked(self, x: ir.Expr, *, must: bool) -> ir.Expr:
+        """The estimate of a formula, which is undefined if the real one may be."""
+        return build.all_of([*self.checks(x), self.formula(x, must=must)])
 
     def value(self, x: ir.Expr, counter: str | None = None) -> ir.Expr:
         """The value for a place of a counter, or else the real value."""

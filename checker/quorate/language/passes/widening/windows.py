@@ -131,12 +131,12 @@ class _Pass:
             replace(
                 clause,
                 binders=self._names(clause.binders),
-                premise=clause.premise and estimates.formula(clause.premise, must=False),
-                goal=estimates.formula(clause.goal, must=True),
+                premise=clause.premise and estimates.checked(clause.premise, must=False),
+                goal=estimates.checked(clause.goal, must=True),
             )
             for clause in property_.clauses
         )
-        assumed = tuple(estimates.formula(each, must=False) for each in property_.assumed)
+        assumed = tuple(estimates.checked(each, must=False) for each in property_.assumed)
         lasting = {name for name, store in self.state.stores.items() if store.kind == "sent"}
         return replace(
             spec,
@@ -167,7 +167,7 @@ class _Pass:
             if not is_added(action):
                 raise Unsupported
             estimates.outer = None
-            action = replace(action, fairness=replace(fairness, where=estimates.formula(fairness.where, must=True)))
+            action = replace(action, fairness=replace(fairness, where=estimates.checked(fairness.where, must=True)))
         parts = [*reached(self._spec, action.body)]
         places = (x.variable for x in parts if isinstance(x, ir.Assign))
         is_own = any(isinstance(x, ir.Node) and estimates.concerns(x) for x in parts)
@@ -208,14 +208,19 @@ class _Pass:
         estimates.compared = compared
         is_idle = ir.Binder("idle", t.Bool(), None, span)
         unmoved = ir.Assign(self.state.moved.name, build.truth(False, span), span)
-        idle = ir.Require(build.any_of([*doubts, build.not_(must)]), span), unmoved
+        is_enabled = ir.Binder("enabled", t.Bool(), None, span)
+        guard = ir.Require(build.use(is_enabled), span)
+        idle = guard, ir.Require(build.any_of([*doubts, build.not_(must)]), span), unmoved
         either = ir.Choice(((build.use(is_idle), idle),), body, span)
-        return ir.Require(may, span), ir.Pick(is_idle, None, span), either, build.negate_once(self.state.counted)
+        # The guard comes last, because a step that turns out to be disabled can still have an undefined operation.
+        last = guard, build.negate_once(self.state.counted)
+        return ir.Let(is_enabled, may, span), ir.Pick(is_idle, None, span), either, *last
 
     def body(self, body: Body, *, untracked: bool = False) -> Body:
         """The statements with their guesses. With `untracked`, the message that they receive is not in its bag."""
         found: list[ir.Statement] = []
         for statement in body:
+            found += (ir.Require(each, each.span) for each in self.estimates.checks(*_evaluated(statement)))
             self.estimates.outer = frozenset[int]().union(*map(free, expressions(statement)))
             if isinstance(statement, ir.Pick):  # its guesses come before its name
                 self.estimates.outer -= {statement.binder.uid}
@@ -234,7 +239,7 @@ class _Pass:
                 yield replace(statement, condition=estimates.formula(condition, must=True))
             case ir.Pick(binder, where):
                 (binder,) = self._names((binder,))
-                yield ir.Pick(binder, where and estimates.formula(where, must=False), span)
+                yield ir.Pick(binder, where and estimates.checked(where, must=False), span)
             case ir.Let(binder, value):
                 yield from estimates.named(binder, value)
             case ir.Invoke(name, arguments):
@@ -286,6 +291,13 @@ class _Pass:
                 return replace(x, left=self._update(whole, store), right=self.estimates.value(new))
             case _:
                 raise Unsupported
+
+
+def _evaluated(statement: ir.Statement) -> list[ir.Expr]:
+    """The expressions that a statement evaluates. The condition of a `pick` is checked for each choice instead."""
+    if isinstance(statement, ir.Choice):
+        return [build.any_of([test for test, _ in statement.branches])]
+    return [] if isinstance(statement, ir.Pick) else [*expressions(statement)]
 
 
 def _entry(update: ir.Expr) -> ir.Expr:
