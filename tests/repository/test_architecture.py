@@ -140,6 +140,7 @@ SINGLE_PASSES = {
     },
     "with_only_cut_steps": {"interpret/interpreter.py"},
     "with_sent_for_flying": {"conform/match/successors.py"},
+    "with_sparse_maps": {"infer/clauses/sparse_states.py"},
 }
 """Passes that come before or after a pipeline, with their users. Any module may select `claims`."""
 
