@@ -198,7 +198,7 @@ def test_messages_with_a_reused_token_do_not_share_their_strong_fairness():
 
 @pytest.mark.slow
 def test_a_step_that_is_not_fair_can_keep_a_lease_from_ending():
-    spec = load(ROOT / "bench" / "live_designs" / "unseen" / "lease_cache_recall_broken.spec").spec
+    spec = load(ROOT / "bench" / "live_designs" / "seen" / "lease_cache_recall_broken.spec").spec
     verdict = check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))
     assert result(verdict, "WriteHappens").status is Status.VIOLATED
 

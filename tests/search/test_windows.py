@@ -45,19 +45,19 @@ def test_random_specs_that_hold_with_windows_are_not_violated():
 @pytest.mark.parametrize(
     "design",
     [
-        "held_out/outbox_offline_sync",
-        "held_out/queue_batch_linger",
-        "seen/election_terms",
-        "seen/lease_clock",
-        "unseen/election_witness_pair",
-        "unseen/lease_cache_recall",
-        "unseen/outbox_cumulative_ack",
-        "unseen/queue_tenant_rotation",
-        "unseen/upload_resume",
+        "outbox_offline_sync",
+        "queue_batch_linger",
+        "election_terms",
+        "lease_clock",
+        "election_witness_pair",
+        "lease_cache_recall",
+        "outbox_cumulative_ack",
+        "queue_tenant_rotation",
+        "upload_resume",
     ],
 )
 def test_a_design_holds_with_windows_and_its_mutant_does_not(design):
-    specs = (load(ROOT / "bench" / "live_designs" / f"{design}{end}.spec").spec for end in ("", "_broken"))
+    specs = (load(ROOT / "bench" / "live_designs" / "seen" / f"{design}{end}.spec").spec for end in ("", "_broken"))
     assert [holds_with_windows(each, most=200_000) for each in specs] == [True, False]
 
 
