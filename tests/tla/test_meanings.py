@@ -574,3 +574,17 @@ def test_a_value_without_a_translation_does_not_disable_a_step(step: str, tmp_pa
 def test_a_temporal_quantifier_covers_a_value_without_a_translation(tmp_path: Path) -> None:
     each = r"\A r \in {[kids |-> {Leaf}]} : \A k \in r.kids :"
     assert outcome(tmp_path, f"{NESTED}P == {each} [](x < 70)\n-- PROPERTY P").startswith("refused")
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        r"Tree \notin {r \in [kids : SUBSET [kids : Seq(Nat)]] : x = 70 \/ r = y}",
+        r"LET f[r \in {Tree}] == x' > 0 /\ (Leaf \in r.kids \/ (x = 0 /\ Tree # y)) IN f[Tree]",
+        "F(1)[2]",
+    ],
+)
+def test_folding_does_not_drop_a_value_without_a_translation(formula: str, tmp_path: Path) -> None:
+    step = r"<<Leaf, \E r \in {F(k - 1)} : Leaf \in r[1].kids>>"
+    text = f"{NESTED}RECURSIVE F(_)\nF(k) == IF k = 0 THEN <<Tree, FALSE>> ELSE {step}\n"
+    assert outcome(tmp_path, f"{text}P == [][~({formula})]_x\n-- PROPERTY P").startswith("refused")

@@ -16,10 +16,12 @@ from quorate.tla.translate.context import Context, placed, primed
 from quorate.tla.translate.membership import member
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, number
+from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, next_serial, number, subterms
 from quorate.tla.translate.types import BOOL, INT, Enum, Gap, SetOf, Types, find, is_inhabited
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
+_KEEP_ORDER = Op.NOT, Op.AND, Op.OR, Op.IMPLIES, Op.IF, Op.BOX, Op.ANGLE, Op.PRIME, Op.ENABLED
+"""The operators whose own translation evaluates each operand where it is needed."""
 _TEXT = Gap("a string is computed from the state", "use a tuple or a record instead")
 _INFINITE = {Op.NAT: "Nat", Op.INT: "Int", Op.STRINGS: "STRING", Op.SEQUENCES: "Seq"}
 
@@ -44,27 +46,31 @@ class Formulas(Context):
 
     def __init__(self, ty: Types, parameters: Parameters, variables: frozenset[str], deepest_action: int) -> None:
         super().__init__(ty, parameters)
-        self._deepest_action, self._gaps = deepest_action, set[Gap]()
+        self._deepest_action, self._with_gaps = deepest_action, list[Term]()
         self.doubts: list[Unsupported] = []
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
 
     def term(self, closure: Closure) -> Term:
         self.spend(closure.expr.span)
-        outer, self._gaps = self._gaps, set()
+        outer, self._with_gaps, begun = self._with_gaps, [], next_serial()
         try:
             found = self._translated(closure)
         except Unsupported:
             with placed(closure.expr.span):
                 if (folded := self.calls.folded(closure)) is None:
                     raise
-            found, self._gaps = folded, set()
+            found, self._with_gaps = folded, []
         finally:
-            of_operands, self._gaps = self._gaps, outer
-        if gaps := of_operands | found.gaps:
-            outer |= found.gaps
+            operands, self._with_gaps = self._with_gaps, outer
+        if gaps := found.gaps.union(*(each.gaps for each in operands)):
             for gap in sorted(gaps - found.gaps if is_inhabited(found.type) else gaps):
                 self.doubts.append(Unsupported(gap.message, closure.expr.span, gap.hint))
+            if closure.op not in _KEEP_ORDER:  # folding can drop or delay an operand, although its gap remains
+                kept = {*subterms(found, strict=True), *(found.args if found.binds else ())}
+                in_scope = (each for each in operands if all(name.serial < begun for name in each.free))
+                found = logic.after_gaps((each for each in in_scope if each not in kept), found)
+            outer.append(found)
         return found
 
     def _translated(self, closure: Closure) -> Term:
@@ -139,7 +145,7 @@ class Formulas(Context):
             self.ty.assign(names[each], value.type, whole=True)
         inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action)
         inner.mapped = names
-        inner.doubts, inner._gaps = self.doubts, self._gaps
+        inner.doubts, inner._with_gaps = self.doubts, self._with_gaps
         return logic.after_gaps(values.values(), Substitution(before=values)(inner.actions.enabled(action)))
 
     def _power(self, parts: list[Closure]) -> Term:

@@ -12,6 +12,9 @@ from quorate.source import Span
 from quorate.tla.translate.types import BOOL, EMPTY, INT, Gap, Type
 from quorate.tla.values import Value
 
+next_serial = itertools.count().__next__
+"""Numbers the bound names. Those around an expression come before those within it."""
+
 
 class Form(Enum):
     """A comment says what the `data` of such a term is. The operands of a binder are its sets, then its bodies."""
@@ -51,7 +54,7 @@ class Local:
 
     word: str
     type: Type
-    serial: int = field(default_factory=itertools.count().__next__)
+    serial: int = field(default_factory=next_serial)
 
     @property
     def term(self) -> Term:
