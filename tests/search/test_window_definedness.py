@@ -43,6 +43,7 @@ EDITS = {
     "new_map": (STEP, f"require [k in 1..5 -> a][left] >= b\n    {STEP}"),
     "disabled_step": (STEP, "fair\n    bit := if left == 0 then 2 else 0\n    require a < b"),
     "argument_of_a_position": (CLAIM, "forall v in Count: a >= v leads to former(a >= v, 5 / left > 0)"),
+    "old_position": (CLAIM, "left > 9 leads to marks[left] > old(marks[left])"),
     "absent_position": (CLAIM, "forall v in Count: 5 / left > 0 and last == v leads to a >= v"),
 }
 

@@ -105,6 +105,8 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
             analysis = Analysis(spec)
             return _for_each(analysis, name, *(_unfolded(analysis, x, name) for x in (clause.premise, clause.goal)))
         case (), (ir.StepMatch(None, ir.Const(True), ir.Binary(">" | "!=", x, ir.Old(earlier))),) if x == earlier:
+            if not Analysis(spec).total(x):  # each real step evaluates it, also while no goal is due
+                return None
             root = x
             while isinstance(root, ir.At):
                 root = root.operand
