@@ -222,6 +222,32 @@ def test_a_loop_up_to_an_end_that_the_spec_observes_is_no_violation(text: str) -
     assert any("until Level ends" in note for note in verdict.notes)
 
 
+@pytest.mark.parametrize(("length", "stride"), [(3, 1), (8, 1), (11, 1), (10, 2)])
+def test_a_loop_is_in_doubt_if_the_spec_observes_only_one_length(length: int, stride: int) -> None:
+    is_near = "b <= now" if stride == 1 else "b <= now or b.prev == now"
+    text = f"""{replaced(CLIMB, (".next", ".next" * stride))}action finish
+    fair
+    require now == zero{".next" * (length - stride)} and forall b in Level: {is_near}
+    done := true
+{AGAIN}"""
+    assert result(verdict_of(replaced(HEAD, ("Level = 3", f"Level = {length}")) + text), "L").status is Status.UNKNOWN
+
+
+def test_a_loop_is_in_doubt_if_the_spec_observes_two_ends_together() -> None:
+    text = f"""order Turn from zero
+state turn: Turn = zero
+{CLIMB}    turn := turn.next
+action finish
+    fair
+    require (forall b in Level: b <= now) and forall t in Turn: t <= turn
+    done := true
+{AGAIN}"""
+    assert (
+        result(verdict_of(replaced(HEAD, ("Level = 3", "Level = 3\n    Turn = 3")) + text), "L").status
+        is Status.UNKNOWN
+    )
+
+
 def test_a_loop_is_in_doubt_if_the_steps_after_the_end_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ends, "_MOST_STATES", 1)
     assert result(verdict_of(HEAD + ENDS["a goal that lags"]), "L").status is Status.UNKNOWN

@@ -14,7 +14,7 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.endless.attempt import Attempt, Unconfirmed
-from quorate.search.liveness.endless.ends import ignores_the_end, may_observe
+from quorate.search.liveness.endless.ends import ignores_earlier_ends, ignores_the_end, may_observe
 from quorate.search.liveness.endless.forever import Period, measured, period
 from quorate.search.liveness.endless.graph import SPARE, Node, OutlineGraph, ShiftEdge
 from quorate.search.liveness.endless.loops import LoopCandidate, candidates
@@ -171,8 +171,12 @@ class _Confirmation:
         if found is None or found.rounds or any(at + found.headroom >= run.system.sizes[order] for order, at in used):
             return None
         # A spec may observe only the end of a long order.
-        observable = (order for order in run.moving if order in self.bounds.orders and may_observe(run, order))
-        if not all(ignores_the_end(run, order, len(run.rounds) - 3) for order in observable):
+        observable = [order for order in run.moving if order in self.bounds.orders and may_observe(run, order)]
+        late = len(run.rounds) - 3
+        if not all(ignores_the_end(run, order, late) for order in observable):
+            return None
+        # It may also observe only one length, or only the ends of several orders together.
+        if len(observable) > 1 or not all(ignores_earlier_ends(run, order, late) for order in observable):
             return None
         hint = self.check_fair(run, len(run.steps) - found.length, found.front)
         return self.shown(run, *found.first_round(run), "shifted", hint)

@@ -87,20 +87,39 @@ def ignores_the_end(run: RepeatedRun, order: str, rounds: int = _ROUNDS) -> bool
     A position that lags behind reaches the end only after the run has stopped. So if there are open terms, this also
     tries all schedules of the fair steps, from each state of the run that has the last element.
     """
-    system, number = run.system, run.system.facts.orders.index(order)
-    tops = [run.view.outline(state).tops[number] for state in run.states]
-    last = tops[run.rounds[rounds]]
-    sizes = (last + 1 if n == number else size for n, size in enumerate(system.sizes))
+    return _ignores(run, order, _tops(run, order)[run.rounds[rounds]], run.rounds[rounds - _ROUNDS])
+
+
+def ignores_earlier_ends(run: RepeatedRun, order: str, rounds: int) -> bool:
+    """Whether the same is shown for each shorter length that has room for the instance and the stem."""
+    tops, start = _tops(run, order), run.rounds[0]
+    lasts = range(max(run.system.bounds.orders[order] - 1, tops[start]), tops[run.rounds[rounds]])
+    try:
+        return all(_ignores(run, order, last, start) for last in lasts)
+    except EndsWith:  # the longer order ignores its end, so the loop may still be real
+        return False
+
+
+def _tops(run: RepeatedRun, order: str) -> list[int]:
+    number = run.system.facts.orders.index(order)
+    return [run.view.outline(state).tops[number] for state in run.states]
+
+
+def _ignores(run: RepeatedRun, order: str, last: int, start: int) -> bool:
+    """The test for an order with this last element, from the state `start` on. Raises EndsWith."""
+    system = run.system
+    sizes = (last + 1 if name == order else size for name, size in zip(system.facts.orders, system.sizes, strict=True))
     short = ClauseView(system.with_sizes(sizes), run.view.target)
     is_open = may_observe(run, order)
     if (part := begun(Run(run.states[0], tuple(run.steps[:-1])), short.system.interpreter)) is None:
         return not is_open
     both, pairs = _Comparison(short, run, order), list(zip(part.states, run.states, strict=False))
-    for pair in pairs[run.rounds[rounds - _ROUNDS] :]:
+    for pair in pairs[start:]:
         both.successors(*pair)
     if not is_open:
         return True
-    at_the_end = both.reached([*pairs[tops.index(last, run.rounds[0]) :], pairs[-1]])
+    first = next(at for at, top in enumerate(_tops(run, order)) if at >= run.rounds[0] and top >= last)
+    at_the_end = both.reached([*pairs[first:], pairs[-1]])
     if len(at_the_end) >= _MOST_STATES:
         return False
     # Other steps may make the goal of `eventually always` false again, so the run need not be harmless.
