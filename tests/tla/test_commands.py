@@ -148,9 +148,11 @@ def test_a_definition_that_hides_one_of_the_library_gets_a_warning(quorate):
     ("formula", "words"),
     [
         ('\\A n \\in {Len(s) : s \\in {IF x > 0 THEN "ab" ELSE "abcd"}} : n < 2', "a string is computed"),
-        ('Tail(IF x > 0 THEN "ab" ELSE <<1, 2>>) # "b"', "a string is computed"),
+        ('Tail(IF x > 0 THEN "ab" ELSE <<1, 2>>) # "b"', "although TLC has a value"),
+        ('Tail(IF x > 0 THEN "ab" ELSE <<1>>) \\in {"ab"} \\cup Seq(Int)', "although TLC has a value"),
+        ('(IF x > 0 THEN "a" ELSE "a") \\o "a" = "a"', "although TLC has a value|a string is computed"),
         ("IsLast(Cons(1, Cons(x, Nil)))", "the field `next`"),
-        ("Cardinality([kids |-> {[kids |-> {}]}].kids) = x - 100", "the field `kids`"),
+        ("Cardinality([kids |-> {[kids |-> {x}]}].kids) = 0", "the field `kids`"),
     ],
 )
 def test_a_value_without_a_translation_is_not_folded_away(formula, words, tmp_path):

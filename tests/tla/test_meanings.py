@@ -404,8 +404,8 @@ TWO = '[{"a", "b"} -> BOOLEAN]'
         (r"IF x = 25 THEN y \in SUBSET {} ELSE y = {}", "30"),
         (r"y \subseteq {}", "30"),
         (r"y \subseteq {{}}", "60"),
-        (r'y \in [next : {"nil"} \cup [next : {"nil"}]]', r'refused: y \in [next : {"nil"} \cup [next : {"nil"}]]'),
-        (r"y = 0 \/ y \in [val : {{}, {[val |-> {}]}}]", r"refused: y \in [val : {{}, {[val |-> {}]}}]"),
+        (r'y \in [next : {"nil"} \cup [next : {"nil"}]]', r'refused: [next : {"nil"} \cup [next : {"nil"}]]'),
+        (r"y = 0 \/ y \in [val : {{}, {[val |-> {}]}}]", r"refused: [val : {{}, {[val |-> {}]}}]"),
     ],
 )
 @pytest.mark.usefixtures("few_listed")
@@ -527,64 +527,37 @@ def test_undefined_items_do_not_make_an_empty_set(step: str, tmp_path: Path) -> 
     assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
 
 
-NESTED = r"""VARIABLES x, y
-Leaf == [kids |-> {}]
-Tree == [kids |-> IF x = 70 THEN {Leaf} ELSE {}]
-RECURSIVE Sum(_, _)
-Sum(r, S) == IF S = {} THEN 0 ELSE x * Cardinality(r.kids) + Sum(r, S \ {CHOOSE e \in S : TRUE})
-Init == x = 0 /\ y = Leaf
-Next == (x < 80 /\ x' = x + 1 /\ y' = y)
-"""
-
-
 @pytest.mark.parametrize(
-    "formula",
+    "step",
     [
-        "Sum(Tree, {x'}) = 0",
-        r"ENABLED (y' = Tree /\ Cardinality(y'.kids) = 0 /\ (x = 70 \/ y' = y))",
-        r"~ENABLED ((\E r \in {Tree} : Leaf \in r.kids /\ y' = r) \/ (x = 0 /\ Tree # y /\ y' = y))",
-        "Inner!IsLeaf",
-        r"LET f[r \in {Tree}] == x' * Cardinality(r.kids) = 0 /\ (x = 70 \/ r = y) IN f[Tree]",
+        r"y' = Wrapped(IF x = 70 THEN Wrapped(0) ELSE 0)",
+        r"y' = IF x = 70 THEN <<y>> ELSE y",
+        r"y' = y /\ UNCHANGED Wrapped(IF x = 70 THEN y ELSE 0).item",
+        r"y' = y /\ ENABLED (y' = Wrapped(y) /\ y'.item # 0)",
+        r"y' = y /\ y \in UNION {{Wrapped(IF i = 70 THEN y ELSE 0).item} : i \in {x}}",
     ],
 )
-def test_a_value_without_a_translation_is_not_lost_by_substitution(formula: str, tmp_path: Path) -> None:
-    guard = r"IsLeaf == ENABLED (x' = Cardinality(tree.kids) /\ x' = 0 /\ (x = 70 \/ tree = y))"
-    (tmp_path / "Guard.tla").write_text(
-        f"---- MODULE Guard ----\nEXTENDS FiniteSets\nVARIABLES x, y, tree\n{guard}\n===="
-    )
-    text = f"{NESTED}Inner == INSTANCE Guard WITH tree <- Tree\nP == [][{formula}]_x\n-- PROPERTY P"
-    assert outcome(tmp_path, text).startswith("refused")
-    assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
+def test_a_type_that_would_be_recursive_is_refused(step: str, tmp_path: Path) -> None:
+    text = "VARIABLES x, y\nWrapped(v) == [item |-> v]\nInit == x = 0 /\\ y = Wrapped(0)\n"
+    assert outcome(tmp_path, f"{text}Next == x < 80 /\\ x' = x + 1 /\\ {step}").startswith("refused")
+
+
+REPLIES = r"""VARIABLES x, msgs
+Reply(m) == [type |-> "reply", to |-> m]
+Send(m) == IF m \in msgs THEN UNCHANGED msgs ELSE msgs' = msgs \cup {m}
+Init == x = 0 /\ msgs = {[type |-> "ask"], Reply([type |-> "ask"])}
+Next == x < 80 /\ x' = x + 1 /\ \E m \in msgs : (m.type = "ask" \/ x = 70) /\ """
 
 
 @pytest.mark.parametrize(
     "step",
     [
-        r"y' = Tree /\ Cardinality(y'.kids) > 0 /\ x' = 99",
-        r"\E r \in {Tree} : \E k \in r.kids : x' = 99 /\ y' = y",
-        r"y' = y /\ (x' = x \/ \E r \in {Tree} : Leaf \in r.kids /\ x' = 99)",
+        "Send(Reply(m))",
+        r"LET r == Reply(m) IN msgs' = msgs \cup {r}",
+        r'UNCHANGED msgs /\ DOMAIN Reply(m).to = {"type"}',
+        r"""(UNCHANGED msgs \/ ("to" \in DOMAIN Reply(m).to /\ msgs' = {}))""",
     ],
 )
-def test_a_value_without_a_translation_does_not_disable_a_step(step: str, tmp_path: Path) -> None:
-    text = f"{NESTED}  \\/ ({step})"
-    assert outcome(tmp_path, text).startswith("refused")
-    assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
-
-
-def test_a_temporal_quantifier_covers_a_value_without_a_translation(tmp_path: Path) -> None:
-    each = r"\A r \in {[kids |-> {Leaf}]} : \A k \in r.kids :"
-    assert outcome(tmp_path, f"{NESTED}P == {each} [](x < 70)\n-- PROPERTY P").startswith("refused")
-
-
-@pytest.mark.parametrize(
-    "formula",
-    [
-        r"Tree \notin {r \in [kids : SUBSET [kids : Seq(Nat)]] : x = 70 \/ r = y}",
-        r"LET f[r \in {Tree}] == x' > 0 /\ (Leaf \in r.kids \/ (x = 0 /\ Tree # y)) IN f[Tree]",
-        "F(1)[2]",
-    ],
-)
-def test_folding_does_not_drop_a_value_without_a_translation(formula: str, tmp_path: Path) -> None:
-    step = r"<<Leaf, \E r \in {F(k - 1)} : Leaf \in r[1].kids>>"
-    text = f"{NESTED}RECURSIVE F(_)\nF(k) == IF k = 0 THEN <<Tree, FALSE>> ELSE {step}\n"
-    assert outcome(tmp_path, f"{text}P == [][~({formula})]_x\n-- PROPERTY P").startswith("refused")
+def test_a_reply_can_contain_its_request_but_no_reply(step: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, REPLIES.replace("x < 80", "x < 2") + step) == "3"
+    assert outcome(tmp_path, REPLIES + step).startswith("refused")

@@ -14,6 +14,10 @@ class Refusal(SpecError):
         self.message, self.span, self.hint = message, span, hint
         super().__init__([Diagnostic(self.code, message, span, hint)])
 
+    def restate(self, message: str, span: Span | None) -> None:
+        """Changes the message and the place."""
+        Refusal.__init__(self, message, span, self.hint)
+
 
 class BadModule(Refusal):
     """The text is not valid TLA+, or a module is missing."""

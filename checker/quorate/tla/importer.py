@@ -25,7 +25,6 @@ from quorate.tla.resolve.model import Model
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
-from quorate.tla.translate.types import TooDeep
 from quorate.tla.values import Function, Order, Value
 from quorate.tla.write.expressions import Style
 from quorate.tla.write.ranges import Ranges
@@ -122,11 +121,7 @@ class Import:
         return frozenset(each for each in orbits if all(frozenset(pair) in swaps for pair in combinations(each, 2)))
 
     def _translate(self) -> None:
-        self._nesting = nesting = self._samples.nesting()
-        try:
-            self._translation = translate(self._model, self._choices, replace(nesting, depth=None))
-        except TooDeep:
-            self._translation = translate(self._model, self._choices, nesting)
+        self._translation = translate(self._model, self._choices)
         self._ranges = self._guessed()
 
     def _guessed(self) -> Ranges:
@@ -186,7 +181,7 @@ class Import:
                 raise TooLarge(message, span, "limit it with a `CONSTRAINT` in the configuration")
             self._samples.explore(self._request.without, outliers[0][0])  # each further outlier would cost a search
             return
-        if not misfit.is_too_small and (not self._choices.cautious or self._samples.nesting() != self._nesting):
+        if not misfit.is_too_small and not self._choices.cautious:
             self._choices = replace(self._choices, cautious=True)
         elif self._slack < _MOST_SLACK:
             self._slack += 1

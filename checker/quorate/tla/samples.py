@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 import random
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -14,8 +13,7 @@ from quorate.support.waiting import on_wait
 from quorate.tla.configuration import Configuration
 from quorate.tla.errors import Refusal, TooLarge, Undefined
 from quorate.tla.reference import Evaluator
-from quorate.tla.translate.types import Nesting, Record
-from quorate.tla.values import Function, Order, State, Value
+from quorate.tla.values import Order, State, Value
 
 Row: TypeAlias = "tuple[Value, ...]"
 """A state as the values of the variables, in their order."""
@@ -142,24 +140,3 @@ class Samples:
                 others = [each for each in following if each != last]
                 new = [each for each in others if each not in visited] or others
                 run = [*run, chance.choice(new)] if new and len(run) < _LONGEST else []
-
-    def nesting(self) -> Nesting:
-        """How the values so far contain each other."""
-        records: dict[tuple[Record, Record], None] = {}
-        done: set[tuple[Value, Record | None, int]] = set()
-
-        def visit(value: Value, outer: Record | None, depth: int) -> None:
-            if (value, outer, depth) in done:
-                return
-            done.add((value, outer, depth))
-            if isinstance(value, Function) and all(isinstance(key, str) for key in value):
-                own = Record(tuple(self._order.sorted(value)))
-                records.update({(outer, own): None} if outer else {})
-                outer, depth = own, 0
-            if isinstance(value, Function | tuple | frozenset):
-                for part in itertools.chain(value, value.values()) if isinstance(value, Function) else value:
-                    visit(part, outer, depth + 1)
-
-        for row in self.seen:
-            visit(row, None, 0)
-        return Nesting((*records,), max((depth for _, _, depth in done), default=1))

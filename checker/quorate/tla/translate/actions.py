@@ -2,21 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Expr, Level, Op
-from quorate.tla.translate import logic, sets
+from quorate.tla.translate import logic, narrowing, sets
 from quorate.tla.translate.context import Context
 from quorate.tla.translate.statements import Statement, Verb, nested, primed, writes
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Term
-from quorate.tla.translate.types import Gap
+from quorate.tla.translate.types import RecursiveRecord
 
+_T = TypeVar("_T")
 _DEEPEST_INITIAL = 40
 
 
@@ -43,7 +44,6 @@ class Actions:
     def __init__(self, formulas: Context, variables: frozenset[str], deepest: int) -> None:
         self._formulas, self._variables, self._deepest = formulas, variables, deepest
         self._is_initial = self._is_hypothetical = False
-        self._gaps: dict[str, Gap] = {}  # of the variables whose types leave out some new values
 
     def step(self, conjuncts: Iterable[Closure]) -> list[Statement]:
         """The statements of a whole step. It fails where it leaves a variable without a value."""
@@ -75,11 +75,9 @@ class Actions:
                 raise Unsupported("`ENABLED` of `\\cdot` is not supported", statement.span, "write out its guards")
             if statement.verb is Verb.ASSIGN:
                 new = {**new, statement.variable: terms[0]}
-                if terms[0].gaps:
-                    return logic.conjunction([*parts, logic.after_gaps(terms, self._possible(rest, new))])
             elif statement.name is not None:
                 inner = logic.quantified(Form.EXISTS, statement.name, terms[0], self._possible(rest, new))
-                return logic.conjunction([*parts, logic.after_gaps(terms, inner)])
+                return logic.conjunction([*parts, inner])
             elif statement.blocks:
                 tail = rest if writes([statement]) & primed(rest) else []
                 branches = [self._possible([*block, *tail], new) for block in statement.blocks]
@@ -100,7 +98,11 @@ class Actions:
             closure, depth = todo.pop()
             self._formulas.spend(span := closure.expr.span or span)
             assigns = closure.level >= (Level.STATE if self._is_initial else Level.ACTION)
-            if assigns and block.assigned != self._variables and (branches := self._branches(closure, block)):
+            if (
+                assigns
+                and block.assigned != self._variables
+                and (branches := self._apply(self._branches, closure, block))
+            ):
                 return self._branched(block, *branches, depth, todo[::-1], is_last)
             if closure.op is Op.COMPOSITION and is_last and not todo and not block.assigned:
                 steps = tuple(self.step([each]) for each in closure.parts)
@@ -116,12 +118,25 @@ class Actions:
             if depth > self._deepest and not self._is_initial:
                 self._test(block, Verb.ASSERT, FALSE, span)
             elif closure.op is Op.AND or (assigns and block.assigned != self._variables):
-                todo += (_Conjunct(each, depth) for each in reversed(self._conjunct(closure, block)))
+                todo += (_Conjunct(each, depth) for each in reversed(self._apply(self._conjunct, closure, block)))
             else:
-                self._guard(closure, block)
+                self._apply(self._guard, closure, block)
         if is_last and not self._is_hypothetical and not block.is_dead and block.assigned != self._variables:
             self._test(block, Verb.ASSERT, FALSE, span)
         return block
+
+    def _apply(self, rule: Callable[[Closure, _Block], _T], closure: Closure, block: _Block) -> _T:
+        """Applies a rule to a formula. If a type would be recursive, it is applied again with `narrowing`."""
+        count, assigned, is_dead = len(block.statements), block.assigned, block.is_dead
+        try:
+            return rule(closure, block)
+        except RecursiveRecord as error:
+            conditions, narrower = narrowing.without(self._formulas.ty, error.record, closure)
+            if not conditions or self._is_initial:
+                raise
+        block.statements[count:], block.assigned, block.is_dead = [], assigned, is_dead
+        self._test(block, Verb.ASSERT, logic.conjunction(conditions), closure.expr.span)
+        return self._apply(rule, narrower, block)
 
     def _can_change(self, closure: Closure, block: _Block) -> bool:
         """Whether it is `~UNCHANGED v` within `ENABLED`, and v has a variable that is still open."""
@@ -134,10 +149,6 @@ class Actions:
         """A formula to evaluate. Its term is folded by types, but in `ENABLED` an open variable can have any value."""
         if self._is_hypothetical:
             _require_values(closure.variables(self._formulas.mapped, primed=True), block, closure.expr.span)
-        elif self._gaps:  # an assignment can move behind a guard that relies on the type of its value
-            names = sorted(closure.variables({}, primed=True) & block.assigned & self._gaps.keys())
-            new = (Term(Form.NEXT, self._formulas.ty.variable(name), data=name, gap=self._gaps[name]) for name in names)
-            self._test(block, Verb.REQUIRE, logic.after_gaps(new, TRUE), closure.expr.span)
         return closure
 
     def _conjunct(self, closure: Closure, block: _Block) -> Sequence[Closure]:
@@ -189,17 +200,14 @@ class Actions:
         try:
             value = formulas.term(source) if closure.op is Op.EQUAL else formulas.set(source)
             if closure.op is not Op.EQUAL:
-                if self._is_initial and value.gaps:
-                    raise Unsupported(min(value.gaps).message, span, min(value.gaps).hint)
                 among = sets.subsets(formulas.ty, value) if closure.op is Op.SUBSET_EQ else value
                 value = (name := sets.each_of(f"new_{variable}", among)).term
                 self._add(block, Statement(Verb.PICK, span, (among,), name=name))
-            gap = formulas.ty.assign(variable, value.type, whole=self._is_initial or self._is_hypothetical)
-            if gap := min(value.gaps, default=gap):
-                self._gaps[variable] = gap
+            formulas.ty.assign(variable, value.type)
         except Unsupported as error:
             concerned = "" if f"`{variable}`" in error.message else f", in the value of `{variable}`"
-            raise type(error)(error.message + concerned, error.span or span, error.hint) from None
+            error.restate(error.message + concerned, error.span or span)
+            raise
         if not (block.is_dead or (value.form is Form.VARIABLE and value.data == variable)):
             self._add(block, Statement(Verb.ASSIGN, span, (value,), variable=variable))
         block.assigned |= {variable}
@@ -290,5 +298,4 @@ def _assigned_by_one(forall: Closure) -> Closure:
 
 def _is_disabled(statements: Sequence[Statement]) -> bool:
     is_false = bool(statements) and statements[-1].verb is Verb.REQUIRE and statements[-1].terms == (FALSE,)
-    can_fail = (each.verb is Verb.ASSERT or any(term.gaps for term in each.terms) for each in nested(statements))
-    return is_false and not any(can_fail)
+    return is_false and not any(each.verb is Verb.ASSERT for each in nested(statements))

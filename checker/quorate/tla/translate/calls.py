@@ -12,7 +12,7 @@ from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.sums import as_sum
 from quorate.tla.translate.terms import UNDEFINED, Form, Local, Name, Routine, Term, subterms
-from quorate.tla.translate.types import EMPTY, INT, Gap, Type, Types, is_inhabited
+from quorate.tla.translate.types import EMPTY, INT, Type, Types, is_inhabited
 
 _MOST_WIDENINGS = 20
 _MOST_NESTED = 8
@@ -27,7 +27,6 @@ class _Recursion:
     routine: Routine
     types: list[Type]
     result: Type
-    gap: Gap | None
 
 
 class Calls:
@@ -116,8 +115,6 @@ class Calls:
         arguments = [self._given(each) for each in given]
         if not all(is_inhabited(each.type) for each in arguments):
             return None
-        if definition.facts.level > Level.CONSTANT and any(each.gaps for each in arguments):
-            return None  # the writer can inline it, and so drop an argument
         key = (_identity(definition, body, definition.parameters), *(each.type for each in arguments))
         if key not in self._routines:
             parameters = tuple(Local(name.name, each.type) for name, each in zip(used, arguments, strict=True))
@@ -169,8 +166,7 @@ class Calls:
             raise Unsupported(message, definition.span, "pass primed values and no new operators as its arguments")
         if active := self._active.get(key):
             active.types = [self._ty.join(old, each.type) for old, each in zip(active.types, arguments, strict=True)]
-            again = Term(Form.RECUR, active.result, tuple(arguments), active.routine, gap=active.gap)
-            return again if active.result else UNDEFINED
+            return Term(Form.RECUR, active.result, tuple(arguments), active.routine) if active.result else UNDEFINED
         typed = (key, *(each.type for each in arguments))
         if typed not in self._routines:
             types = [each.type for each in arguments]
@@ -180,11 +176,11 @@ class Calls:
     def _fixed_point(
         self, definition: Definition, body: Closure, used: Sequence[Binder], types: list[Type], key: Hashable
     ) -> Routine:
-        result, gap = EMPTY, None
+        result = EMPTY
         for _ in range(_MOST_WIDENINGS):
             parameters = tuple(Local(name.name, type_) for name, type_ in zip(used, types, strict=True))
             routine = Routine(definition.name, definition.span, parameters, None, is_recursive=True)
-            self._active[key] = active = _Recursion(definition, routine, types, result, gap)
+            self._active[key] = active = _Recursion(definition, routine, types, result)
             known = self._named.copy(), self._routines.copy()
             try:
                 inside = {**body.env, **{name: each.term for name, each in zip(used, parameters, strict=True)}}
@@ -195,8 +191,7 @@ class Calls:
             if term.open - {routine}:
                 hint = "merge the operators into one"
                 raise Unsupported(f"`{definition.name}` is in a recursion within a recursion", definition.span, hint)
-            gap = gap or min(term.gaps, default=None)
-            if (active.types, active.gap) == (types, gap) and self._ty.join(result, term.type) == result:
+            if active.types == types and self._ty.join(result, term.type) == result:
                 term = as_sum(self._ty, routine, term) or term
                 routine.body, routine.is_recursive = logic.as_type(term, result), bool(term.open)
                 routine.measure = _measure(self._ty, routine, term) if term.open and not self._ty.cautious else None

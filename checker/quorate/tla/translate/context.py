@@ -83,6 +83,5 @@ def placed(span: Span | None) -> Iterator[None]:
     try:
         yield
     except Refusal as error:
-        if error.span is None and span is not None:
-            raise type(error)(error.message, span, error.hint) from None
+        error.restate(error.message, error.span or span)
         raise

@@ -67,7 +67,7 @@ class Conjunct:
         elif formula.op is Op.FORALL and formula.parts[0].level is Level.CONSTANT:
             [bound], body = formulas.bounds(formula)
             inner = [*Conjunct(body, (*self.bounds, bound), self.names).parts(formulas)] if bound[0].type else []
-            yield from inner if all(each.is_fairness for each in inner) and not bound[1].gaps else [self]
+            yield from inner if all(each.is_fairness for each in inner) else [self]
         elif self.is_fairness and isinstance(action := formula.expr.args[0].args[0].data, Definition):
             yield replace(self, names=(*self.names, action.name))
         else:

@@ -16,13 +16,12 @@ from quorate.tla.translate.context import Context, placed, primed
 from quorate.tla.translate.membership import member
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, next_serial, number, subterms
-from quorate.tla.translate.types import BOOL, INT, Enum, Gap, SetOf, Types, find, is_inhabited
+from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, number
+from quorate.tla.translate.types import BOOL, INT, Enum, SetOf, Types, find
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
-_KEEP_ORDER = Op.NOT, Op.AND, Op.OR, Op.IMPLIES, Op.IF, Op.BOX, Op.ANGLE, Op.PRIME, Op.ENABLED
-"""The operators whose own translation evaluates each operand where it is needed."""
-_TEXT = Gap("a string is computed from the state", "use a tuple or a record instead")
+_COMPUTED = "computed string\ud800"
+"""In a type, this atom stands for all strings that an operation can give. No text file has its last character."""
 _INFINITE = {Op.NAT: "Nat", Op.INT: "Int", Op.STRINGS: "STRING", Op.SEQUENCES: "Seq"}
 
 
@@ -42,36 +41,23 @@ def enabling(formula: Closure) -> Sequence[Definition]:
 
 
 class Formulas(Context):
-    """One pass of the translation. If it is the last one, its `doubts` are errors."""
+    """One pass of the translation."""
 
     def __init__(self, ty: Types, parameters: Parameters, variables: frozenset[str], deepest_action: int) -> None:
         super().__init__(ty, parameters)
-        self._deepest_action, self._with_gaps = deepest_action, list[Term]()
-        self.doubts: list[Unsupported] = []
+        self._deepest_action = deepest_action
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
 
     def term(self, closure: Closure) -> Term:
         self.spend(closure.expr.span)
-        outer, self._with_gaps, begun = self._with_gaps, [], next_serial()
         try:
-            found = self._translated(closure)
+            return self._translated(closure)
         except Unsupported:
             with placed(closure.expr.span):
-                if (folded := self.calls.folded(closure)) is None:
-                    raise
-            found, self._with_gaps = folded, []
-        finally:
-            operands, self._with_gaps = self._with_gaps, outer
-        if gaps := found.gaps.union(*(each.gaps for each in operands)):
-            for gap in sorted(gaps - found.gaps if is_inhabited(found.type) else gaps):
-                self.doubts.append(Unsupported(gap.message, closure.expr.span, gap.hint))
-            if closure.op not in _KEEP_ORDER:  # folding can drop or delay an operand, although its gap remains
-                kept = {*subterms(found, strict=True), *(found.args if found.binds else ())}
-                in_scope = (each for each in operands if all(name.serial < begun for name in each.free))
-                found = logic.after_gaps((each for each in in_scope if each not in kept), found)
-            outer.append(found)
-        return found
+                if folded := self.calls.folded(closure):
+                    return folded
+                raise
 
     def _translated(self, closure: Closure) -> Term:
         ty, parts, data = self.ty, closure.parts, closure.expr.data
@@ -142,11 +128,10 @@ class Formulas(Context):
                 message = "`ENABLED` of an argument is not supported in an instance with parameters"
                 raise Unsupported(message, action.expr.span, "write the action directly after `ENABLED`")
             values[names[each]] = value = self.term(Closure(Expr(Op.CALL, (), each.span, each), action.env))
-            self.ty.assign(names[each], value.type, whole=True)
+            self.ty.assign(names[each], value.type)
         inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action)
         inner.mapped = names
-        inner.doubts, inner._with_gaps = self.doubts, self._with_gaps
-        return logic.after_gaps(values.values(), Substitution(before=values)(inner.actions.enabled(action)))
+        return Substitution(before=values)(inner.actions.enabled(action))
 
     def _power(self, parts: list[Closure]) -> Term:
         def product(base: Term, exponent: Term) -> Term:
@@ -268,18 +253,23 @@ class Formulas(Context):
                 terms = [*map(self.term, parts)]
                 found: Term = _STRICT[op](ty, *terms)  # type: ignore[operator]
                 if op in (Op.CONCAT, Op.LENGTH, Op.SUBSEQUENCE, Op.TAIL) and ty.has_strings(terms[0].type):
-                    return self._of_text(terms[0], found)
+                    return self._of_text(op, terms[0], found)
                 return found
         return None
 
-    def _of_text(self, operand: Term, of_sequences: Term) -> Term:
-        """An operation on sequences whose operand can be a string, for which TLC has it, too."""
+    def _of_text(self, op: Op, operand: Term, of_sequences: Term) -> Term:
+        """An operation on sequences whose operand can be a string, for which TLC has it, too.
+
+        The term is undefined for a string. But its type has TLC's result, because formulas are folded by types.
+        """
         if operand.literal is not None or (len(operand.type) == 1 and not operand.reads and not operand.next):
-            raise Unsupported(_TEXT.message, None, _TEXT.hint)  # it may be part of a constant
+            hint = "use a tuple or a record instead"
+            raise Unsupported("a string is computed from the state", None, hint)  # it may be part of a constant
         if of_sequences.form is Form.LENGTH:  # it evaluates its operand, and each length is a number
             return of_sequences
-        is_text = logic.is_member(operand, find(operand.type, Enum))
-        return Term(Form.IF, of_sequences.type, (is_text, UNDEFINED, of_sequences), gap=_TEXT)
+        ty, strings = self.ty, find(operand.type, Enum)
+        type_ = INT if op is Op.LENGTH else ty.join(of_sequences.type, (strings,), (ty.enum(_COMPUTED),))
+        return Term(Form.IF, type_, (logic.is_member(operand, strings), UNDEFINED, of_sequences))
 
 
 _STRICT = {

@@ -37,12 +37,12 @@ def tuple_of(items: Sequence[Term]) -> Term:
 def record(ty: Types, fields: tuple[str, ...], items: Sequence[Term]) -> Term:
     if not all(each.type for each in items):
         return UNDEFINED
-    member, gap = Record(fields), None
+    member = Record(fields)
     for name, item in zip(fields, items, strict=True):
-        gap = ty.store(member, name, item.type, item.literal) or gap
+        ty.store(member, name, item.type, item.literal)
         if name.lower().endswith(_TAGS) and item.literal is not None and not isinstance(item.literal, int):
             ty.names.setdefault(member, set()).add(getattr(item.literal, "name", item.literal))
-    return Term(Form.RECORD, (member,), tuple(items), gap=gap)
+    return Term(Form.RECORD, (member,), tuple(items))
 
 
 def function(ty: Types, key: Local, keys: Term, value: Term) -> Term:
@@ -127,7 +127,7 @@ def keys(ty: Types, whole: Term) -> Term:
                 return logic.if_empty(one, sets.NO_ELEMENTS)
             case Tuple() | Seq():
                 return sets.interval(number(1), length(ty, one))
-            case Map(key) as member if not (one.gaps and ty.is_total(member)):  # that would not be evaluated
+            case Map(key):
                 return Term(Form.KEYS, (SetOf(key),), (one,))
         return UNDEFINED
 
@@ -181,7 +181,7 @@ def parts(ty: Types, whole: Term) -> list[Term]:
 
 def _field(ty: Types, whole: Term, name: Any) -> Term:
     member: Any = whole.type[0]
-    if whole.form in (Form.RECORD, Form.TUPLE) and not whole.gaps:
+    if whole.form in (Form.RECORD, Form.TUPLE):
         return whole.args[member.fields.index(name) if isinstance(member, Record) else name - 1]
     type_ = ty.field(member, name) if isinstance(member, Record) else member.items[name - 1]
     return Term(Form.FIELD, type_, (whole,), name) if type_ else UNDEFINED
@@ -227,8 +227,8 @@ def _with_field(ty: Types, whole: Term, name: Any, new: Term) -> Term:
     member: Any = whole.type[0]
     if isinstance(member, Tuple):
         return tuple_of([new if i == name else _field(ty, whole, i) for i in range(1, len(member.items) + 1)])
-    gap = ty.store(member, name, new.type, new.literal)
-    return Term(Form.WITH, whole.type, (whole, new), name, gap=gap) if new.type else UNDEFINED
+    ty.store(member, name, new.type, new.literal)
+    return Term(Form.WITH, whole.type, (whole, new), name) if new.type else UNDEFINED
 
 
 def with_field(ty: Types, whole: Term, name: str, new: Term) -> Term:

@@ -69,14 +69,6 @@ def if_empty(whole: Term, result: Term) -> Term:
     return Term(Form.IF, result.type, (comparison("<=", count, number(0)), result, UNDEFINED)) if whole.type else whole
 
 
-def after_gaps(values: Iterable[Term], result: Term) -> Term:
-    """The result, after those of the values that have a gap are evaluated. It may then rely on their types."""
-    for value in (each for each in values if each.gaps):
-        count = Term(Form.SIZE, INT, (Term(Form.SET, (SetOf(value.type),), (value,)),))
-        result = Term(Form.IF, result.type, (comparison(">", count, number(0)), result, UNDEFINED))
-    return result
-
-
 def quantified(form: Form, name: Local, among: Term, body: Term) -> Term:
     empty = truth(form is Form.FORALL)
     if not name.type:

@@ -17,7 +17,7 @@ def as_sum(ty: Types, routine: Routine, body: Term) -> Term | None:
             whole = next((s for s in sets_ if same(test, logic.equality(ty, s.term, sets.NO_ELEMENTS))), None)
         case _:
             return None
-    if whole is None or body.type != INT or body.gaps or not (item := sets.each_of("item", whole.term)).type:
+    if whole is None or body.type != INT or not (item := sets.each_of("item", whole.term)).type:
         return None
     chosen = sets.chosen(item, whole.term, TRUE)
     others = sets.related(ty, Form.MINUS, whole.term, sets.enumeration(ty, [chosen]))

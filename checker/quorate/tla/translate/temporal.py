@@ -115,7 +115,7 @@ class NormalForm:
         is_universal, among = (formula.op is Op.FORALL) == positive, formula.parts[0]
         if among.level is not Level.CONSTANT:
             raise Unsupported("this set depends on the state", among.expr.span, "quantify over a constant set")
-        if is_universal and not self._expands and not self._formulas.set(among).gaps:
+        if is_universal and not self._expands:
             [bound], body = self._formulas.bounds(formula)
             clauses = self.of(body, positive) if bound[0].type else []
             return [replace(each, bounds=(bound, *each.bounds)) for each in clauses]

@@ -9,11 +9,8 @@ from enum import Enum, auto
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.translate.types import BOOL, EMPTY, INT, Gap, Type
+from quorate.tla.translate.types import BOOL, EMPTY, INT, Type
 from quorate.tla.values import Value
-
-next_serial = itertools.count().__next__
-"""Numbers the bound names. Those around an expression come before those within it."""
 
 
 class Form(Enum):
@@ -54,7 +51,7 @@ class Local:
 
     word: str
     type: Type
-    serial: int = field(default_factory=next_serial)
+    serial: int = field(default_factory=itertools.count().__next__)
 
     @property
     def term(self) -> Term:
@@ -102,9 +99,6 @@ class Term:
     It `reads` variables before the step, and `next` ones after it. `open` has the routines of which it is a part, and
     that it calls. `cost` estimates the work of an evaluation, and `costly` counts the uses of named terms with much.
     It `is_typed` if no part has the empty type, including the parts of the routines that it calls.
-
-    A term with a `gap` is undefined for some values that TLC has, and its type leaves these out. So nothing may be
-    concluded from that type, unless the term is evaluated. `gaps` has those of all its parts.
     """
 
     form: Form
@@ -112,8 +106,6 @@ class Term:
     args: tuple[Term, ...] = ()
     data: Any = None
     binds: tuple[Local, ...] = ()
-    gap: Gap | None = None
-    gaps: frozenset[Gap] = field(init=False, default=_NONE)
     is_typed: bool = field(init=False, default=True)
     size: int = field(init=False, default=1)
     free: frozenset[Local] = field(init=False, default=_NONE)
@@ -129,7 +121,6 @@ class Term:
             self.size += each.size
             self._depend_on(each, self.binds, _ROUNDS if position and self.binds and self.form is not Form.LET else 1)
         self.free = self.free.difference(self.binds) if self.binds else self.free
-        self.gaps = self.gaps | {self.gap} if self.gap else self.gaps
         match self.form:
             case Form.LOCAL:
                 self.free = frozenset([self.data])
@@ -157,7 +148,6 @@ class Term:
             inner = {part: times * count for part, count in other.costly.items() if part.free.isdisjoint(bound)}
             self.costly = {**self.costly, **{part: count + self.costly.get(part, 0) for part, count in inner.items()}}
         self.free, self.open = _union(self.free, other.free), _union(self.open, other.open)
-        self.gaps = _union(self.gaps, other.gaps)
         self.reads, self.next = _union(self.reads, other.reads), _union(self.next, other.next)
 
     @property

@@ -24,7 +24,7 @@ from quorate.tla.translate.properties import Kind, Property
 from quorate.tla.translate.schedule import scheduled
 from quorate.tla.translate.statements import Statement
 from quorate.tla.translate.terms import TRUE, Form, Name, Term, number
-from quorate.tla.translate.types import BOOL, Nesting, Types
+from quorate.tla.translate.types import BOOL, Types
 from quorate.tla.values import ModelValue, Value
 
 _MOST_PASSES = 60
@@ -67,9 +67,9 @@ class Translation:
     is_machine_closed: bool = True
 
 
-def translate(model: Model, choices: Choices, nesting: Nesting) -> Translation:
+def translate(model: Model, choices: Choices) -> Translation:
     """Raises a Refusal for what has no translation."""
-    ty = Types(model.order, nesting, cautious=choices.cautious, has_none=choices.has_none)
+    ty = Types(model.order, cautious=choices.cautious, has_none=choices.has_none)
     return settled(Translation(model, ty, Parameters(model, ty, choices.symmetric)), choices)
 
 
@@ -200,8 +200,6 @@ class _Pass:
 
     def finished(self) -> Translation:
         result = self._result
-        if doubts := self._formulas.doubts:
-            raise next((each for each in doubts if each.span), doubts[0])
         for name, span in self._model.variables.items():
             if not result.ty.variable(name):
                 raise Unsupported(f"the variable `{name}` never gets a value", span, f"add `{name} = …` to `Init`")

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator
 from dataclasses import field
 from itertools import pairwise
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, TypeAlias
 
 from quorate.support.frozen import frozen
 from quorate.tla.errors import Unsupported
@@ -147,36 +147,24 @@ def _depth(type_: Type) -> int:
     return 1 + max((_depth(each) for member in type_ for each in components(member)), default=0)
 
 
-@frozen
-class Nesting:
-    """Pairs of records of which the first contains the second, and the most levels within a variable or field."""
+class RecursiveRecord(Unsupported):
+    """A field of the `record` would contain a record with the same fields."""
 
-    records: tuple[tuple[Record, Record], ...] = ()
-    depth: int | None = None
-
-
-class Gap(NamedTuple):
-    """Values of TLA+ that have no translation, and what to do about them."""
-
-    message: str
-    hint: str
-
-
-class TooDeep(Unsupported):
-    """A type grows with each pass."""
+    def __init__(self, record: Record, name: str) -> None:
+        message = f"the field `{name}` can contain a record with the same fields as that around it"
+        super().__init__(message, None, "rename a field of the inner record, or store only the fields that are needed")
+        self.record = record
 
 
 class Types:
     """The tables that only grow from pass to pass: enums, and the types of variables and fields.
 
-    Types cannot be recursive. So the tables leave out some values that contain their like, but none of the `nesting`.
-    To store such a value is undefined.
+    Formulas are folded by types, so a type never leaves out a value. One that would be recursive is refused.
     """
 
-    def __init__(self, order: Order, nesting: Nesting, *, cautious: bool, has_none: bool) -> None:
+    def __init__(self, order: Order, *, cautious: bool, has_none: bool) -> None:
         self.order, self.cautious, self.changed, self._has_none = order, cautious, False, has_none
         self.sorts: dict[str, frozenset[Value]] = {}
-        self._deepest = nesting.depth or _DEEPEST + 1
         self.helpers: dict[Hashable, Any] = {}
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
@@ -184,9 +172,6 @@ class Types:
         self._literals: dict[tuple[Record, str], set[Atom | int | None]] = {}
         self._in_partial_maps: set[Atom] = set()
         self._keys: set[Type] = set()
-        self._nested: dict[Record, set[Record]] = {}
-        for outer, inner in nesting.records:
-            self._may_contain(outer, inner)
 
     # --- the lattice --------------------------------------------------------------------------------
 
@@ -354,18 +339,16 @@ class Types:
     def field(self, record: Record, name: str) -> Type:
         return self._table.get((record, name), EMPTY)
 
-    def assign(self, name: str, type_: Type, *, whole: bool) -> Gap | None:
-        """Widens a variable. If it need not take the `whole` type, it can leave out deep values: returns that gap."""
-        kept = type_ if whole else self._pruned(type_, None, self._deepest)
-        self._widen(name, kept, f"the variable `{name}`")
-        return None if kept == type_ else Gap(f"`{name}` is nested ever more deeply", "types cannot be recursive")
+    def assign(self, name: str, type_: Type) -> None:
+        """Widens a variable."""
+        self._widen(name, type_, f"the variable `{name}`")
 
-    def store(self, record: Record, name: str, type_: Type, literal: Atom | int | None) -> Gap | None:
-        """Widens a field for a value, which may be a `literal`. Returns the gap if it leaves out values of the type."""
+    def store(self, record: Record, name: str, type_: Type, literal: Atom | int | None) -> None:
+        """Widens a field for a value, which may be a `literal`."""
+        if type_ != self.field(record, name) and record in self.parts(type_):
+            raise RecursiveRecord(record, name)
         self._literals.setdefault((record, name), set()).add(literal)
-        self._widen((record, name), kept := self._pruned(type_, record, self._deepest), f"the field `{name}`")
-        gap = Gap(f"the field `{name}` can contain a value like that around it", "types cannot be recursive")
-        return None if kept == type_ else gap
+        self._widen((record, name), type_, f"the field `{name}`")
 
     def tagged(self, union: Type, name: str, tag: Atom) -> Record | None:
         """Of several records with a field, the only one in which it can be the tag. Call it after the last pass."""
@@ -380,33 +363,9 @@ class Types:
 
     def _widen(self, key: Hashable, type_: Type, what: str) -> None:
         old = self._table.get(key, EMPTY)
-        self._table[key] = new = self.join(old, type_)
-        self.changed |= new != old
+        new = self.join(old, type_)
         if new != old and _depth(new) > _DEEPEST:
             hint = "give the nested values a limited depth; types cannot be recursive"
-            raise TooDeep(f"the values of {what} are nested more than {_DEEPEST} levels deep", None, hint)
-
-    def _pruned(self, type_: Type, outer: Record | None, depth: int) -> Type:
-        """The type without the values that have more levels, or that contain the `outer` record."""
-        members: list[Member] = []
-        for member in type_ if depth else ():
-            parts = [self._pruned(each, outer, depth - 1) for each in components(member)]
-            if parts == [*components(member)]:
-                is_kept = not (outer and isinstance(member, Record)) or self._may_contain(outer, member)
-                members += [member] * is_kept
-            elif isinstance(member, SetOf | Seq):
-                members.append(type(member)(parts[0]))
-            elif isinstance(member, Map):
-                members.append(Map(parts[0], parts[1], member.domain))
-            elif all(parts):
-                members.append(Tuple(tuple(parts)))
-        return tuple(members)
-
-    def _may_contain(self, outer: Record, inner: Record) -> bool:
-        """Records this if it closes no cycle."""
-        reached = [inner]
-        for each in reached:
-            reached += self._nested.get(each, set()).difference(reached)
-        if outer not in reached:
-            self._nested.setdefault(outer, set()).add(inner)
-        return outer not in reached
+            raise Unsupported(f"the values of {what} can be nested more than {_DEEPEST} levels deep", None, hint)
+        self._table[key] = new
+        self.changed |= new != old

@@ -75,7 +75,7 @@ class Definitions:
         if any(each.form is Form.PRIMED and name in each.free for each in subterms(body)):
             return self._inline(term, wanted)
         if not name.type or (value not in value.costly and not value.open and (uses < 2 or value.size <= logic.SMALL)):
-            return expressions.code(logic.after_gaps([value], Substitution({name: value})(body)), wanted)
+            return expressions.code(Substitution({name: value})(body), wanted)
         if body.open or body.next or (self._scope.is_step and body.reads and value.next):
             return self._inline(term, wanted)
         key = Term(Form.AS, wanted, (body,))
@@ -112,8 +112,7 @@ class Definitions:
         """A definition cannot read two states."""
         routine = term.data
         if not routine.is_recursive:
-            inlined = Substitution(dict(zip(routine.parameters, term.args, strict=True)))(routine.body)
-            return logic.after_gaps(term.args, inlined)
+            return Substitution(dict(zip(routine.parameters, term.args, strict=True)))(routine.body)
         if routine.body.next:
             message = f"the recursion of `{routine.word}` reads primed variables"
             raise Unsupported(message, routine.span, "pass the primed values as arguments")

@@ -1,0 +1,33 @@
+"""Narrower types for bound names, so that a reply can contain its request.
+
+If a step chooses `m` from `msgs` and adds `[to |-> m]`, the type of `m` has that reply, and would be recursive. A guard
+usually excludes this. So the step asserts it, and only the formula after the assertion gets the narrower type.
+"""
+
+from __future__ import annotations
+
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.translate import logic
+from quorate.tla.translate.terms import Term
+from quorate.tla.translate.types import Record, Types
+
+
+def without(ty: Types, record: Record, formula: Closure) -> tuple[list[Term], Closure]:
+    """Conditions that the names in a formula do not contain a record, and the formula for the case that these hold."""
+    conditions: dict[Term, Term] = {}
+
+    def narrowed(meaning: Closure | Term) -> Closure | Term:
+        if isinstance(meaning, Closure):
+            return rebound(meaning)
+        kept = tuple(member for member in meaning.type if record not in ty.parts((member,)))
+        if kept in ((), meaning.type) or meaning.reads or meaning.next:  # a prime could give it another value
+            return meaning
+        conditions[meaning] = logic.disjunction([logic.is_member(meaning, member) for member in kept])
+        return logic.as_type(meaning, kept)
+
+    def rebound(closure: Closure) -> Closure:
+        used = {name: narrowed(meaning) for name, meaning in closure.env.items() if name in closure.expr.facts.free}
+        return Closure(closure.expr, {**closure.env, **used}, closure.value)
+
+    found = rebound(formula)
+    return [*conditions.values()], found
