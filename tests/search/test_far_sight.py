@@ -163,6 +163,28 @@ def test_a_record_in_a_formula_does_not_hide_a_livelock() -> None:
     assert result(verdict_of(f"{TICKS}ticks + 1 == Box(0).item\n"), "L").trace.repeats.forever
 
 
+@pytest.mark.parametrize(
+    ("declarations", "step", "goal"),
+    [
+        (
+            "state log: Seq[Ticks, Bool] = []\ndefine full(b in Seq[0..32, Bool]) = length(b) == 32",
+            "log := append(log, true)",
+            "full(log)",
+        ),
+        (
+            "state m: Map[Set[Bool], Ticks] = []\nstate want: Map[Set[Bool], 0..90] = [k in {{true}} -> 90]",
+            "m[{true}] := m[{true}] + 1",
+            "m == want",
+        ),
+    ],
+    ids=["a sequence that is passed as a bounded one", "a sparse map"],
+)
+def test_a_type_does_not_hide_a_growing_number(declarations: str, step: str, goal: str) -> None:
+    text = f"type Ticks = 0..\n{declarations}\naction grow\n    fair\n    require not {goal}\n    {step}\n"
+    text += f"liveness L\n    eventually {goal}\ninstance short\n    Ticks <= 3\n    allow deadlock\n"
+    assert result(verdict_of(text), "L").status is Status.UNKNOWN
+
+
 BEHIND = f"""{CLIMB}state slow: Level = zero
 action follow
     fair
