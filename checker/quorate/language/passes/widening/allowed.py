@@ -109,7 +109,7 @@ def _allows_fairness(spec: ir.Spec, action: ir.ActionDecl, fairness: ir.Fairness
 
 
 def _only_stores_predecessors(spec: ir.Spec, used: tuple[object, ...]) -> bool:
-    """Whether each `.prev` of a counter is a new value as it is. Only there is it tested to be defined."""
+    """Whether each `.prev` of a counter is a new value as it is."""
     parts, nodes = [*reached(spec, used)], node_types(spec)
     stored = {id(x.value) for x in parts if isinstance(x, ir.Assign | ir.WithAt)}
     return all(id(x) in stored or x.type in nodes for x in parts if isinstance(x, ir.Previous))

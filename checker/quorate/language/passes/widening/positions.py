@@ -59,8 +59,13 @@ def sufficient_specs(spec: ir.Spec, clause: ir.LeadsTo) -> Iterator[tuple[ir.Spe
         never = ir.LeadsTo((), freshened(is_due), build.truth(False, spec.span), spec.span)
         yield (_pinned(frozen, never, progress.type, progress.reaches),)
         yield (_marked(frozen, progress),)
-        return
-    yield (_stating(spec, clause),)
+    else:
+        yield (_stating(spec, clause),)
+        yield from _with_bounded_variables(spec, clause)
+
+
+def _with_bounded_variables(spec: ir.Spec, clause: ir.LeadsTo) -> Iterator[tuple[ir.Spec, ir.Spec]]:
+    """For each variable that may be bounded: the clause with its pin, and the claim that it is bounded."""
     excluded = spec.liveness[0].excluded
     assigned = [(action.qualified in excluded, written(spec, action)) for action in spec.actions]
     counters = [v for v in spec.variables if _is_counter(spec, _entries(v.type))]
@@ -100,13 +105,13 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
     """A clause that implies this one, if this one has a name for a counter, or the goal `x > old(x)`."""
     if clause.premise is None or clause.form != "eventually" or clause.initially or clause.trigger:
         return None
+    analysis = Analysis(spec)
+    if not analysis.total(clause.premise, clause.goal, *(each.condition for each in clause.taken)):
+        return None  # the new clause evaluates them less often, which could hide an error
     match clause.binders, clause.taken:
         case (ir.Binder(domain=None) as name,), () if _is_counter(spec, name.type):
-            analysis = Analysis(spec)
-            return _for_each(analysis, name, *(_unfolded(analysis, x, name) for x in (clause.premise, clause.goal)))
+            return _for_each(name, *(_unfolded(analysis, x, name) for x in (clause.premise, clause.goal)))
         case (), (ir.StepMatch(None, ir.Const(True), ir.Binary(">" | "!=", x, ir.Old(earlier))),) if x == earlier:
-            if not Analysis(spec).total(x):  # each real step evaluates it, also while no goal is due
-                return None
             root = x
             while isinstance(root, ir.At):
                 root = root.operand
@@ -118,13 +123,10 @@ def _progress(spec: ir.Spec, clause: ir.LeadsTo) -> _Progress | None:
     return None
 
 
-def _for_each(analysis: Analysis, name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | None:
-    """The premise must fix the name. It may also bound it from above, if the goal is harder for greater numbers.
-
-    A part that is no longer evaluated for each number must be defined for all of them.
-    """
+def _for_each(name: ir.Binder, premise: ir.Expr, goal: ir.Expr) -> _Progress | None:
+    """The premise must fix the name. It may also bound it from above, if the goal is harder for greater numbers."""
     limits = [found for each in conjuncts(premise) if (found := _limit(each, name))]
-    if not limits or not analysis.total(premise):
+    if not limits:
         return None
     value, operator = min(limits, key=lambda each: each[1] != "==")
     tests = [build.truth(True, premise.span)]
@@ -152,7 +154,7 @@ def _for_each(analysis: Analysis, name: ir.Binder, premise: ir.Expr, goal: ir.Ex
         return lambda number: freshened(substitute(formula, {name.uid: number}))
 
     reaches, passes, premise = of(compared(goal, ">=")), of(compared(goal, ">")), build.all_of(tests)
-    if used <= {">=", ">"} and analysis.total(goal):
+    if used <= {">=", ">"}:
         return _Progress(name.type, premise, value, reaches, passes if ">" in used and operator != ">" else None)
     return _Progress(name.type, premise, value, of(goal), None) if operator == "==" else None
 
@@ -170,7 +172,7 @@ def _limit(x: ir.Expr, name: ir.Binder) -> tuple[ir.Expr, str] | None:
 def _unfolded(analysis: Analysis, x: ir.Expr, name: ir.Binder) -> ir.Expr:
     if name.uid not in free(x):
         return x
-    if isinstance(x, ir.Call) and analysis.total(*x.arguments):
+    if isinstance(x, ir.Call):
         return _unfolded(analysis, analysis.unfolded(x), name)
     return rebuild(x, [_unfolded(analysis, each, name) for each in children(x)])
 
