@@ -10,7 +10,6 @@ from functools import cached_property, partial
 from itertools import islice
 from typing import TypeVar
 
-from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State
@@ -24,7 +23,6 @@ from quorate.tla.errors import Undefined
 from quorate.tla.lassos import Lasso
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation
-from quorate.tla.values import Value
 from quorate.tla.write.spec import Written
 
 _T = TypeVar("_T")
@@ -58,7 +56,12 @@ class Comparison:
         self._interpreter = Interpreter(instantiate(for_stepping(spec, self._decl), self._decl))
         self._decoder = Decoder(written, translation)
         self._states: dict[Row, State] = {}
-        self._decoded: dict[tuple[int, object], Value] = {}
+        variables, domains = self._interpreter.spec.variables, self._interpreter.instance.worlds[0].domains
+        columns = {written.variables[each.name]: (number, each.type) for number, each in enumerate(variables)}
+        self._columns = [
+            (columns[name][0], self._decoder.of(columns[name][1], translation.ty.variable(name), domains))
+            for name in self._reference.variables
+        ]
         self._views: tuple[dict[object, object], dict[object, object]] = {}, {}
         self._goes_on: dict[Row, bool] = {}
         self._positions, self._lasso = 0, partial(Lasso, self._interpreter, {})
@@ -77,14 +80,7 @@ class Comparison:
                 longer.clear()
 
     def _row(self, state: State) -> Row:
-        interpreter, values = self._interpreter, {}
-        for number, (variable, value) in enumerate(zip(interpreter.spec.variables, state, strict=False)):
-            name = self._written.variables[variable.name]
-            if (number, value) not in self._decoded:
-                shown = to_value(interpreter.domains(state), variable.type, value)
-                self._decoded[number, value] = self._decoder.value(shown, self._translation.ty.variable(name))
-            values[name] = self._decoded[number, value]
-        row = tuple(values[name] for name in self._reference.variables)
+        row = tuple(decoded(state[number]) for number, decoded in self._columns)
         if self._states.setdefault(row, state) != state:
             raise self._difference("two states of the spec stand for one", row)
         return row

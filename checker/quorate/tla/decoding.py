@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
-from functools import partial
+from collections.abc import Callable, Iterable, Mapping
+from functools import cache, partial
 from typing import Any
 
 from quorate.interpret.display import to_value
@@ -75,6 +75,26 @@ class Decoder:
             default = None if ty.sentinel(values) else _DEFAULTS[type(values[0])]
             table = dict.fromkeys(self._keys(member), self.value(default, values)) | table
         return function(table)
+
+    def of(self, written: types.Type, type_: Type, domains: Domains) -> Callable[[Any], Value]:
+        """Like `value`, for the interpreter's values of a `written` type. States share parts, so each is remembered."""
+        match written, type_:
+            case types.Set(item), (SetOf(own),) if not isinstance(item, types.Entry):
+                inner = self.of(item, own, domains)
+                return cache(lambda items: frozenset(map(inner, items)))
+            case types.Seq(_, item), (Seq(own),):
+                inner = self.of(item, own, domains)
+                return cache(lambda items: tuple(map(inner, items)))
+            case types.Map(key, item), (Map() as member,):
+                at, inner = self.of(key, member.key, domains), self.of(item, member.value, domains)
+                keys, has_none = domains.values(key, domains.spec.span), self._ty.sentinel(member.value)
+
+                def table(items: Iterable[object]) -> Value:
+                    pairs = zip(keys, items, strict=True)
+                    return function({at(k): inner(each) for k, each in pairs if has_none or each is not None})
+
+                return cache(table)
+        return cache(lambda value: self.value(to_value(domains, written, value), type_))
 
     def encoded(self, value: Any, type_: Type, written: types.Type, domains: Domains) -> object:
         """The value of the `written` type that stands for one of the module. Raises LookupError if it finds none."""

@@ -131,9 +131,7 @@ class Import:
             samples.all_initial(self._model.behaviour()[0][0].expr.span)
         constants = translation.parameters.numbers
         ranges = Ranges(translation.ty, map(samples.state, samples.seen), constants, self._slack)
-        for name, values in translation.start.extremes.items():
-            for value in values:
-                ranges.cover({name: value})
+        ranges.cover({name: value} for name, values in translation.start.extremes.items() for value in values)
         starts = map(samples.state, samples.initial())
         ranges.tighten({name: each[name] for name in each.keys() - translation.start.values.keys()} for each in starts)
         return ranges
@@ -142,8 +140,7 @@ class Import:
         while True:
             for row in self._outliers:
                 self._ranges.exceed(self._samples.state(row))
-            for row in self._samples.seen if self._outliers else ():
-                self._ranges.cover(self._samples.state(row))
+            self._ranges.cover(map(self._samples.state, self._samples.seen if self._outliers else ()))
             written = write(self._translation, self._ranges, self._style)
             if self._translation.ty.changed:  # a conversion has merged enums
                 self._translation = settled(self._translation, self._choices)

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Iterator
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Iterator, Mapping
 from enum import Enum, auto
+from itertools import chain
 from typing import Any
 
 from quorate.tla.translate.types import Indexed, Integer, Interval, Map, Record, Seq, SetOf, Tuple, Type, Types, find
@@ -30,10 +32,8 @@ class Ranges:
     def __init__(self, ty: Types, states: Iterable[State], constants: Iterable[int], slack: int) -> None:
         self._ty, self._slack, self._growth = ty, slack, dict[Hashable, int]()
         self._seen: dict[Hashable, tuple[int, int]] = {}
-        self._visited: set[Hashable] = set()
         self._tight: set[Hashable] = set()
-        for state in states:
-            self.cover(state)
+        self.cover(states)
         ends = [0, 1, *(end for pair in self._seen.values() for end in pair), *(n for n in constants if abs(n) < 20)]
         self._any = min(ends), max(ends)
 
@@ -46,16 +46,14 @@ class Ranges:
         high = max(high, 0)
         return (min(low, 0) * 3 // 2 - 1) * factor if is_negative else 0, (high + 1 + high // 2) * factor
 
-    def cover(self, state: State) -> None:
-        for name, value in state.items():
-            for slot, number in self._numbers(value, self._ty.variable(name), name, self._visited):
-                self._note(slot, number)
+    def cover(self, states: Iterable[State]) -> None:
+        """Widens the ranges for these states, or parts of states."""
+        for slot, number in self._in_states(states):
+            self._note(slot, number)
 
     def tighten(self, states: Iterable[State]) -> None:
         """Removes the margins of the slots in these parts of initial states."""
-        done: set[Hashable] = set()
-        for name, value in (pair for state in states for pair in state.items()):
-            self._tight.update(slot for slot, _ in self._numbers(value, self._ty.variable(name), name, done))
+        self._tight.update(slot for slot, _ in self._in_states(states))
 
     def misfits(self, state: State) -> list[str]:
         """The variables whose values are outside."""
@@ -69,7 +67,7 @@ class Ranges:
                 self._note(slot, number * growth)
 
     def _outside(self, name: str, value: Value) -> Iterator[tuple[Hashable, int]]:
-        for slot, number in self._numbers(value, self._ty.variable(name), name, set()):
+        for slot, number in self._in_states([{name: value}]):
             if not self.of(slot)[0] <= number <= self.of(slot)[1]:
                 yield slot, number
 
@@ -77,31 +75,43 @@ class Ranges:
         low, high = self._seen.get(slot, (number, number))
         self._seen[slot] = min(low, number), max(high, number)
 
-    def _numbers(self, value: Any, type_: Type, slot: Hashable, done: set[Hashable]) -> Iterator[tuple[Hashable, int]]:
+    def _in_states(self, states: Iterable[State]) -> Iterator[tuple[Hashable, int]]:
+        for name, values in _columns(states).items():
+            yield from self._numbers(values, self._ty.variable(name), name)
+
+    def _numbers(self, given: Iterable[Value], type_: Type, slot: Hashable) -> Iterator[tuple[Hashable, int]]:
+        """The numbers in some values of a type. Many values share their parts, which are visited once."""
+        if not self._ty.has_ranges(type_):
+            return
         slot = union if len(type_) > 1 and len(union := without_sentinel(self._ty, type_)) > 1 else slot
-        if isinstance(value, int) and find(type_, Integer):  # among samples, TRUE hides 1, which Python takes as equal
-            yield slot, int(value)
-        if not isinstance(value, frozenset | tuple | Function) or (key := (id(type_), slot, value)) in done:
-            return
-        done.add(key)
-        if isinstance(value, frozenset):
-            for item in value if (member := find(type_, SetOf)) else ():
-                yield from self._numbers(item, member.item, slot, done)
-            return
-        table = entries(value)
-        record = next((each for each in type_ if isinstance(each, Record) and table.keys() == {*each.fields}), None)
-        member = record or find(type_, Indexed)
+        values = dict.fromkeys(given)
+        if find(type_, Integer):  # among samples, TRUE hides 1, which Python takes as equal
+            yield from ((slot, int(each)) for each in values if isinstance(each, int))
+        if member := find(type_, SetOf):
+            yield from self._numbers(chain(*(x for x in values if isinstance(x, frozenset))), member.item, slot)
+        tables = [entries(each) for each in values if isinstance(each, tuple | Function)]
+        for record in (each for each in type_ if isinstance(each, Record)):
+            fields = {*record.fields}
+            for name, items in _columns(each for each in tables if each.keys() == fields).items():
+                yield from self._numbers(items, self._ty.field(record, name), (record, name))
+            tables = [each for each in tables if each.keys() != fields]
+        if isinstance(member := find(type_, Indexed), Tuple):
+            for at, item in enumerate(member.items, 1):
+                yield from self._numbers((each[at] for each in tables if at in each), item, (member, at))
+        elif member:
+            yield from self._numbers(chain(*(each.values() for each in tables)), self._ty.values(member), slot)
         if isinstance(member, Seq):
-            yield (Part.LENGTH, member), len(table)
-        for at, item in table.items():
-            if isinstance(member, Record):
-                yield from self._numbers(item, self._ty.field(member, str(at)), (member, at), done)
-            elif isinstance(member, Tuple) and type(at) is int and 1 <= at <= len(member.items):
-                yield from self._numbers(item, member.items[at - 1], (member, at), done)
-            elif isinstance(member, Seq | Map):
-                yield from self._numbers(item, self._ty.values(member), slot, done)
-            if isinstance(member, Map) and not isinstance(member.domain, Interval):
-                yield from self._numbers(at, member.key, keys_of(member), done)
+            yield from (((Part.LENGTH, member), length) for length in sorted({*map(len, tables)}))
+        if isinstance(member, Map) and not isinstance(member.domain, Interval):
+            yield from self._numbers(chain(*tables), member.key, keys_of(member))
+
+
+def _columns(tables: Iterable[Mapping[Any, Value]]) -> dict[Any, list[Value]]:
+    found = defaultdict(list)
+    for table in tables:
+        for key, value in table.items():
+            found[key].append(value)
+    return found
 
 
 def without_sentinel(ty: Types, type_: Type) -> Type:
