@@ -111,6 +111,52 @@ def test_solutions_on_demand_are_those_of_the_list_also_in_compiled_code(lines, 
     assert interpreted == compiled and compiled.states >= len(listed) > 10
 
 
+POINTERS = """
+sort Node
+constant extra: 0..1
+record Stock(low: -1..1, kind: Bool?)
+record Shelf(owner: Node, stock: Stock, high: 2..4)
+state shelves: Map[Bool, Shelf] = any
+state link: Map[1..2, 1..2] = any
+state seen: Set[1..2] = any
+state gaps: Seq[0..1, Bool]? = any
+define less(a in Int, b in Int) = a < b
+initially
+    gaps == none
+    forall n in Node: shelves[false].owner == shelves[true].owner
+    shelves[false].stock == Stock(0, none)
+    shelves[false].high == 2
+    """
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ["shelves[true].high in 3..9", "shelves[true].stock.low in {-1, extra}", "shelves[true].stock.kind != true"],
+        ["shelves[true].stock.kind in {none, true}", "link[link[1]] + shelves[true].stock.low == 2"],
+        ["forall i in (1..2) minus seen: less(link[link[i]], shelves[true].high - extra)"],
+    ],
+)
+def test_compiled_code_enumerates_fields_and_members_and_follows_pointers(lines, monkeypatch) -> None:
+    text = POINTERS + "\n    ".join(lines) + INSTANCE
+    listed = list(interpreter_of(text).initial())
+    monkeypatch.setattr(initial_solutions, "FEW_TRIES", 0)
+    interpreter, spec = interpreter_of(text), spec_of(text)
+    assert len(interpreter.initial_solutions(0).beginnings) <= 6 and list(interpreter.initial()) == listed
+    assert all(map(interpreter.is_initial, listed))
+    interpreted, compiled = both(spec, first(spec), stop_at_first=False)
+    assert interpreted == compiled and compiled.states == len(listed) > 100
+
+
+@pytest.mark.parametrize(
+    "line", ["link[shelves[true].high] > 0", "forall i in (1..3) minus seen: link[i] > 0", "less(link[link[1] + 1], 3)"]
+)
+def test_a_lookup_that_can_fail_is_not_left_for_later(line, monkeypatch) -> None:
+    monkeypatch.setattr(initial_solutions, "FEW_TRIES", 0)
+    with pytest.raises(SpecError):
+        interpreter_of(POINTERS + line + INSTANCE).initial_solutions(0)
+
+
 PAIRS = "sort Node\nstate x: 0..1499 = any\nstate y: 0..1499 = any\ninitially x != y + 1\n"
 
 

@@ -39,7 +39,8 @@ class Solutions:
 
     def __init__(self, plan: Sequence[Step], start: Values, span: Span, deferrable: int = 0) -> None:
         self._plan, self._start, self._span = plan, start, span
-        self.beginnings, self.rest = self._divided(len(plan) - deferrable)
+        self._deferrable = deferrable
+        self.beginnings, self.rest = next(self._divisions())
         self._found: list[Values] = []
         self._more: Iterator[Values] | None = None
         self._lock = threading.Lock()
@@ -47,10 +48,14 @@ class Solutions:
     def __iter__(self) -> Iterator[Values]:
         return self._on_demand() if self.rest else iter(self.beginnings)
 
-    @cached_property
+    @property
     def listed(self) -> list[Values]:
         """All solutions."""
-        return self._results(self._plan, MOST_VALUES) if self.rest else self.beginnings
+        return self._all if self.rest else self.beginnings
+
+    @cached_property
+    def _all(self) -> list[Values]:
+        return self._results(self._plan, MOST_VALUES)
 
     def some(self, count: int, chance: random.Random) -> list[Values]:
         """All solutions if they are listed. Otherwise up to `count` random ones, and at least one if there is one."""
@@ -59,18 +64,25 @@ class Solutions:
         drawn = (self._drawn(chance) for _ in range(_DRAWS * count))
         return [*itertools.islice(filter(None, drawn), count)] or [*itertools.islice(self, 1)]
 
-    def _divided(self, first: int) -> tuple[list[Values], Sequence[Step]]:
-        """The beginnings and the remaining steps, if those from position `first` on can be left for later."""
-        rest = [*itertools.dropwhile(lambda step: isinstance(step, Filter), self._plan[first:])]
-        if rest:
+    def divisions(self) -> Iterator[tuple[list[Values], Sequence[Step]]]:
+        """The beginnings and the rest, and then others with ever fewer steps. The last one lists all solutions."""
+        yield self.beginnings, self.rest
+        if self.rest:
+            yield from itertools.islice(self._divisions(), 1, None)
+
+    def _divisions(self) -> Iterator[tuple[list[Values], Sequence[Step]]]:
+        rest = self._plan[len(self._plan) - self._deferrable :]
+        if any(isinstance(step, Enumerate) for step in rest):
             with suppress(OutOfTries):
-                return list(run(self._plan, self._start, Tries(FEW_TRIES))), ()
+                yield [*run(self._plan, self._start, Tries(FEW_TRIES))], ()
+        while rest := [*itertools.dropwhile(lambda step: isinstance(step, Filter), rest)]:
             candidates = math.prod(len(step.values()) for step in rest if isinstance(step, Enumerate))
             if candidates <= MOST_CANDIDATES:
                 beginnings = self._results(self._plan[: -len(rest)], MOST_TRIES)
                 if 0 < candidates * len(beginnings) <= MOST_CANDIDATES:
-                    return beginnings, rest
-        return self._results(self._plan, MOST_VALUES), ()
+                    yield beginnings, rest
+            rest = [*itertools.dropwhile(lambda step: isinstance(step, Enumerate), rest)]  # only a test removes any
+        yield self._all, ()
 
     def _results(self, plan: Sequence[Step], most: int) -> list[Values]:
         try:

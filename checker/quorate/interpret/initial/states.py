@@ -13,7 +13,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
@@ -53,7 +53,19 @@ MOST_DEFERRED = 200
 MOST_CASES = 2_000
 """The most values of bound names that are tried to show that a test is defined, so that it can be made early."""
 
+MOST_WASTE = 16
+"""`x in S` can become a loop over the type of `x`, if that has at most so many values for each one in `S`."""
+
 _SCALARS = (ty.Bool, ty.Range, ty.Sort, ty.Order, ty.Enum, ty.Quorum)
+
+
+def _is_deferrable(step: Step) -> bool:
+    """Whether the step cannot fail, and is a test or a plain loop."""
+    return _is_plain(step.type) if isinstance(step, Enumerate) else isinstance(step, Filter) and step.is_total
+
+
+def _is_plain(type_: ty.Type) -> bool:
+    return isinstance(type_.item if isinstance(type_, ty.Option | ty.Set) else type_, _SCALARS)
 
 
 @frozen
@@ -88,24 +100,8 @@ class InitialPredicate:
         cells = {cell for number in self.unknown.values() for cell in self._cells((number,))}
         conjuncts = [part for formula in spec.initially for part in self.split(formula, {})]
         plan = self._plan(conjuncts, set(), cells)
-        return Solutions(plan, start, spec.initially[0].span, self._deferred(plan))
-
-    def _deferred(self, plan: Sequence[Step]) -> int:
-        """The number of last steps to leave for later. Native code may refuse a test with a partial operation, even one
-        that is defined here. So loops after such a test do without it.
-        """
-        last = [*itertools.takewhile(self._is_deferrable, reversed(plan[-MOST_DEFERRED:]))]
-        total = self.analysis.total
-        plain = [*itertools.takewhile(lambda step: not isinstance(step, Filter) or total(step.conjunct.formula), last)]
-        return len(plain if any(isinstance(step, Enumerate) for step in plain) else last)
-
-    def _is_deferrable(self, step: Step) -> bool:
-        """Whether the step cannot fail, and is a test or a plain loop for a variable or an entry of a map."""
-        if not isinstance(step, Enumerate):
-            return isinstance(step, Filter) and step.is_total
-        item = step.type.item if isinstance(step.type, ty.Option | ty.Set) else step.type
-        around = (self._type(step.place[:end]) for end in range(1, len(step.place)))
-        return isinstance(item, _SCALARS) and all(isinstance(each, ty.Map) for each in around)
+        deferred = [*itertools.takewhile(_is_deferrable, reversed(plan[-MOST_DEFERRED:]))]
+        return Solutions(plan, start, spec.initially[0].span, len(deferred))
 
     # --- conjuncts ----------------------------------------------------------------------------------
 
@@ -160,6 +156,9 @@ class InitialPredicate:
 
         def for_each(binders: Sequence[ir.Binder], *parts: ir.Expr | None) -> bool:
             if not self._has_fixed_domains(binders):
+                match binders:
+                    case [ir.Binder(domain=ir.Binary("minus" | "intersect", wider) as domain) as name]:
+                        return self._is_defined(domain, names, most) and for_each([replace(name, domain=wider)], *parts)
                 return False
             cases = [*itertools.islice(self._bindings(binders, names), most + 1)]
             pairs = itertools.product(filter(None, parts), cases)
@@ -178,8 +177,19 @@ class InitialPredicate:
                     return self._is_defined(initial, names, most) and for_each([name], where, term)
                 case ir.Call(arguments=arguments) if all(map(self.is_fixed, arguments)):
                     return self.analysis.expansion.allows(expr) and self._is_defined(*self._unfolded(expr, names), most)
+                case ir.Call(arguments=arguments) if self.analysis.total_root(expr):
+                    return all(self._is_defined(each, names, most) for each in arguments)
+                case ir.At(whole, key):
+                    return self._has_each_key(self.place(whole, names), self.place(key, names))
                 case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
                     return all(self._is_defined(part, names, most) for part in children(expr))
+        return False
+
+    def _has_each_key(self, whole: Place | None, key: Place | None) -> bool:
+        """Whether one place is a map with an entry for each number that the other can have."""
+        match whole and self._type(whole), key and self._type(key):
+            case ty.Map(ty.Range() as keys), ty.Range() as numbers:
+                return all(self.domains.has(keys, end) for end in self.domains.bounds(numbers))
         return False
 
     def _unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]:
@@ -300,6 +310,8 @@ class InitialPredicate:
     def _solving(self, conjunct: Conjunct, reads: set[Place], known: set[Place]) -> list[Step]:
         formula, names = conjunct.formula, conjunct.names
         if (source := self._source(conjunct, known)) is not None:
+            if loop := self._looping(source, conjunct):
+                return [loop, Filter(conjunct, lambda *_: True, is_total=True)]  # only native code tries others
             return [*self._enumerating(source.reads - known), self._taking(source, names, known)]
         if not reads <= known and (alternatives := self._alternatives(conjunct)) is not None:
             plans = [self._plan(self.split(each.formula, each.names), set(known), reads) for each in alternatives]
@@ -320,6 +332,18 @@ class InitialPredicate:
                 missing, reads = set(self._cells(place)) - known, self.reads(values, names)
                 if missing and missing.isdisjoint(reads):
                     return _Source(place, formula.operator, values, reads)
+        return None
+
+    def _looping(self, source: _Source, conjunct: Conjunct) -> Enumerate | None:
+        """The loop for a cell that is in a fixed set, which native code can take."""
+        type_, names = self._type(source.place), conjunct.names
+        if source.operator != "in" or not _is_plain(type_) or not self.is_fixed(source.values):
+            return None
+        with suppress(EvaluationError):  # an earlier conjunct may prevent the evaluation
+            fitting = (each for each in self.value(source.values, names) if self.domains.has(type_, each))
+            values = sorted(fitting, key=self.domains.key(type_))
+            if len(values) > 1 and self.domains.size(type_) <= MOST_WASTE * len(values):
+                return Enumerate(source.place, type_, lambda: values)
         return None
 
     def _taking(self, source: _Source, names: Env, known: set[Place]) -> Step:

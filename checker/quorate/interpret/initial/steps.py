@@ -45,7 +45,10 @@ class Conjunct:
 
 @frozen
 class Enumerate:
-    """Gives a cell each value of its type. `values` lists them, or raises SpecError if there are too many."""
+    """Gives a cell each value of its type. `values` lists them, or raises SpecError if there are too many.
+
+    The list may leave out values that the next step, a total `Filter`, rejects.
+    """
 
     place: Place
     type: ty.Type

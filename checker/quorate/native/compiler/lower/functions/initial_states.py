@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from quorate.interpret.domains import Value
-from quorate.interpret.initial.steps import Enumerate, Filter, Step, with_value
+from quorate.interpret.initial.steps import Enumerate, Filter, Place, Step, with_value
 from quorate.interpret.interpreter import Interpreter, State, free_variables
 from quorate.language import ir
 from quorate.language.traverse import subterms
@@ -16,7 +16,7 @@ from quorate.native.compiler.lower.choices import Opening, all_values, nested
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
-from quorate.native.compiler.lower.values import OVERFLOW, THE_WORKER, lookup, put
+from quorate.native.compiler.lower.values import OVERFLOW, THE_WORKER, Lowered, construct, lookup, put
 from quorate.native.compiler.state_packing import TooLong, encode
 
 MOST_LOOPS = 32
@@ -39,14 +39,15 @@ def _loops(encoding: Encoding, interpreter: Interpreter) -> c.Body:
     listed: list[State] = []
     loops: list[c.Statement] = []
     for world in range(len(interpreter.instance.worlds)):
-        solutions = interpreter.initial_solutions(world)
-        with suppress(sh.Unsupported):
-            if solutions.rest:
-                loop = _loop(encoding, interpreter, solutions.beginnings, solutions.rest)
+        for beginnings, rest in interpreter.initial_solutions(world).divisions():
+            if not rest:
+                listed += beginnings
+                break
+            with suppress(sh.Unsupported):
+                loop = _loop(encoding, interpreter, beginnings, rest)
                 loops += [_loop(encoding, interpreter, listed), loop] if listed else [loop]
                 listed = []
-                continue
-        listed += solutions.listed
+                break
     return (*loops, _loop(encoding, interpreter, listed)) if listed or not loops else tuple(loops)
 
 
@@ -56,12 +57,13 @@ def _loop(encoding: Encoding, interpreter: Interpreter, beginnings: list[State],
     cells = [step for step in rest if isinstance(step, Enumerate)]
     if len(cells) > MOST_LOOPS or len(cells) * encoding.layout.state_bytes > MOST_BYTES:
         raise sh.Unsupported(f"`initially` needs more than {MOST_LOOPS} loops, or {MOST_BYTES >> 10} KiB for them")
+    world, state = c.Name("world", c.WORD), c.Name("n", c.STATE)
+    steps = _steps(encoding, rest, state, free)
     for cell in cells:
         beginnings = [with_value(each, cell.place, cell.values()[0]) for each in beginnings]
     rows = (number.to_bytes(width // 8, "little") for number in _packed(encoding, interpreter, beginnings, free))
     table = c.Table("worlds", int.from_bytes(b"".join(rows), "little"), width * len(beginnings))
-    world, state = c.Name("world", c.WORD), c.Name("n", c.STATE)
-    body = (c.Next(state, c.Part(table, world * width)), *_steps(encoding, rest, state, free))
+    body = (c.Next(state, c.Part(table, world * width)), *steps)
     return c.Loop(world, c.Range(c.ZERO, c.Constant(len(beginnings))), body)
 
 
@@ -72,8 +74,7 @@ def _steps(encoding: Encoding, steps: Sequence[Step], state: c.Name, free: froze
     for step in steps:
         if isinstance(step, Enumerate):
             field = encoding.layout.by_name[variables[step.place[0]].name]
-            at, shape = _entry(field.at, field.shape, step.place[1:])
-            openings, value = all_values(shape, field.name)
+            openings, at, value = _cell(state, field.at, field.shape, step.place[1:], field.name)
             before, state = state, c.Name("n", c.STATE)
             levels.append((openings, (c.Next(state, before), put(state, at, value, blank=False))))
         else:
@@ -89,31 +90,38 @@ def _steps(encoding: Encoding, steps: Sequence[Step], state: c.Name, free: froze
     return body
 
 
-def _entry(at: int, shape: sh.Shape, positions: Sequence[int]) -> tuple[int, sh.Shape]:
-    """The first bit and the shape of an entry of nested maps. The codes of its keys and values must have no gaps."""
-    for position in positions:
-        if not isinstance(shape, sh.Mapping) or not sh.is_dense(shape.key):
-            raise sh.Unsupported("the position of an entry is not its code")
-        at, shape = at + position * sh.bits(shape.value), shape.value
-    if not sh.is_dense(shape):
-        raise sh.Unsupported("some codes are no values")
-    return at, shape
+def _cell(state: c.Name, at: int, shape: sh.Shape, place: Place, name: str) -> tuple[list[Opening], int, Lowered]:
+    """A loop over the values of a cell, and the first bit and the new value of the part of the state that has it."""
+    if place and isinstance(shape, sh.Mapping) and sh.is_dense(shape.key):
+        return _cell(state, at + place[0] * sh.bits(shape.value), shape.value, place[1:], name)
+    if sh.is_wide(shape) or not sh.is_dense(shape):
+        raise sh.Unsupported("the position of an entry is not its code, or some codes are no values")
+    openings, value = _varied(Lowered(shape, state).part(at, shape), place, name)
+    return openings, at, value
+
+
+def _varied(whole: Lowered, place: Place, name: str) -> tuple[list[Opening], Lowered]:
+    """A loop over the values of a field of nested records, and the whole with each of them."""
+    if not place:
+        return all_values(whole.shape, name)
+    assert isinstance(whole.shape, sh.Tuple)
+    fields = [whole.field(each) for each, _ in whole.shape.fields]
+    openings, fields[place[0]] = _varied(fields[place[0]], place[1:], name)
+    return openings, construct(whole.shape, fields)
 
 
 def _condition(encoding: Encoding, step: Filter, state: c.Name) -> c.Term:
-    """The test of a step. Raises Unsupported if compiled code can fail to evaluate it."""
+    """The test of a step. It is always defined; if a check failed all the same, the search would have no result."""
     formula, names = step.conjunct.formula, step.conjunct.names
-    lower = ExpressionLowering(encoding, Escape((c.Leave(),), lambda bound: (c.Leave(),)), state)
+    failure = (*OVERFLOW, c.Leave())
+    lower = ExpressionLowering(encoding, Escape(failure, lambda bound: failure), state)
     for local in subterms(formula):
         if isinstance(local, ir.Local) and local.uid in names:
             if (outside := encoding.domains.outside(local.type)) and outside(names[local.uid]):
                 raise sh.Unsupported("a name in `initially` has an integer outside of its range")
             shape = encoding.fitting(local.type, [names[local.uid]])
             lower.names[local.uid] = lookup(local.name, shape, [encode(shape, names[local.uid])], c.ZERO)
-    condition = lower.condition(formula)
-    if c.may_leave(condition):
-        raise sh.Unsupported("a formula of `initially` has a check")
-    return condition
+    return lower.condition(formula)
 
 
 def _packed(encoding: Encoding, interpreter: Interpreter, patterns: list[State], free: frozenset[str]) -> list[int]:
