@@ -157,6 +157,16 @@ def test_a_lookup_that_can_fail_is_not_left_for_later(line, monkeypatch) -> None
         interpreter_of(POINTERS + line + INSTANCE).initial_solutions(0)
 
 
+@pytest.mark.parametrize(
+    "lines",
+    ["exists k in 1..30: m[i] * 10 == k + 60\n    x == 0", "m[i] + m[1] + m[2] == 0\n    x in {k for k in 0..29}"],
+)
+def test_a_test_with_an_unknown_key_is_neither_split_nor_delayed(lines, monkeypatch) -> None:
+    monkeypatch.setattr(initial_solutions, "MOST_TRIES", 500)
+    text = "sort Node\nstate m: Map[1..2, 0..7] = any\nstate i: 1..2 = any\nstate x: 0..29 = any\n"
+    assert len(outcome(f"{text}initially\n    {lines}\n    x / i >= 0")) == (16 if "exists" in lines else 60)
+
+
 PAIRS = "sort Node\nstate x: 0..1499 = any\nstate y: 0..1499 = any\ninitially x != y + 1\n"
 
 

@@ -13,11 +13,12 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.initial.definedness import Definedness, DefinednessByRanges
 from quorate.interpret.initial.images import counted_image, prefix_tests
 from quorate.interpret.initial.sequences import SequenceSearch
 from quorate.interpret.initial.solutions import Solutions
@@ -38,7 +39,6 @@ from quorate.interpret.initial.steps import (
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.constructs import groups
 from quorate.language.traverse import children, free
 from quorate.support.frozen import frozen
 
@@ -112,10 +112,10 @@ class InitialPredicate:
     def _early_tests(self, formula: ir.Expr, names: Env) -> list[Conjunct]:
         """Consequences of the formula that read fewer cells."""
         image = counted_image(formula, self.is_fixed)
-        if image is None or not self._has_fixed_domains(image.binders) or not self._is_defined(formula, names):
+        if image is None or not self.has_fixed_domains(image.binders) or not self._is_defined(formula, names):
             return []
         try:
-            return prefix_tests(image, [*self._bindings(image.binders, names)], self.value(image.count, names))
+            return prefix_tests(image, [*self.bindings(image.binders, names)], self.value(image.count, names))
         except EvaluationError:  # in a part that the formula does not evaluate
             return []
 
@@ -124,15 +124,15 @@ class InitialPredicate:
             match formula:
                 case ir.And(items=items):
                     return [part for item in items for part in self.split(item, names, calls)]
-                case ir.Quantified("forall", binders, where, body) if self._has_fixed_domains(binders):
+                case ir.Quantified("forall", binders, where, body) if self.has_fixed_domains(binders):
                     body = body if where is None else ir.Binary("=>", where, body, type=body.type, span=body.span)
-                    return [part for inner in self._bindings(binders, names) for part in self.split(body, inner, calls)]
+                    return [part for inner in self.bindings(binders, names) for part in self.split(body, inner, calls)]
                 case ir.Binary("=>", left, right) if self.is_fixed(left):
                     return self.split(right, names, calls) if self.value(left, names) else []
                 case ir.If(condition, then, otherwise) if self.is_fixed(condition):
                     return self.split(then if self.value(condition, names) else otherwise, names, calls)
                 case ir.Call(name, arguments) if name not in calls and all(map(self.is_fixed, arguments)):
-                    return self.split(*self._unfolded(formula, names), calls | {name})
+                    return self.split(*self.unfolded(formula, names), calls | {name})
         except EvaluationError:
             pass  # an earlier conjunct may prevent the evaluation
         return [Conjunct(formula, names)]
@@ -142,57 +142,16 @@ class InitialPredicate:
         match conjunct.formula:
             case ir.Or(items=items) if self._is_defined(conjunct.formula, conjunct.names, MOST_VALUES):
                 return [Conjunct(item, conjunct.names) for item in items]
-            case ir.Quantified("exists", binders, where, body) if self._has_fixed_domains(binders):
+            case ir.Quantified("exists", binders, where, body) if self.has_fixed_domains(binders):
                 if self._is_defined(conjunct.formula, conjunct.names, MOST_VALUES):
                     body = body if where is None else ir.And((where, body), type=body.type, span=body.span)
-                    return [Conjunct(body, inner) for inner in self._bindings(binders, conjunct.names)]
+                    return [Conjunct(body, inner) for inner in self.bindings(binders, conjunct.names)]
         return None
 
     def _is_defined(self, expr: ir.Expr, names: Env, most: int = MOST_CASES) -> bool:
-        """Whether the expression is seen to be defined for all unknown values, in at `most` so many cases.
+        return Definedness(self).holds(expr, names, most)
 
-        Its parts that read no unknown value are evaluated.
-        """
-
-        def for_each(binders: Sequence[ir.Binder], *parts: ir.Expr | None) -> bool:
-            if not self._has_fixed_domains(binders):
-                match binders:
-                    case [ir.Binder(domain=ir.Binary("minus" | "intersect", wider) as domain) as name]:
-                        return self._is_defined(domain, names, most) and for_each([replace(name, domain=wider)], *parts)
-                return False
-            cases = [*itertools.islice(self._bindings(binders, names), most + 1)]
-            pairs = itertools.product(filter(None, parts), cases)
-            return len(cases) <= most and all(self._is_defined(x, case, most // len(cases)) for x, case in pairs)
-
-        if self.analysis.total(expr) or self.place(expr, names) is not None:
-            return True
-        with suppress(EvaluationError):
-            match expr:
-                case _ if self.is_fixed(expr):
-                    self.value(expr, names)
-                    return True
-                case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
-                    return for_each(binders, where, body)
-                case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)):
-                    return self._is_defined(initial, names, most) and for_each([name], where, term)
-                case ir.Call(arguments=arguments) if all(map(self.is_fixed, arguments)):
-                    return self.analysis.expansion.allows(expr) and self._is_defined(*self._unfolded(expr, names), most)
-                case ir.Call(arguments=arguments) if self.analysis.total_root(expr):
-                    return all(self._is_defined(each, names, most) for each in arguments)
-                case ir.At(whole, key):
-                    return self._has_each_key(self.place(whole, names), self.place(key, names))
-                case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
-                    return all(self._is_defined(part, names, most) for part in children(expr))
-        return False
-
-    def _has_each_key(self, whole: Place | None, key: Place | None) -> bool:
-        """Whether one place is a map with an entry for each number that the other can have."""
-        match whole and self._type(whole), key and self._type(key):
-            case ty.Map(ty.Range() as keys), ty.Range() as numbers:
-                return all(self.domains.has(keys, end) for end in self.domains.bounds(numbers))
-        return False
-
-    def _unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]:
+    def unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]:
         """The body of a definition whose arguments are fixed, with their values."""
         definition = self.analysis.definitions[call.name]
         pairs = zip(definition.parameters, call.arguments, strict=True)
@@ -201,18 +160,18 @@ class InitialPredicate:
     def is_fixed(self, expr: ir.Expr) -> bool:
         return self.analysis.reads(expr).isdisjoint(self.unknown)
 
-    def _has_fixed_domains(self, binders: Iterable[ir.Binder]) -> bool:
+    def has_fixed_domains(self, binders: Iterable[ir.Binder]) -> bool:
         return all(binder.domain is None or self.is_fixed(binder.domain) for binder in binders)
 
     def value(self, expr: ir.Expr, names: Env) -> Value:
         return self.clause(expr)(self.start, dict(names))
 
-    def _bindings(self, binders: Sequence[ir.Binder], names: Env) -> Iterator[Env]:
+    def bindings(self, binders: Sequence[ir.Binder], names: Env) -> Iterator[Env]:
         if not binders:
             yield names
             return
         for value in self.choices(binders[0])(self.start, dict(names)):
-            yield from self._bindings(binders[1:], {**names, binders[0].uid: value})
+            yield from self.bindings(binders[1:], {**names, binders[0].uid: value})
 
     # --- places -------------------------------------------------------------------------------------
 
@@ -229,14 +188,14 @@ class InitialPredicate:
         parts = self._parts(type_)
         return None if parts is None else tuple(map(self._blank, parts))
 
-    def _type(self, place: Place) -> ty.Type:
+    def type_at(self, place: Place) -> ty.Type:
         type_ = self.analysis.spec.variables[place[0]].type
         for position in place[1:]:
             type_ = (self._parts(type_) or ())[position]
         return type_
 
     def _cells(self, place: Place) -> list[Place]:
-        parts = self._parts(self._type(place))
+        parts = self._parts(self.type_at(place))
         return [place] if parts is None else [cell for i in range(len(parts)) for cell in self._cells((*place, i))]
 
     def place(self, expr: ir.Expr, names: Env) -> Place | None:
@@ -245,10 +204,10 @@ class InitialPredicate:
             case ir.Read(name) if name in self.unknown:
                 return (self.unknown[name],)
             case ir.FieldOf(operand, field) if (whole := self.place(operand, names)) is not None:
-                if self._parts(self._type(whole)) is not None:
+                if self._parts(self.type_at(whole)) is not None:
                     return (*whole, self.analysis.field_names(operand.type).index(field))
             case ir.At(operand, key) if (whole := self.place(operand, names)) is not None:
-                type_ = self._type(whole)
+                type_ = self.type_at(whole)
                 if isinstance(type_, ty.Map) and self.is_fixed(key) and free(key) <= names.keys():
                     try:
                         position = self.domains.position(type_.key, key.span)(self.value(key, names))
@@ -316,7 +275,7 @@ class InitialPredicate:
         if not reads <= known and (alternatives := self._alternatives(conjunct)) is not None:
             plans = [self._plan(self.split(each.formula, each.names), set(known), reads) for each in alternatives]
             return [Solve(lambda values, tries: dict.fromkeys(x for plan in plans for x in run(plan, values, tries)))]
-        test = Filter(conjunct, self.clause(formula), self._is_defined(formula, names))
+        test = Filter(conjunct, self.clause(formula), DefinednessByRanges(self).holds(formula, names, MOST_CASES))
         return [*self._enumerating(reads - known), test]
 
     def _source(self, conjunct: Conjunct, known: set[Place]) -> _Source | None:
@@ -336,7 +295,7 @@ class InitialPredicate:
 
     def _looping(self, source: _Source, conjunct: Conjunct) -> Enumerate | None:
         """The loop for a cell that is in a fixed set, which native code can take."""
-        type_, names = self._type(source.place), conjunct.names
+        type_, names = self.type_at(source.place), conjunct.names
         if source.operator != "in" or not _is_plain(type_) or not self.is_fixed(source.values):
             return None
         with suppress(EvaluationError):  # an earlier conjunct may prevent the evaluation
@@ -349,7 +308,7 @@ class InitialPredicate:
     def _taking(self, source: _Source, names: Env, known: set[Place]) -> Step:
         """The step that takes the values of a place from an expression."""
         place, operator, evaluate = source.place, source.operator, self.clause(source.values)
-        outside, kept = self.domains.outside(self._type(place)), known.intersection(self._cells(place))
+        outside, kept = self.domains.outside(self.type_at(place)), known.intersection(self._cells(place))
 
         def candidates(value: Value) -> Iterable[Value]:
             if operator == "==":
@@ -370,7 +329,7 @@ class InitialPredicate:
 
     def _enumerating(self, cells: set[Place]) -> list[Enumerate]:
         def each_value(cell: Place) -> Enumerate:
-            type_, span = self._type(cell), self.analysis.spec.variables[cell[0]].span
+            type_, span = self.type_at(cell), self.analysis.spec.variables[cell[0]].span
             name = ir.Binder("value", type_, None, span)  # an interpreter that counts its work counts its choices
             return Enumerate(cell, type_, lambda: self.choices(name)(self.start, {}))
 

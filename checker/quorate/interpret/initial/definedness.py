@@ -1,0 +1,82 @@
+"""Whether a formula of `initially` is defined for all unknown values. Its parts that read none are evaluated."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from itertools import islice, product
+from typing import TYPE_CHECKING
+
+from quorate.interpret.closures import Env
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.constructs import groups
+from quorate.language.traverse import children
+
+if TYPE_CHECKING:
+    from quorate.interpret.initial.states import InitialPredicate
+
+
+@dataclass
+class Definedness:
+    """The test for formulas that a plan may move or split."""
+
+    predicate: InitialPredicate
+
+    def holds(self, expr: ir.Expr, names: Env, most: int) -> bool:
+        """Whether the expression is seen to be defined, in at `most` so many cases."""
+        predicate = self.predicate
+        if predicate.analysis.total(expr) or predicate.place(expr, names) is not None:
+            return True
+        with suppress(EvaluationError):
+            if not predicate.is_fixed(expr):
+                return self._by_parts(expr, names, most)
+            predicate.value(expr, names)
+            return True
+        return False
+
+    def _by_parts(self, expr: ir.Expr, names: Env, most: int) -> bool:
+        predicate = self.predicate
+        match expr:
+            case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
+                return self._for_each(binders, (where, body), names, most)
+            case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)):
+                return self.holds(initial, names, most) and self._for_each([name], (where, term), names, most)
+            case ir.Call(arguments=arguments) if all(map(predicate.is_fixed, arguments)):
+                return predicate.analysis.expansion.allows(expr) and self.holds(*predicate.unfolded(expr, names), most)
+            case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
+                return all(self.holds(part, names, most) for part in children(expr))
+        return False
+
+    def _for_each(self, binders: Sequence[ir.Binder], parts: Sequence[ir.Expr | None], names: Env, most: int) -> bool:
+        if not self.predicate.has_fixed_domains(binders):
+            return False
+        cases = [*islice(self.predicate.bindings(binders, names), most + 1)]
+        pairs = product(filter(None, parts), cases)
+        return len(cases) <= most and all(self.holds(part, case, most // len(cases)) for part, case in pairs)
+
+
+class DefinednessByRanges(Definedness):
+    """The test for formulas that are left to native code. It also accepts unknown keys, arguments and subsets.
+
+    Such a formula reads many cells. A plan that moves or splits it can need far more tries than the written order.
+    """
+
+    def _by_parts(self, expr: ir.Expr, names: Env, most: int) -> bool:
+        predicate = self.predicate
+        if isinstance(expr, ir.Call) and predicate.analysis.total_root(expr):
+            return all(self.holds(each, names, most) for each in expr.arguments)
+        if isinstance(expr, ir.At):
+            match [(place := predicate.place(each, names)) and predicate.type_at(place) for each in children(expr)]:
+                case ty.Map(ty.Range() as keys), ty.Range() as numbers:
+                    return all(predicate.domains.has(keys, end) for end in predicate.domains.bounds(numbers))
+        return super()._by_parts(expr, names, most)
+
+    def _for_each(self, binders: Sequence[ir.Binder], parts: Sequence[ir.Expr | None], names: Env, most: int) -> bool:
+        match binders:
+            case [ir.Binder(domain=ir.Binary("minus" | "intersect", wider) as domain) as name]:
+                if not self.predicate.is_fixed(domain) and self.holds(domain, names, most):
+                    return self._for_each([replace(name, domain=wider)], parts, names, most)
+        return super()._for_each(binders, parts, names, most)
