@@ -185,6 +185,39 @@ def test_a_type_does_not_hide_a_growing_number(declarations: str, step: str, goa
     assert result(verdict_of(text), "L").status is Status.UNKNOWN
 
 
+@pytest.mark.parametrize(
+    ("field", "value", "goal"),
+    [
+        ("0..5", "now", "always eventually lit"),
+        ("Ticks", "seen - now + 5", "always eventually lit"),
+        ("0..5", "now", "eventually always lit"),
+    ],
+)
+def test_a_message_without_a_handler_keeps_its_range_beyond_the_bound(field: str, value: str, goal: str) -> None:
+    text = f"""type Ticks = 0..
+state now: Ticks = 0
+state seen: Ticks = 0
+state lit: Bool = false
+message Out(n: {field})
+network reordering
+action tick
+    now := now + 1
+    lit := not lit
+    send Out({value})
+action look
+    seen := now
+action light
+    fair
+    lit := true
+liveness L
+    {goal}
+instance short
+    Ticks <= 3
+"""
+    found = result(verdict_of(text), "L")
+    assert found.status is Status.UNKNOWN or found.only_within_bounds
+
+
 BEHIND = f"""{CLIMB}state slow: Level = zero
 action follow
     fair

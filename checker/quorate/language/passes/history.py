@@ -51,7 +51,8 @@ def without_history(
     """The spec without ghost state and sets of sent messages on which no property, step or constraint depends.
 
     The same steps are enabled or pass a bound, because what can fail in a message is still evaluated. For
-    `fair_runs`, the same fair steps also change the state.
+    `fair_runs`, the same fair steps also change the state, and a field of a message still has to be in its range:
+    no search for safety tests this beyond the bounds.
     """
     if why_history_is_kept(spec, constraints):
         return spec
@@ -135,6 +136,7 @@ class _History:
         fair_runs: bool,
     ) -> None:
         self.errors = errors
+        self._keeps_ranges = errors is HistoryErrors.ALL or fair_runs
         self.names = names
         self.sources: dict[str, set[str]] = {name: set() for name in self.names}
         self.locals: dict[int, frozenset[str]] = {}
@@ -208,7 +210,7 @@ class _History:
                     target |= self._reads(value) | conditions
                     if checked and variable in self.names - self._copies:
                         self._evaluate(definedness_test(self._analysis, value), conditions)
-                        if self.errors is HistoryErrors.ALL and not self._ranges.fits(value, self._types[variable]):
+                        if self._keeps_ranges and not self._ranges.fits(value, self._types[variable]):
                             self.read.add(variable)
                 case ir.Choice(branches, otherwise):
                     tests = conditions.union(*(self._reads(test) for test, _ in branches))
