@@ -168,7 +168,7 @@ def test_the_length_of_a_late_string_is_not_that_of_the_sequence(start, tmp_path
     text += (
         "Next == x < 400 /\\ x' = x + 1 /\\ y' = IF x = 390 THEN \"bb\" ELSE y\n-- INVARIANT Inv CHECK_DEADLOCK FALSE"
     )
-    with pytest.raises(SpecError, match="although TLC has a value"):
+    with pytest.raises(SpecError, match=r"although TLC has a value|a string is computed"):
         verdict_of(written(tmp_path, text))
 
 

@@ -561,3 +561,27 @@ Next == x < 80 /\ x' = x + 1 /\ \E m \in msgs : (m.type = "ask" \/ x = 70) /\ ""
 def test_a_reply_can_contain_its_request_but_no_reply(step: str, tmp_path: Path) -> None:
     assert outcome(tmp_path, REPLIES.replace("x < 80", "x < 2") + step) == "3"
     assert outcome(tmp_path, REPLIES + step).startswith("refused")
+
+
+LATE_VALUES = r"""VARIABLES n, a, b, q, msgs
+RECURSIVE Find(_, _), Add(_, _)
+Find(k, default) == IF k < 0 THEN default ELSE IF k = 0 THEN "bad" ELSE Find(k - 1, default)
+Add(k, v) == IF k <= 0 THEN n' = v ELSE Add(k - 1, v + 1)
+Init == n = 0 /\ a = "x" /\ b = "yy" /\ q = <<>> /\ msgs = {[id |-> 1], [to |-> [id |-> 1]]}
+Next == n < 300 /\ n' = n + 1 /\ UNCHANGED <<a, b, q, msgs>>
+"""
+
+
+@pytest.mark.parametrize(
+    ("formula", "result"),
+    [
+        ("n = 300 => Len(a) = Len(b)", "refused"),
+        (r'n = 300 => a \o "!" = b \o "!"', "refused"),
+        (r"n = 300 => ~ENABLED \E m \in msgs : ~([to |-> m] \in msgs \/ m \in [id : Int]) /\ n' = n", "refused"),
+        (r"~ENABLED (Add(IF n = 300 THEN 6 ELSE 0, n) /\ n' # n)", "refused"),
+        ('(IF n = 300 THEN Find(n - 298, Head(q)) ELSE "ok") = "ok"', "violated"),
+        (r'(IF n = 300 THEN DOMAIN [i \in {"c"} |-> Head(q)] ELSE {"d"}) \subseteq {"d"}', "violated"),
+    ],
+)
+def test_a_part_without_a_translation_is_not_folded_away(formula: str, result: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"{LATE_VALUES}Inv == {formula}\n-- INVARIANT Inv CHECK_DEADLOCK FALSE").startswith(result)

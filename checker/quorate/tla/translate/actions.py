@@ -115,6 +115,9 @@ class Actions:
             if self._is_initial and assigns and depth > _DEEPEST_INITIAL:
                 message = f"this recursion gives initial values, and may be more than {_DEEPEST_INITIAL} calls deep"
                 raise Unsupported(message, span, "choose the values with `\\in` before it")
+            if depth > self._deepest and self._is_hypothetical:
+                message = f"within `ENABLED`, this recursion may be more than {self._deepest} calls deep"
+                raise Unsupported(message, span, "write out the guards of the action")
             if depth > self._deepest and not self._is_initial:
                 self._test(block, Verb.ASSERT, FALSE, span)
             elif closure.op is Op.AND or (assigns and block.assigned != self._variables):
@@ -132,7 +135,7 @@ class Actions:
             return rule(closure, block)
         except RecursiveRecord as error:
             conditions, narrower = narrowing.without(self._formulas.ty, error.record, closure)
-            if not conditions or self._is_initial:
+            if not conditions or self._is_initial or self._is_hypothetical:  # folding could drop the assertion
                 raise
         block.statements[count:], block.assigned, block.is_dead = [], assigned, is_dead
         self._test(block, Verb.ASSERT, logic.conjunction(conditions), closure.expr.span)

@@ -156,10 +156,10 @@ class Calls:
 
     def _recursive(self, definition: Definition, body: Closure) -> Term:
         used = [name for name in definition.parameters if not _is_operator(body.env[name])]
+        undefined = {name: UNDEFINED for name in used if not self._given(body.env[name]).type}  # TLC may not need these
+        body, used = Closure(body.expr, {**body.env, **undefined}), [name for name in used if name not in undefined]
         arguments = [self._given(body.env[name]) for name in used]
         key = _identity(definition, body, used)
-        if not all(each.type for each in arguments):
-            return UNDEFINED
         captures = _primes(definition, body) and any(each.reads or each.next for each in arguments)
         if captures or len(self._active) > _MOST_NESTED:
             message = f"the recursion of `{definition.name}` is not supported here"

@@ -17,7 +17,7 @@ from quorate.tla.translate.membership import member
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, number
-from quorate.tla.translate.types import BOOL, INT, Enum, SetOf, Types, find
+from quorate.tla.translate.types import BOOL, INT, Enum, SetOf, Types, find, is_inhabited
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
 _COMPUTED = "computed string\ud800"
@@ -247,28 +247,36 @@ class Formulas(Context):
                 return functions.record(ty, closure.expr.data, [*map(self.term, parts)])
             case Op.TUPLE:
                 return functions.tuple_of([*map(self.term, parts)])
+            case Op.DOMAIN if (whole := self.parameters.unfolded(parts[0])).op is Op.FUNCTION:
+                table = self.term(parts[0])  # without values, its type has no keys either
+                return functions.keys(ty, table) if is_inhabited(table.type) else self.set(whole.parts[0])
             case Op.HEAD:
                 return functions.applied(ty, self.term(parts[0]), number(1))
             case op if op in _STRICT:
                 terms = [*map(self.term, parts)]
                 found: Term = _STRICT[op](ty, *terms)  # type: ignore[operator]
                 if op in (Op.CONCAT, Op.LENGTH, Op.SUBSEQUENCE, Op.TAIL) and ty.has_strings(terms[0].type):
-                    return self._of_text(op, terms[0], found)
+                    return self._of_text(closure, terms, found)
                 return found
         return None
 
-    def _of_text(self, op: Op, operand: Term, of_sequences: Term) -> Term:
+    def _of_text(self, closure: Closure, operands: Sequence[Term], of_sequences: Term) -> Term:
         """An operation on sequences whose operand can be a string, for which TLC has it, too.
 
         The term is undefined for a string. But its type has TLC's result, because formulas are folded by types.
         """
+        ty, operand = self.ty, operands[0]
+        refusal = Unsupported(
+            "a string is computed from the state", closure.expr.span, "use a tuple or a record instead"
+        )
         if operand.literal is not None or (len(operand.type) == 1 and not operand.reads and not operand.next):
-            hint = "use a tuple or a record instead"
-            raise Unsupported("a string is computed from the state", None, hint)  # it may be part of a constant
+            raise refusal  # it may be part of a constant
         if of_sequences.form is Form.LENGTH:  # it evaluates its operand, and each length is a number
             return of_sequences
-        ty, strings = self.ty, find(operand.type, Enum)
-        type_ = INT if op is Op.LENGTH else ty.join(of_sequences.type, (strings,), (ty.enum(_COMPUTED),))
+        if not all(is_inhabited(each.type) for each in (*operands, of_sequences)):
+            ty.refusals.append(refusal)  # the term would lose its operands, and so seem equal to others
+        strings = find(operand.type, Enum)
+        type_ = INT if closure.op is Op.LENGTH else ty.join(of_sequences.type, (strings,), (ty.enum(_COMPUTED),))
         return Term(Form.IF, type_, (logic.is_member(operand, strings), UNDEFINED, of_sequences))
 
 

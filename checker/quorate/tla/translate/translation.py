@@ -200,6 +200,8 @@ class _Pass:
 
     def finished(self) -> Translation:
         result = self._result
+        if refusals := result.ty.refusals:
+            raise next((each for each in refusals if each.span), refusals[0])
         for name, span in self._model.variables.items():
             if not result.ty.variable(name):
                 raise Unsupported(f"the variable `{name}` never gets a value", span, f"add `{name} = …` to `Init`")

@@ -166,6 +166,8 @@ class Types:
         self.order, self.cautious, self.changed, self._has_none = order, cautious, False, has_none
         self.sorts: dict[str, frozenset[Value]] = {}
         self.helpers: dict[Hashable, Any] = {}
+        self.refusals: list[Unsupported] = []
+        """Those that only count in the last pass, because wider types can remove their cause."""
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
@@ -359,7 +361,7 @@ class Types:
     def refresh(self) -> None:
         """Begins a pass."""
         self._table = {key: self._current(type_) for key, type_ in self._table.items()}
-        self.changed, self.helpers = False, {}
+        self.changed, self.helpers, self.refusals = False, {}, []
 
     def _widen(self, key: Hashable, type_: Type, what: str) -> None:
         old = self._table.get(key, EMPTY)
