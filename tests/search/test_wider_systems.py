@@ -417,3 +417,32 @@ def test_the_length_of_a_run_that_repeats_is_not_compared():
     verdict = verdict_of(DUEL + "    expect violated Ends after 7 steps\n")
     assert [each.met for each in verdict.expectations] == [True]
     assert any("is met with 1 steps" in note for note in verdict.notes)
+
+
+@pytest.mark.parametrize("network", ["lossy, reordering", "fifo"])
+def test_a_condition_of_fairness_that_fails_beyond_the_bound_is_not_dropped(network: str) -> None:
+    text = f"""type Count = 0..
+message Try(n: Count) from Client to Client
+network {network}
+single role Client
+    durable tries: Count = 0
+    durable left: 0..3 = 3
+    durable lit: Bool = false
+    action retry
+        require left > 0
+        tries := tries + 1
+        left := left - 1
+        send Try(tries) to Client
+    action blink
+        fair
+        lit := not lit
+    on Try
+        fair where 6 / left > 1
+        skip
+liveness L
+    always eventually Client.lit
+instance short
+    Count <= 2
+"""
+    assert result(verdict_of(text), "L").only_within_bounds
+    assert not result(verdict_of(text.replace("6 / left", "6 * left")), "L").only_within_bounds

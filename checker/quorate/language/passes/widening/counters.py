@@ -20,6 +20,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import Field, Place, idle_increments, incremented
 from quorate.language.analyses.enabled import consumes
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import watched_steps
 from quorate.language.ir import build
 from quorate.language.traverse import children, freshened, rebuild, rewritten, subterms, written
@@ -63,7 +64,8 @@ def without_counters(spec: ir.Spec) -> ir.Spec:
     wider = replace(rewritten(spec, changed), variables=(*spec.variables, flag))
     merged = [action for action in wider.actions if action.handles and action.message in kinds]
     unfair = [action for action in merged if _may_lose(spec, action)]
-    if any(each.choice for action in unfair for each in action.fairness_conditions) or (unfair and property_.slow):
+    dropped = (each for action in unfair for each in action.fairness_conditions)
+    if any(f.choice or not Analysis(spec).total(f.where, f.outcome) for f in dropped) or (unfair and property_.slow):
         return spec
     slow = {each.action for each in property_.slow}
     for action in (each for each in wider.actions if each.fairness and flag.name in written(wider, each)):
