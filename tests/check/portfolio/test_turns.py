@@ -11,7 +11,7 @@ import jsonschema
 import pytest
 import quorate
 from quorate.check import instance as checking
-from quorate.check.portfolio import team
+from quorate.check.portfolio import follow_up, team
 from quorate.check.portfolio.attempt import NoVerdict, Pulse
 from quorate.check.portfolio.members import HUNT, REDUCED
 from quorate.check.portfolio.merge import Contradiction, Results, harmless, wanted
@@ -383,9 +383,15 @@ def test_a_known_run_leaves_the_verdict_open_if_the_plain_search_is_cut_short():
     assert (found.assurance, [p.name for p in found.failures]) == (Assurance.INCONCLUSIVE, ["Low"]) and found.cut
 
 
-def test_a_member_does_not_hide_an_error_that_the_check_of_liveness_raises():
-    more = "type Count = 0..\nghost g: Count = any\ninitially g == 0\nafter up\n    g := g + 1\n"
-    more += "reachable Never\n    x > 20\nliveness Ends\n    eventually x >= 0"
-    with pytest.raises(quorate.SpecError) as raised:
-        verdict(more, "allow deadlock\n    Count <= 2")
-    assert raised.value.diagnostics[0].code == "Q0323"
+def test_a_follow_up_within_the_bounds_does_not_clear_a_run_beyond_them():
+    spec = quorate.loads(COUNTER.format("liveness Ends\n    eventually x == 20", "allow deadlock")).typed
+    violated = check(spec, spec.instances[0], Options())
+
+    def with_result(assurance, **changes):
+        results = tuple(replace(p, **changes) if p.name == "Ends" else p for p in violated.properties)
+        return replace(violated, assurance=assurance, properties=results)
+
+    doubted = with_result(Assurance.INCONCLUSIVE, status=Status.UNKNOWN)
+    bounded = with_result(Assurance.EXHAUSTIVE, status=Status.HOLDS, trace=None, only_within_bounds=True)
+    merged = follow_up._merged(doubted, bounded, Options())
+    assert merged.outcome is Outcome.UNKNOWN and [p.name for p in merged.doubts] == ["Ends"]

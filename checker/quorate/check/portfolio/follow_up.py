@@ -165,6 +165,8 @@ def _merged(first: Verdict, further: Verdict, options: Options) -> Verdict:
     known, is_as_deep = options.known, further.depth_bound in (None, first.depth_bound)
     error_free = further.error_free if not further.cut and further.depth_bound in (None, options.depth) else None
     decided = [p for p in further.properties if p.status is not Status.UNKNOWN and (p.trace or is_as_deep)]
+    doubted = {p.name for p in first.doubts}  # by runs beyond the bounds
+    decided = [p for p in decided if not (p.only_within_bounds and p.name in doubted)]
     is_whole = is_as_deep and error_free is not None
     if first.assumes_view and any(_is_new_finding(p, first) for p in decided):
         first = with_refuted_view(first)

@@ -15,14 +15,13 @@ from quorate.check.portfolio.policy import FEW_STATES, Policy, is_large
 from quorate.check.portfolio.team import Seat, Team
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
-from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.liveness.results import doubt_reason
 from quorate.search.problem import Options
 from quorate.search.progress import Decision, OnProgress, Progress
 from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of
-from quorate.verdict import Assurance, Cut, Outcome, Verdict, cut_text
+from quorate.verdict import Assurance, Cut, Verdict, cut_text
 
 _NO_PROGRESS = Progress(0, 0, 0, 0, 0.0)
 
@@ -161,9 +160,8 @@ class _Scheduler:
         if self.results.doubts and cut != "interrupted":
             cut, reason = "", doubt_reason(self.results.doubts)
         verdict = self.results.merged(plain, cut, reason, self.clock.seconds)
-        has_no_run = verdict.outcome is Outcome.VIOLATED and not any(p.trace for p in verdict.failures)
-        if has_no_run and self.results.has_liveness:
-            for_fair_graphs(self.team.spec, self.results.decl)  # the plain search would go on, and raise its errors
+        if verdict.assurance is Assurance.INCONCLUSIVE and verdict.doubts and not verdict.reason:
+            verdict = replace(verdict, reason=doubt_reason([p.name for p in verdict.doubts]))
         return replace(verdict, notes=(*verdict.notes, *dict.fromkeys(self.team.notes)))
 
     def _plain_verdict(self, stop: BaseException) -> Verdict:
