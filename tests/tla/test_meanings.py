@@ -564,7 +564,9 @@ def test_a_reply_can_contain_its_request_but_no_reply(step: str, tmp_path: Path)
 
 
 LATE_VALUES = r"""VARIABLES n, a, b, q, msgs
-RECURSIVE Find(_, _), Add(_, _)
+RECURSIVE Find(_, _), Add(_, _), Can(_)
+Can(k) == IF k = 0 THEN n = 300 ELSE ENABLED (n' = n + 1 /\ Can(k - 1)')
+Emptied == [k \in (IF n = 300 THEN {} ELSE {"e"}) |-> 1]
 Find(k, default) == IF k < 0 THEN default ELSE IF k = 0 THEN "bad" ELSE Find(k - 1, default)
 Add(k, v) == IF k <= 0 THEN n' = v ELSE Add(k - 1, v + 1)
 Init == n = 0 /\ a = "x" /\ b = "yy" /\ q = <<>> /\ msgs = {[id |-> 1], [to |-> [id |-> 1]]}
@@ -575,6 +577,8 @@ Next == n < 300 /\ n' = n + 1 /\ UNCHANGED <<a, b, q, msgs>>
 @pytest.mark.parametrize(
     ("formula", "result"),
     [
+        ("n = 299 => ~Can(1)", "refused"),
+        ("Len(IF DOMAIN Emptied = {} THEN Append(Emptied, 1) ELSE <<1, 2>>) = 2", "violated"),
         ("n = 300 => Len(a) = Len(b)", "refused"),
         (r'n = 300 => a \o "!" = b \o "!"', "refused"),
         (r"n = 300 => ~ENABLED \E m \in msgs : ~([to |-> m] \in msgs \/ m \in [id : Int]) /\ n' = n", "refused"),
@@ -585,3 +589,10 @@ Next == n < 300 /\ n' = n + 1 /\ UNCHANGED <<a, b, q, msgs>>
 )
 def test_a_part_without_a_translation_is_not_folded_away(formula: str, result: str, tmp_path: Path) -> None:
     assert outcome(tmp_path, f"{LATE_VALUES}Inv == {formula}\n-- INVARIANT Inv CHECK_DEADLOCK FALSE").startswith(result)
+
+
+def test_a_variable_of_an_instance_can_get_another_domain_within_enabled(tmp_path: Path) -> None:
+    can = r"Can == ENABLED (v' = [i \in {1, 2} |-> {}] /\ 2 \in (DOMAIN v)')"
+    (tmp_path / "Table.tla").write_text(f"---- MODULE Table ----\nVARIABLE v\n{can}\n====")
+    text = LATE_VALUES + r"I == INSTANCE Table WITH v <- [i \in {1} |-> {}]"
+    assert outcome(tmp_path, f"{text}\nInv == n = 299 => ~I!Can\n-- INVARIANT Inv").startswith("violated")

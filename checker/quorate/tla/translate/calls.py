@@ -160,7 +160,7 @@ class Calls:
         body, used = Closure(body.expr, {**body.env, **undefined}), [name for name in used if name not in undefined]
         arguments = [self._given(body.env[name]) for name in used]
         key = _identity(definition, body, used)
-        captures = _primes(definition, body) and any(each.reads or each.next for each in arguments)
+        captures = _primes(definition, body) and any(each.may_read_state for each in arguments)
         if captures or len(self._active) > _MOST_NESTED:
             message = f"the recursion of `{definition.name}` is not supported here"
             raise Unsupported(message, definition.span, "pass primed values and no new operators as its arguments")
@@ -189,8 +189,9 @@ class Calls:
                 del self._active[key]
                 self._named, self._routines = known  # new entries can depend on the types of this round
             if term.open - {routine}:
-                hint = "merge the operators into one"
-                raise Unsupported(f"`{definition.name}` is in a recursion within a recursion", definition.span, hint)
+                message = f"`{definition.name}` is in a recursion within a recursion"
+                self._ty.refusals.append(Unsupported(message, definition.span, "merge the operators into one"))
+                return replace(routine, body=UNDEFINED, is_recursive=False)
             if active.types == types and self._ty.join(result, term.type) == result:
                 term = as_sum(self._ty, routine, term) or term
                 routine.body, routine.is_recursive = logic.as_type(term, result), bool(term.open)

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 from quorate.source import Span
 from quorate.support.waiting import on_wait
-from quorate.tla.errors import BadModule, Refusal, TooLarge
+from quorate.tla.errors import BadModule, Refusal, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.translate import logic, sets
@@ -59,7 +59,7 @@ class Context(ABC):
 
     def inside(self, binder: Closure, value: Term) -> Term:
         """The body of an expression whose bound name has this value. A prime there must not reach the value."""
-        if not ((value.reads or value.next) and Closure(binder.expr.args[-1], binder.env).primes):
+        if not (value.may_read_state and Closure(binder.expr.args[-1], binder.env).primes):
             return self.term(binder.inside(value))
         name = Local(binder.expr.binds[0].name, value.type)
         return logic.let(name, value, self.term(binder.inside(name.term)))
@@ -72,6 +72,8 @@ class Context(ABC):
 def primed(term: Term, closure: Closure) -> Term:
     if term.next:
         raise BadModule("this is primed twice", closure.expr.span, "delete a prime")
+    if term.open:
+        raise Unsupported("a recursion primes a call of itself", closure.expr.span, "pass primed values as arguments")
     if term.form is Form.VARIABLE:
         return Term(Form.NEXT, term.type, data=term.data)
     return Term(Form.PRIMED, term.type, (term,)) if term.reads else term

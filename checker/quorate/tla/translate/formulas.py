@@ -247,7 +247,7 @@ class Formulas(Context):
                 return functions.record(ty, closure.expr.data, [*map(self.term, parts)])
             case Op.TUPLE:
                 return functions.tuple_of([*map(self.term, parts)])
-            case Op.DOMAIN if (whole := self.parameters.unfolded(parts[0])).op is Op.FUNCTION:
+            case Op.DOMAIN if not self.mapped and (whole := self.parameters.unfolded(parts[0])).op is Op.FUNCTION:
                 table = self.term(parts[0])  # without values, its type has no keys either
                 return functions.keys(ty, table) if is_inhabited(table.type) else self.set(whole.parts[0])
             case Op.HEAD:

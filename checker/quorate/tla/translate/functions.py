@@ -250,6 +250,8 @@ def with_field(ty: Types, whole: Term, name: str, new: Term) -> Term:
 def as_sequence(ty: Types, term: Term) -> Term:
     member = find(term.type, Indexed)
     fits = member and (not ty.values(member) or ty.overlap(ty.keys(member), INT))
+    if member and not fits:  # a function with other keys is a sequence if it is empty
+        return conditional(ty, logic.comparison("<=", length(ty, term), number(0)), NO_ENTRIES, UNDEFINED)
     return as_type(term, (Seq(ty.values(member)),)) if fits else UNDEFINED
 
 

@@ -20,7 +20,7 @@ def without(ty: Types, record: Record, formula: Closure) -> tuple[list[Term], Cl
         if isinstance(meaning, Closure):
             return rebound(meaning)
         kept = tuple(member for member in meaning.type if record not in ty.parts((member,)))
-        if kept in ((), meaning.type) or meaning.reads or meaning.next:  # a prime could give it another value
+        if kept in ((), meaning.type) or meaning.may_read_state:  # a prime could give it another value
             return meaning
         conditions[meaning] = logic.disjunction([logic.is_member(meaning, member) for member in kept])
         return logic.as_type(meaning, kept)

@@ -141,6 +141,11 @@ class Term:
                 self.free = own[0] | called.free.difference(self.data.parameters)
                 self.open = own[1] | (called.open - {self.data})
 
+    @property
+    def may_read_state(self) -> bool:
+        """What an `open` routine reads is not known yet."""
+        return bool(self.reads or self.next or self.open)
+
     def _depend_on(self, other: Term, bound: tuple[Local, ...], times: int) -> None:
         self.cost += times * other.cost
         self.is_typed &= other.is_typed
