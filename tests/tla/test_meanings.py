@@ -596,3 +596,12 @@ def test_a_variable_of_an_instance_can_get_another_domain_within_enabled(tmp_pat
     (tmp_path / "Table.tla").write_text(f"---- MODULE Table ----\nVARIABLE v\n{can}\n====")
     text = LATE_VALUES + r"I == INSTANCE Table WITH v <- [i \in {1} |-> {}]"
     assert outcome(tmp_path, f"{text}\nInv == n = 299 => ~I!Can\n-- INVARIANT Inv").startswith("violated")
+
+
+def test_a_recursion_through_enabled_is_refused(tmp_path: Path) -> None:
+    text = r"""VARIABLE x
+RECURSIVE May(_)
+May(k) == IF k = 0 THEN x' # 300 ELSE ENABLED (x' = 0 /\ May(k - 1))
+Init == x = 0
+Next == x < 400 /\ x' = x + 1 /\ May(1)"""
+    assert outcome(tmp_path, text) == "refused: May(k - 1)"

@@ -187,7 +187,7 @@ class Import:
             message = (
                 f"the translation of this is undefined in a reachable state, although TLC has a value: {misfit.message}"
             )
-            raise Unsupported(message, span, "add a guard that excludes the undefined case")
+            raise Unsupported(message, span, "exclude the undefined case by an earlier conjunct")
         self._translate()
 
     def _origin(self, span: Span | None) -> Span | None:

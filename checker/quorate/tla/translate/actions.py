@@ -73,6 +73,8 @@ class Actions:
             terms, rest = [*map(Substitution(after=new), statement.terms)], statements[position + 1 :]
             if statement.verb is Verb.COMPOSE:
                 raise Unsupported("`ENABLED` of `\\cdot` is not supported", statement.span, "write out its guards")
+            if any(each.open for each in terms):  # the new values would not reach its body
+                raise Unsupported("a recursion calls itself within `ENABLED`", statement.span, "write out the guards")
             if statement.verb is Verb.ASSIGN:
                 new = {**new, statement.variable: terms[0]}
             elif statement.name is not None:

@@ -40,6 +40,10 @@ class Calls:
         self._entries: dict[Definition, Definition] = {}
         self._active: dict[Hashable, _Recursion] = {}
 
+    def forget(self) -> None:
+        """Empties the caches, so that a refused part is refused again at its next use."""
+        self._arguments, self._named, self._routines = {}, {}, {}
+
     def argument(self, word: str, closure: Closure) -> Term:
         """What a parameter stands for in a body that is inlined."""
         if closure not in self._arguments:

@@ -51,13 +51,19 @@ class Formulas(Context):
 
     def term(self, closure: Closure) -> Term:
         self.spend(closure.expr.span)
+        earlier = len(self.ty.refusals)
         try:
-            return self._translated(closure)
+            found = self._translated(closure)
         except Unsupported:
             with placed(closure.expr.span):
                 if folded := self.calls.folded(closure):
                     return folded
                 raise
+        if len(self.ty.refusals) > earlier and (folded := self.calls.folded(closure)):
+            del self.ty.refusals[earlier:]
+            self.calls.forget()
+            return folded
+        return found
 
     def _translated(self, closure: Closure) -> Term:
         ty, parts, data = self.ty, closure.parts, closure.expr.data
@@ -273,7 +279,7 @@ class Formulas(Context):
             raise refusal  # it may be part of a constant
         if of_sequences.form is Form.LENGTH:  # it evaluates its operand, and each length is a number
             return of_sequences
-        if not all(is_inhabited(each.type) for each in (*operands, of_sequences)):
+        if not all(is_inhabited(each.type) for each in (*operands, of_sequences) if each is not functions.NO_ENTRIES):
             ty.refusals.append(refusal)  # the term would lose its operands, and so seem equal to others
         strings = find(operand.type, Enum)
         type_ = INT if closure.op is Op.LENGTH else ty.join(of_sequences.type, (strings,), (ty.enum(_COMPUTED),))
