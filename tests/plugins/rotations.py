@@ -46,6 +46,7 @@ TOOLS = (
 
 SWEEPS = (
     "tests/agenda/test_open_entries.py::test_the_remedy_of_the_warning_works",
+    "tests/check/portfolio/test_turns.py::test_no_verdict_of_the_gallery_depends_on_time",
     "tests/conform/test_long_traces.py::test_simulated_runs_conform_in_pieces",
     "tests/conform/test_walks.py",
     "tests/fuzz/test_assumed_specs.py::test_a_spec_is_proved_exactly_if_its_assumptions_can_be_true",
@@ -56,6 +57,7 @@ SWEEPS = (
     "tests/fuzz/test_portfolio.py::test_turns_change_no_result",
     "tests/fuzz/test_temporal_specs.py",
     "tests/fuzz/test_viewed_specs.py::test_views_change_no_result",
+    "tests/gallery/test_info_logs.py::test_a_situation_of_etcd_has_its_answer",
     "tests/gallery/test_info_logs.py::test_a_situation_of_zookeeper_has_its_answer",
     "tests/history/test_brute_force.py",
     "tests/history/test_objects.py::test_a_bank_without_a_start_value_may_have_any",
@@ -69,6 +71,7 @@ SWEEPS = (
     "tests/prove/test_constraints.py::test_a_classic_is_safe_but_its_mutant_is_not_proved",
     "tests/prove/test_counterexamples.py::test_shrinking_keeps_to_the_limit_of_the_solver",
     "tests/prove/test_finite_modes.py::test_bounded_check_and_exploration_find_the_same_shortest_violation",
+    "tests/prove/test_finite_sets.py::test_the_laws_of_cells_hold_in_all_small_structures",
     "tests/prove/test_liveness_validation.py::test_the_real_formulas_agree_with_the_interpreter",
     "tests/prove/test_liveness_validation.py::test_wrong_and_random_rankings_raise_no_alarm",
     "tests/prove/test_prove.py::test_suggested_lemma_is_true_and_completes_the_proof",
@@ -80,6 +83,9 @@ SWEEPS = (
     "tests/reduction/test_deadlock_freedom.py::test_random_",
     "tests/reduction/test_smaller_centre.py::test_random_",
     "tests/search/test_fair_loss_definition.py",
+    "tests/search/test_windows.py::test_each_engine_checks_a_system_with_windows",
+    "tests/tla/test_constructs.py::test_a_spec_that_is_kept_is_formatted_and_narrow",
+    "tests/tla/test_constructs.py::test_each_operator_of_the_library_has_its_value",
     "tests/values/test_values_in_engines.py::test_native_code_agrees",
 )
 """Shorter campaigns and sweeps than those marked `rotating`, and long tests for false alarms. Their cases are spread.
