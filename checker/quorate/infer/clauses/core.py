@@ -101,8 +101,7 @@ class CSamples(Structure):
         ("blocks", POINTER(c_void_p)),
         *_integers("family_count block_count"),
         ("work", c_uint64),
-        *_integers("failed last_refuting"),
-        ("stamp", c_uint64),
+        *_integers("failed last_refuting numbered"),
         ("known_empty", c_void_p),
         ("memo", c_void_p),
     )

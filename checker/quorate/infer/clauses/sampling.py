@@ -18,6 +18,7 @@ from quorate.language import ir
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.language.control_paths import Choose, paths
 from quorate.language.traverse import reached
+from quorate.native.build import SOURCES
 from quorate.native.compiler.shapes import Shapes
 from quorate.native.compiler.state_packing import Layout
 from quorate.native.walks.walker import ALLOWED, Walker, first_capacity
@@ -42,6 +43,7 @@ class _ProofWalker(Walker):
     """A walker that also accepts the network that proofs have for synchronous rounds."""
 
     ALLOWED = Allowlist("the sample", ALLOWED.constructs | named(ir.Network, kind="round"))
+    RUNTIME = SOURCES / "walker.h"  # no searches are compiled, because the core has its own walks
 
 
 class InstanceSample:

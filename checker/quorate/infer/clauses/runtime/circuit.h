@@ -43,6 +43,7 @@ typedef struct {
     int32_t *filled;       /* the same as `size`, but without the slots that were empty at first */
     size_t *first;
     Cell *cells;
+    int32_t number; /* in the cache of atoms, or 0; with the address as its key, the counted work would vary */
 } Block;
 
 typedef struct {

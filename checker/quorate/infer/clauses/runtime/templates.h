@@ -16,8 +16,8 @@
 #define ROW_WORDS (2 * MOST_ATOMS / 64)
 #define KNOWN_ROWS 1024 /* more refute more cubes without the samples, but make each test slower */
 #define KNOWN_WORDS (KNOWN_ROWS / 64)
-#define LITERAL_WORK 12 /* an estimate of the fixed work to evaluate a literal in a block */
-#define MEMO 4096       /* choices of its variables for which the truth of a literal is kept during one test */
+#define ATOM_WORK 24    /* an estimate of the fixed work to evaluate an atom in a block */
+#define MEMO_SLOTS (1 << 19) /* of a cache for the truth of atoms, which all templates share */
 #define KNOWN_EMPTY_SLOTS (1 << 16) /* of a cache; a cube that it has lost is tested again */
 
 /* See `Twins` in atoms.py. */
@@ -58,10 +58,10 @@ typedef struct {
     int32_t blocks;
 } KnownEmpty;
 
-/* The states in which a literal is true. It is valid while `stamp` is that of the samples. */
+/* The result of `atom_lanes` for one block, family and choice of its holes. */
 typedef struct {
-    Lanes lanes;
-    uint64_t stamp;
+    uint64_t hash;
+    Lanes lanes[2];
 } Memo;
 
 /* The sampled states, with the caches for tests in them. */
@@ -73,7 +73,7 @@ typedef struct {
     uint64_t work;  /* grows by about 1 for each 10 ns */
     int32_t failed; /* there was no memory */
     int32_t last_refuting;  /* the block that last had a witness */
-    uint64_t stamp;
+    int32_t numbered;       /* the blocks that have a `number` */
     KnownEmpty *known_empty;
     Memo *memo;
 } Samples;
@@ -140,13 +140,35 @@ static const Family *bind(const Samples *s, Evaluation *e, const Atom *atom, con
     return family;
 }
 
+/* The states of a block in which an atom is false, and those in which it is true. The next call may overwrite them. */
+static const Lanes *atom_lanes(Samples *s, Evaluation *e, const Atom *atom, const int32_t *choice)
+{
+    const Family *family = &s->families[atom->family];
+    uint64_t holes = 0;
+    for (int32_t h = 0; h < family->holes; h++) holes = holes << 8 | (uint64_t)choice[atom->variable[h]];
+    uint64_t hash = mix(mix(1, (uint64_t)e->block->number), holes) + (uint64_t)atom->family;
+    Memo *memo = &s->memo[hash % MEMO_SLOTS];
+    s->work++;
+    if (memo->hash == hash) return memo->lanes;
+    bind(s, e, atom, choice);
+    Lanes defined = where_true(e, family->guard), truth = where_true(e, family->gate);
+    for (int w = 0; w < LANE_WORDS; w++) {
+        memo->lanes[0].word[w] = defined.word[w] & ~truth.word[w];
+        memo->lanes[1].word[w] = defined.word[w] & truth.word[w];
+    }
+    memo->hash = hash;
+    e->work += ATOM_WORK;
+    charge(s, e);
+    return memo->lanes;
+}
+
 static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t *choice, uint64_t *row)
 {
+    int32_t word = e->lane / 64, bit = e->lane % 64;
     for (int32_t a = 0; a < t->atom_count; a++) {
-        const Family *family = bind(s, e, &t->atoms[a], choice);
-        if (value_in_lane(e, family->guard)) row[a / 32] |= UINT64_C(1) << (a % 32 * 2 + value_in_lane(e, family->gate));
+        const Lanes *lanes = atom_lanes(s, e, &t->atoms[a], choice);
+        row[a / 32] |= ((lanes[0].word[word] >> bit & 1) | (lanes[1].word[word] >> bit & 1) << 1) << a % 32 * 2;
     }
-    charge(s, e);
 }
 
 /* --- witnesses of cubes -------------------------------------------------------------------------------------------- */
@@ -179,28 +201,12 @@ static Witness witness_of(Samples *s, const Template *t, const Cube *cube)
     return w;
 }
 
-static Lanes literal_lanes(Witness *w, int32_t l)
-{
-    Samples *s = w->samples;
-    int32_t literal = w->cube->literal[l];
-    const Atom *atom = &w->template->atoms[literal / 2];
-    size_t place = 0;
-    FOR_EACH_BIT(v, atom->uses) place = place * (size_t)w->e.block->size[w->template->domain[v]] + (size_t)w->choice[v];
-    Memo spare = {.stamp = 0}, *memo = place < MEMO ? &s->memo[(size_t)l * MEMO + place] : &spare;
-    if (memo->stamp != s->stamp) {
-        *memo = (Memo){where_true(&w->e, bind(s, &w->e, atom, w->choice)->literal[literal % 2]), s->stamp};
-        w->e.work += LITERAL_WORK;
-        charge(s, &w->e);
-    }
-    s->work++;
-    return memo->lanes;
-}
-
 static bool complete(Witness *w, int32_t chosen, Lanes lanes)
 {
     for (int32_t l = 0; l < w->cube->count; l++) {
         if (w->due[l] != chosen) continue;
-        Lanes own = literal_lanes(w, l);
+        int32_t literal = w->cube->literal[l];
+        Lanes own = atom_lanes(w->samples, &w->e, &w->template->atoms[literal / 2], w->choice)[literal % 2];
         uint64_t any = 0;
         for (int i = 0; i < LANE_WORDS; i++) any |= lanes.word[i] &= own.word[i];
         if (!any) return false;
@@ -217,9 +223,9 @@ static bool complete(Witness *w, int32_t chosen, Lanes lanes)
     return false;
 }
 
-static bool is_in_block(Witness *w, const Block *block)
+static bool is_in_block(Witness *w, Block *block)
 {
-    w->samples->stamp++;
+    if (!block->number) block->number = ++w->samples->numbered;
     w->e.block = block;
     memset(w->choice, 0, sizeof w->choice);
     return complete(w, 0, all_lanes(block));
@@ -310,7 +316,7 @@ int32_t refuting_block(Samples *s, const Template *t, const Cube *cube, int32_t 
 bool open_samples(Samples *s)
 {
     s->known_empty = calloc(KNOWN_EMPTY_SLOTS, sizeof *s->known_empty);
-    s->memo = calloc(MOST_LITERALS * MEMO, sizeof *s->memo);
+    s->memo = calloc(MEMO_SLOTS, sizeof *s->memo);
     return s->known_empty && s->memo;
 }
 
