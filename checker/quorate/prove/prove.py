@@ -258,7 +258,7 @@ def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofP
 def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec) -> Accepted:
     """What is proved about an abstract spec."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
-    options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False, left_out=())
+    options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False, left_out=(), hasty=False)
     found, accepted = _proof(abstract, options, progress, None, is_abstract=True)
     if found.cut == "interrupted" or found.cut == "memory":  # the rest of the proof sees if the time is up
         raise stop_for(found.cut)

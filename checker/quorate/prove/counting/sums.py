@@ -40,6 +40,7 @@ _Point: TypeAlias = tuple[Term, ...]
 class Reach(Enum):
     """The sums that a query compares. Each comparison gives the solver one more element to reason about."""
 
+    TERMWISE = auto()  # those that read a common map or set, without points
     SIMILAR = auto()  # those that read the same maps and sets
     PAIRS = auto()
     TRIPLES = auto()
@@ -103,6 +104,11 @@ class _Laws:
         constants = [*dict.fromkeys(c for each in sums for c in self.constants(each, products))]
         pairs = [(sums[i], seconds[j]) for i, j in combinations_with_replacement(range(len(sums)), 2)]
         pairs = [(a, b) for a, b in pairs if a != b]
+        if reach is Reach.TERMWISE:
+            for sign, (a, b) in product((1, -1), pairs):
+                if not a.reads.isdisjoint(b.reads):
+                    yield self.law([(sign, a), (-sign, b)], (), bounds_terms=False)
+            return
         for sign in (1, -1):
             for a in sums:
                 yield self.law([(sign, a)], [*a.points, *keys], bounds_terms=True)

@@ -29,7 +29,7 @@ from quorate.prove.solver.grounding import instances
 from quorate.prove.solver.phases import Action, Phase, Query
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
+from quorate.prove.solver.queries import FailedQueries, ObligationWork, Proof, QuerySession, QueryWriter
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.threads import Threads, once, turns
 from quorate.search.engine import Engine
@@ -58,6 +58,8 @@ class ProofOptions:
     `endless`: the spec is the abstract one of a liveness proof, so its orders need not have a last element.
     `in_transit`: use the declared network, although the spec does not read the messages in transit.
     `left_out`: the liveness properties that the proof is not about. No other proof may use them.
+    `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
+    `in_vain`: recalls and keeps the slow queries that fail, for a series of proofs.
     """
 
     timeout: float = 20.0
@@ -77,6 +79,8 @@ class ProofOptions:
     engine: Engine = field(default=INTERPRETER, repr=False, compare=False)
     in_transit: bool = field(default=False, repr=False)
     left_out: tuple[str, ...] = field(default=(), repr=False)
+    hasty: bool = field(default=False, repr=False)
+    in_vain: FailedQueries | None = field(default=None, repr=False, compare=False)
 
 
 class Discharger:
@@ -150,7 +154,8 @@ class Discharger:
                 if phase.batched:  # no other thread has this property
                     self.writer.needed[work.obligation.about].update(found.used)
                 return found
-        return self.undecided(work, session) if work.misguided and model is None and not self.stopped else None
+        is_hopeless = work.misguided and model is None and phase.steps
+        return self.undecided(work, session) if is_hopeless and not self.stopped else None
 
     def step(self, step: Query | Action, session: QuerySession, work: ObligationWork) -> Discharged | None:
         match step:
@@ -238,13 +243,20 @@ class _Schedule:
         hard: list[ObligationWork] = []
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
-            if left := self.run_phase(phases.SMALL_SCOPE, first):
+            left = self.run_phase(phases.SCREENING, first) if self.options.hasty else first
+            if self.gives_up and self.discharger.is_cheap:  # or the search for lemmas would be slower than a proof
+                self.run_phase(phases.AFTER_FAILURE, left)
+            elif left := self.run_phase(phases.SMALL_SCOPE, left):
                 next_ = phases.CORE_MINIMISATION if self.discharger.is_cheap else phases.LONGER_QUERIES
                 hard += self.run_phase(next_, left)
             works = self.run_phase(phases.CORE_REUSE, [work for work in works if work not in first])
-        hard = self.run_phase(phases.RELEVANCE_FILTER, hard)
-        if self.options.portfolio:
-            self.run_phase(phases.PORTFOLIO, self.run_phase(phases.LARGER_SCOPES, hard))
+        for phase in (phases.RELEVANCE_FILTER, *(phases.LARGER_SCOPES, phases.PORTFOLIO) * self.options.portfolio):
+            hard = self.run_phase(phase, [] if self.gives_up else hard)
+
+    @property
+    def gives_up(self) -> bool:
+        refuted = (o.about for o, r in self.results.items() if r.status == "refuted")
+        return self.options.hasty and not {p.name for p in self.discharger.plan.spec.properties}.isdisjoint(refuted)
 
     def run_phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises Stopped."""
@@ -275,7 +287,8 @@ class _Schedule:
         discharger = self.discharger
         with turn:
             models = [discharger.counterexample(work, phase.scope) for work in works]
-        session = QuerySession(discharger.writer, self.idle.get(), self.options.seed, fresh=not discharger.is_small)
+        options, fresh = self.options, not discharger.is_small
+        session = QuerySession(discharger.writer, self.idle.get(), options.seed, fresh, options.in_vain)
         try:
             return [discharger.decide(phase, session, *each) for each in zip(works, models, strict=True)]
         finally:
