@@ -50,3 +50,15 @@ def test_the_proof_of_a_step_property_does_not_name_it_as_a_premise():
         fallbacks = Fallbacks(search)
         fallbacks.narrowed |= {("Silent", "ring"), ("Quiet", "ring")}
         assert [each.name for each in fallbacks.additions().proofs] == ["Quiet"]
+
+
+def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
+    text = ALARM.replace("b := before", "b := b and before")
+    formulas = spec(text + "lemma Pool\n    not a\n    not b\n    not c\n").properties[-1].clauses
+    a, _, c = pool = [Conjecture(name, formulas[cost], cost) for cost, name in enumerate("abc")]
+    with search_for(text) as search:
+        Fallbacks(search)
+        search.require(o for o in search.goals.plan.obligations if not o.decided)
+        search.offer(pool)
+        assert search.attempt(Attempt(0, 1, 1)) is None and search.needed() == pool
+        assert not search._bypass(c) and search._bypass(a) and search.needed() == [c]

@@ -38,6 +38,8 @@ _ATTEMPTS = (
 """The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
 _STATES_BEFORE, _STATES_AFTER = 20_000, 1_000_000
 """The states searched for a violation: few before the search for lemmas, and more once its first attempt has failed."""
+_FEW_STATES = 200
+"""The states before the search if only invariants are open, which the sample tests too."""
 _MOST_PROVER_ROUNDS = 30
 """How often the prover is asked. It ends a search in which each patch fails in a new way."""
 _AVOIDING_ROUNDS = 5  # the rounds in which an undecided obligation makes the search look for other lemmas
@@ -114,13 +116,27 @@ class _Session:
         if self.clauses is None:
             self.enter("exploring")
             try:
-                self.clauses = ClauseSource(self.of_proof(), self.options.seed, lambda _: self.verifier.tick())
+                self.clauses = self.sampled(self.of_proof())
             except Unavailable as reason:
+                self.verifier.explore(self.failing, _STATES_BEFORE)
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None
-            if self.spec.has_transit and not self.clauses.keeps_stated:
-                self.explore(self.failing, 0, ROUNDS)
+            if not self.clauses.keeps_stated:
+                self.try_declared_network()
+                self.explore(self.failing, _STATES_BEFORE, ROUNDS)
         return self.clauses
+
+    def sampled(self, spec: ir.Spec) -> ClauseSource:
+        return ClauseSource(spec, self.options.seed, lambda _: self.verifier.tick())
+
+    def try_declared_network(self) -> None:
+        """Give up the abstract network if the properties are true in a sample without it. Raises ObligationsChanged."""
+        if self.spec.has_transit and self.of_proof().has_abstract_network:
+            with suppress(Unavailable):
+                if (clauses := self.sampled(for_every_size(self.spec, in_transit=True)[0])).keeps_stated:
+                    self.verifier.use_declared_network()
+                    self.clauses, self.known = clauses, []
+                    raise ObligationsChanged
 
     def explore(self, failing: _Failing, states: int, rounds: int) -> None:
         self.enter("exploring")
@@ -148,14 +164,15 @@ class _Session:
             self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
         if not failing:
             return
-        self.explore(failing, _STATES_BEFORE, 0)
+        is_sampled = not self.verifier.false and all(o.kind == "kept" for o in failing)
+        self.explore(failing, _FEW_STATES if is_sampled else _STATES_BEFORE, 0)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         if not goals.plan.constraints.assumed:
             self.verifier.find_false_ranges(failing, _STATES_BEFORE)
         self.verifier.start_hunt(failing)
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
         with closing(search):
-            fallbacks = Fallbacks(search)
+            fallbacks = Fallbacks(search, [str(line.name) for line in self.verifier.dropped])
             search.offer([*self.known, *self.rest_of_false()])
             self.run_rounds(fallbacks, base, failing)
         if not self.verifier.is_safe:
@@ -182,7 +199,7 @@ class _Session:
                     if (own := self.own_labels(failing)) & earlier:
                         break  # other lemmas have not helped
                     earlier = own if len(undecided) > 1 else earlier
-                    steps += [fallbacks.try_larger_scopes, fallbacks.narrow]
+                    steps += [fallbacks.try_larger_scopes, fallbacks.conclude, fallbacks.narrow]
                     if patch is not None and len(undecided) <= _AVOIDING_ROUNDS:
                         steps.append(partial(fallbacks.avoid, names=patch.names))
                 before = fallbacks.additions()
@@ -220,7 +237,7 @@ class _Session:
             if (o := search.attempt(limits)) is None:
                 self.obligation = ""
                 self.enter("reducing")
-                fallbacks.conclude([str(line.name) for line in self.verifier.dropped])
+                fallbacks.conclude()
                 search.reduce()
                 self.enter("searching")
                 return

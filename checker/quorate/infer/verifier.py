@@ -58,7 +58,7 @@ class Verifier:
     def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
         self.spec, self.waiting = spec, waiting
         in_transit = options.proof.in_transit or (spec.has_transit and needs_transit(for_proof(spec)))
-        self.options = replace(options.proof, total=limits.Budget(options.total), in_transit=in_transit)
+        self.options = replace(options.proof, total=limits.Budget(options.total), in_transit=in_transit, in_vain={})
         self._plain = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
         """The options for a proof whose failures are not shown."""
         self.opened: set[str] = set()
@@ -103,7 +103,7 @@ class Verifier:
 
     def failing(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""
-        verdict = self._proof(patch.spec if patch else self.spec, self._plain, effort, self.hints)
+        verdict = self._proof(patch.spec if patch else self.spec, replace(self._plain, hasty=True), effort, self.hints)
         failing = self.ranges.without(_failing(verdict))
         self.opened.update(o.property for o in failing)
         safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
@@ -190,8 +190,11 @@ class Verifier:
         if real is not None:
             self._note_violations(real)
         if spurious:
-            self.options, self._plain = (replace(each, in_transit=True) for each in (self.options, self._plain))
+            self.use_declared_network()
         return bool(spurious)
+
+    def use_declared_network(self) -> None:
+        self.options, self._plain = (replace(each, in_transit=True) for each in (self.options, self._plain))
 
     def check_liveness(self) -> None:
         """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""

@@ -18,6 +18,7 @@ from quorate.infer.clauses.derivation.candidates import derived_clauses
 from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.terms import Terms
 from quorate.infer.clauses.emptiness import plainly
+from quorate.infer.clauses.exchanges import exchanges
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances, stores_integers
@@ -71,6 +72,9 @@ WORK_DIVISOR = 4
 """A search that has a clause ends after its work divided by this. Later clauses cost more, and are seldom better."""
 COST_SPREAD = 12
 """If the bound is this far above the cost of the best clause, the work is divided by `WORK_DIVISOR` once more."""
+
+CUBES_PER_CLAUSE = 6
+"""For each wanted clause, a round compares so many more cubes. It can have thousands, most of them equivalent."""
 
 LARGE_SPEC_NODES = 400
 """A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
@@ -267,12 +271,13 @@ class ClauseSource:
         return [(instance, state) for state in Interpreter(instance).some_initial(1, random.Random(0))]
 
     def _fitted(self, terms: Terms) -> Iterator[Fact]:
+        quantities = Quantities(terms, self._vocabulary.operators)
         if stores_integers(self.spec) and self._search.blocks:
             columns = Columns(terms, self._vocabulary, self._search.blocks)
-            quantities = Quantities(terms, self._vocabulary.operators)
             yield from Relations(terms, quantities, columns, self._tick).facts()
             yield from stored_queues(terms, quantities)
             yield from streams(terms, quantities)
+        yield from exchanges(terms, quantities)
 
     def derived_excluding(
         self, observed: ObservedState, without: Collection[Conjecture], late: bool = False
@@ -331,8 +336,11 @@ class ClauseSource:
     ) -> tuple[dict[Conjecture, int], bool]:
         """Clauses with their costs, and whether there are no others."""
         costs: dict[Conjecture, int] = {}
+        cubes: list[EmptyCube] = []
         for each in self._search.rounds(query, self._tick):
-            made = ((self._conjecture(cube), cube.cost) for cube in each.cubes)
+            room = None if each.is_last else len(cubes) + CUBES_PER_CLAUSE * most
+            cubes = sorted(each.cubes, key=lambda cube: cube.cost)[:room]
+            made = ((self._conjecture(cube), cube.cost) for cube in cubes)
             costs |= {clause: cost for clause, cost in made if not is_among(clause, without, self._violations)}
             costs = self._strongest(costs, most)
             divisor = work_divisor * (WORK_DIVISOR if costs and each.bound >= min(costs.values()) + COST_SPREAD else 1)

@@ -28,8 +28,8 @@ class Additions:
 class Fallbacks:
     """The ways to give a search more to do. Results of the prover are about the spec with the `additions`."""
 
-    def __init__(self, search: Strengthening) -> None:
-        self.search, self.plan = search, search.goals.plan
+    def __init__(self, search: Strengthening, inductive: Collection[str] = ()) -> None:
+        self.search, self.plan, self.inductive = search, search.goals.plan, inductive
         self.sizes = ScopeSizes(self.plan)
         self.narrowed: set[tuple[str, str]] = set()
         self.concluded: dict[str, list[Obligation]] = {}
@@ -51,10 +51,13 @@ class Fallbacks:
 
     def require(self, failing: Sequence[ObligationResult]) -> None:
         """Search for what the obligations lack, if they fail in a scope."""
+        if is_refuted := any(o.status is Status.VIOLATED for o in failing):  # otherwise, the spec may need no change
+            self.conclude([o for o in failing if o.status is Status.UNKNOWN])
+        failing = [o for o in failing if o.kind != "kept" or not self._roots(o.property, "derived")]
         required = set(self.search.roots.values())
         refuted = self._obligations([o for o in failing if o.status is Status.VIOLATED])
         others = [o for o in self._obligations(failing) if o not in refuted and o not in required]
-        found = {*refuted, *self.search.failing(others)}
+        found = {*refuted, *self.search.failing(others, surely=is_refuted)}
         self.search.require(o for o in self.plan.obligations if o in found)
 
     def enlarge(self, failing: Sequence[ObligationResult]) -> None:
@@ -71,8 +74,8 @@ class Fallbacks:
         for each in self.sizes.further(formulas):
             self.search.add_scope(each)
 
-    def conclude(self, inductive: Collection[str]) -> None:
-        """Derive each invariant that the others imply by a `proof`, except the `inductive` ones.
+    def conclude(self, failing: Sequence[ObligationResult] = ()) -> None:
+        """Derive each open invariant that the others imply by a `proof`, unless it is `inductive`.
 
         One state is easier for the prover than a step. But a `proof` would hide the body of a folded definition.
         """
@@ -80,7 +83,8 @@ class Fallbacks:
         guided = {proof.name for proof in (*spec.proofs, *spec.step_proofs)} | {name for name, _ in self.narrowed}
         for p in () if spec.folded else spec.properties:
             steps = self._roots(p.name, "kept")
-            if p.kind == "invariant" and steps and p.name not in {*guided, *inductive, *self.concluded}:
+            is_open = steps or any((o.property, o.kind) == (p.name, "kept") for o in failing)
+            if p.kind == "invariant" and is_open and p.name not in {*guided, *self.inductive, *self.concluded}:
                 goals = enumerate(fact.formula for fact in self.plan.invariants if fact.source == p.name)
                 each = [Obligation(p.name, "derived", p.span, f, givens, (), p.name, i, named=True) for i, f in goals]
                 if self.search.is_supported(each):

@@ -7,7 +7,10 @@ from contextlib import closing
 from dataclasses import replace
 from itertools import combinations, islice, starmap
 
+from quorate.infer.clauses.instances import stores_integers
+from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.endless import node_types
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.obligations import ProofPlan
@@ -15,6 +18,7 @@ from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, scope
 from quorate.prove.solver.grounding import FiniteScope, instances
 
 _CHEAP = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
+_LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
 _TRIES = 16  # sets of sorts that the assumptions may limit to one element
 
 
@@ -48,10 +52,19 @@ class ScopeSizes:
         return replace(found, sizes={**found.sizes, **own})
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
-        found = scope(self.plan, sorts)
+        spec, found = self.plan.spec, scope(self.plan, sorts)
         longer = scope(self.plan, orders).sizes
         ordered: dict[Sort, int] = {sort: size for sort, size in longer.items() if isinstance(sort, ty.Order)}
-        return replace(found, sizes={**found.sizes, **ordered, **self.single})
+        nodes = ordered.keys() & node_types(spec)
+        if not spec.sorts and nodes < ordered.keys():  # ordered nodes then take the place of the sorts
+            ordered |= dict.fromkeys(nodes, sorts)
+        integers = range(_LONGEST_QUEUE + 1) if _counts_only_in_queues(spec) else found.integers
+        return replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
+
+
+def _counts_only_in_queues(spec: ir.Spec) -> bool:
+    has_numbers = any(isinstance(x, ty.Int | ty.Range) for c in spec.constants for x in ty.types_in(c.type, spec))
+    return any(v.kind == "channels" for v in spec.variables) and not has_numbers and not stores_integers(spec)
 
 
 def _single(plan: ProofPlan) -> dict[Sort, int]:

@@ -21,6 +21,7 @@ from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicSt
 from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.short_runs import ShortRuns
+from quorate.prove.failures.counterexample import confirmed
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
@@ -69,18 +70,20 @@ class Strengthening:
         if self._runs is not None:
             self._runs.close()
 
-    def failing(self, obligations: Iterable[Obligation]) -> list[Obligation]:
-        """The obligations that fail in a scope, although the needed clauses hold.
+    def failing(self, obligations: Iterable[Obligation], *, surely: bool = False) -> list[Obligation]:
+        """The obligations that fail in a scope, although the needed clauses hold. `surely`: the interpreter agrees.
 
         New solvers answer this, so that later counterexamples do not depend on which others the cache has proved.
         """
-        left, found = list(obligations), []
+        plan, left, found = self.goals.plan, list(obligations), list[Obligation]()
         for scope in (solver.scope for solver in self.solvers):
             with closing(ScopeSolver(self.goals, scope, self.profile)) as solver:
                 for o in left:
                     goal = self.goals.of_obligation(o)
                     self.working(goal)
-                    if o not in found and solver.follows(goal, [] if o.named else self.needed()) is False:
+                    premises = [] if o.named else self.needed()
+                    model = None if o in found else solver.decide(goal, premises, len(premises))
+                    if isinstance(model, FiniteModel) and (not surely or confirmed(plan, o, model, solver.check)):
                         found.append(o)
         return found
 
@@ -174,6 +177,8 @@ class Strengthening:
                 self.pools.add_derived(solver, observed, needed) or self._refute(goal, observed) or self._postpone(goal)
             ):
                 last += 1  # only searches count
+                continue
+            if isinstance(goal.origin, Conjecture) and self._bypass(goal.origin):
                 continue
             is_excluded = observed and self.pools.add_searched(solver, observed, self.needed(), goal, limits.effort)
             if isinstance(goal.origin, Conjecture):
@@ -292,6 +297,20 @@ class Strengthening:
         self._unpool({clause})
         return True
 
+    def _bypass(self, clause: Conjecture) -> bool:
+        """Do without a clause that fails, if those that were chosen after it have made it needless."""
+        if clause not in (needed := self.needed()):
+            return True
+        rest, supports = self.pools.by_cost(set(needed) - {clause}), {}
+        for solver, goal in product(self.solvers, self.goals_of(rest)):
+            if clause in self.supports.get((goal, solver), ()):
+                if not isinstance(found := self._cheapest(goal, solver, rest), frozenset):
+                    return False
+                supports[goal, solver] = found
+        self.supports |= supports
+        self.pools.failures[clause] += 1
+        return True
+
     def _accept_state(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
         """Add a state to the samples, and reject the clauses that are false in it."""
         if (state := solver.state(model, values)) is not None:
@@ -304,10 +323,15 @@ class Strengthening:
 
     def is_supported(self, obligations: Sequence[Obligation]) -> bool:
         """Whether further obligations follow from some needed clauses or properties. They keep these supports."""
-        needed, supports = self.pools.by_cost(self.needed()), {}
+        needed = self.pools.by_cost(self.needed())
+        supports: dict[tuple[InductionGoal, ScopeSolver], frozenset[Premise]] = {}
         for solver, goal in product(self.solvers, map(self.goals.of_obligation, obligations)):
             self.working(goal)
-            if not isinstance(found := self._cheapest(goal, solver, needed), frozenset) or not found:
+            if (found := self._cheapest(goal, solver, needed)) == frozenset():
+                found = frozenset(self._unnamed(goal))  # a `proof` must name something, and premises can shorten it
+            elif found is None:
+                found = supports.get((goal, self.solvers[0]))  # the prover may decide it
+            if not isinstance(found, frozenset) or not found:
                 return False
             supports[goal, solver] = found
         self.supports |= supports

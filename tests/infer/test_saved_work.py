@@ -1,0 +1,118 @@
+"""The work around a search for lemmas stays small, and no shortcut proves a mutant."""
+
+from dataclasses import replace
+from unittest import mock
+
+import pytest
+from quorate.infer.clauses.source import ClauseSource
+from quorate.infer.repair import repair
+from quorate.infer.search.fallbacks import Fallbacks
+from quorate.infer.search.sizes import ScopeSizes
+from quorate.infer.verifier import Verifier
+from quorate.language import types as ty
+from quorate.prove.prove import planned, prove
+from quorate.prove.solver.budget import Budget
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.solver.queries import QuerySession
+from quorate.verdict import Assurance, Status
+
+from tests.edits import replaced
+from tests.infer.test_lemma_search import OPTIONS
+from tests.infer.test_strengthening import search_for
+from tests.prove.proving import spec
+
+PLAIN = ProofOptions(explore=0.0, cache=False, jobs=1, portfolio=False, budget=Budget(shrink=0.0, explore=0.0))
+CALLS = """
+spec Calls
+order Peer
+message Call from Peer to Peer
+message Reply from Peer to Peer
+network fifo
+role Peer
+    durable awaited: Set[Peer] = {}
+    durable surprised: Bool = false
+    action call(p in Peer)
+        require p not in awaited
+        awaited := awaited union {p}
+        send Call to p
+    on Call(m)
+        send Reply to m.from
+    on Reply(m)
+        surprised := m.from not in awaited
+        awaited := awaited minus {m.from}
+invariant Calm
+    forall p in Peer: not p.surprised
+"""
+METERS = """
+spec Meters
+sort Meter
+state used: Map[Meter, 0..3] = [m in Meter -> 0]
+state billed: Map[Meter, 0..3] = [m in Meter -> 0]
+action use(m in Meter)
+    require used[m] < 3
+    used[m] := used[m] + 1
+action bill
+    billed := [m in Meter -> max(billed[m], used[m] - 1)]
+invariant Each
+    forall m in Meter: billed[m] <= used[m]
+invariant Total
+    (sum m in Meter: billed[m]) <= sum m in Meter: used[m]
+"""
+COUNTED = """
+state units: 0..3*size(Meter) = 0
+invariant Counted
+    units == sum m in Meter: used[m]
+"""
+WITH_COUNTER = replaced(METERS, ("action bill", "    units := units + 1\naction bill")) + COUNTED
+FALSE = "invariant Unused\n    forall m in Meter: used[m] == 0\n"
+
+
+def obligations(text, **options):
+    return {o.name: o for o in prove(spec(text), replace(PLAIN, **options)).obligations}
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_turns_on_a_link_need_no_spurious_run_and_no_search_in_the_grammar(monkeypatch):
+    monkeypatch.setattr(Verifier, "change_network", lambda *_: False)
+    monkeypatch.setattr(Verifier, "fragile", lambda _: [])
+    monkeypatch.delattr(ClauseSource, "excluding")
+    found = repair(spec(replaced(CALLS, ("order Peer", "sort Peer"))), OPTIONS)
+    assert found.proved and "not ahead(" in found.patch.text
+    mutant = replaced(found.patch.text, ("        require p not in awaited\n", ""))
+    assert prove(spec(mutant), replace(PLAIN, hasty=True)).assurance is not Assurance.PROVED
+
+
+def test_ordered_nodes_and_other_orders_grow_separately_and_queues_stay_short():
+    scopes = ScopeSizes(planned(spec(CALLS + "order Time\n"), in_transit=True)).first()
+    assert [(s.sizes[ty.Order("Peer")], s.sizes[ty.Order("Time")]) for s in scopes] == [(2, 4), (3, 3)]
+    assert {max(s.integers) for s in scopes} == {2}
+
+
+def test_sums_are_first_compared_term_by_term():
+    name = "Total by bill"
+    assert obligations(METERS, only=(name,))[name].how == "termwise sums, without sums"
+    assert obligations(replaced(METERS, ("used[m] - 1", "1")), only=(name,))[name].status is Status.VIOLATED
+
+
+@pytest.mark.parametrize(("more", "status"), [("", Status.HOLDS), (FALSE, Status.UNKNOWN)], ids=["true", "false"])
+def test_a_hasty_proof_leaves_hard_obligations_only_after_a_failure(more, status):
+    only = ("Counted by use", *["Unused by use"] * bool(more))
+    assert obligations(WITH_COUNTER + more, hasty=True, only=only)["Counted by use"].status is status
+
+
+def test_a_failed_query_with_sums_is_not_repeated_but_a_proof_is():
+    options = {"only": ("Counted by use",), "in_vain": {}}
+    obligations(WITH_COUNTER, **options)
+    with mock.patch.object(QuerySession, "ask", autospec=True, side_effect=QuerySession.ask) as ask:
+        obligations(WITH_COUNTER, **options)
+    assert {call.args[2].encoding for call in ask.call_args_list} & {"sums", "termwise sums"} == {"sums"}
+
+
+def test_an_undecided_invariant_is_derived_only_from_properties_that_imply_it():
+    undecided = mock.Mock(property="Total", kind="kept")
+    for text, derived in ((METERS, ["Total"]), (replaced(METERS, ("billed[m] <= used[m]", "billed[m] <= 2")), [])):
+        with search_for(text) as search:
+            fallbacks = Fallbacks(search)
+            fallbacks.conclude([undecided])
+            assert [each.name for each in fallbacks.additions().proofs] == derived
