@@ -4,6 +4,7 @@ from dataclasses import replace
 from unittest import mock
 
 import pytest
+from quorate.failed_proofs import growing
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.repair import repair
 from quorate.infer.search.fallbacks import Fallbacks
@@ -116,3 +117,11 @@ def test_an_undecided_invariant_is_derived_only_from_properties_that_imply_it():
             fallbacks = Fallbacks(search)
             fallbacks.conclude([undecided])
             assert [each.name for each in fallbacks.additions().proofs] == derived
+
+
+def test_the_hunt_makes_up_no_instance_whose_constants_take_long_to_list(monkeypatch):
+    text = METERS + "constant rate: Map[Meter, 0..9]\nassume forall m, n in Meter: rate[m] + rate[n] < 15\n"
+    assert growing.ShortSearches(spec(text), 0).declared(["Each"])
+    monkeypatch.setattr(growing, "_WORLDS_WORK", 100)
+    assert not growing.ShortSearches(spec(text), 0).declared(["Each"])
+    assert growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0).declared(["Each"])

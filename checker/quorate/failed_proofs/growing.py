@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.instance import default_instance, instantiate
+from quorate.interpret.metered import first_worlds
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.analyses.unbounded import bound_offsets
@@ -20,6 +21,7 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for
+from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Verdict
 
 ROUNDS, _STEPS = 5, 50_000
@@ -30,6 +32,9 @@ _OBLIGATIONS_PER_ROUND = 20
 
 _FEW_STATES = 200
 """The states that the interpreter explores first. If they are all, or have a violation, nothing is compiled."""
+
+_WORLDS_WORK = 3_000_000
+"""The work to list the values of the constants for new sizes. No time limit interrupts this list."""
 
 _FEW_NODES = 3
 """Each further node makes a long run much harder to find. So orders grow first once a sort has this size."""
@@ -96,9 +101,11 @@ class ShortSearches:
         return None
 
     def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
-        """Whether the instance has no error. In particular, it satisfies the assumptions."""
-        with suppress(SpecError):
-            return bool(instantiate(self.spec, decl))
+        """Whether the instance satisfies the assumptions, and has no other error. New sizes must be cheap, too."""
+        with suppress(SpecError, TooCostly):
+            if any(decl.sizes == own.sizes for own in self.spec.instances):
+                return bool(instantiate(self.spec, decl))
+            return bool(first_worlds(self.spec, decl, {}, Meter(_WORLDS_WORK), _WORLDS_WORK))
         return False
 
 
