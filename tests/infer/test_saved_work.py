@@ -119,9 +119,26 @@ def test_an_undecided_invariant_is_derived_only_from_properties_that_imply_it():
             assert [each.name for each in fallbacks.additions().proofs] == derived
 
 
-def test_the_hunt_makes_up_no_instance_whose_constants_take_long_to_list(monkeypatch):
+def test_the_hunt_makes_up_no_instance_whose_constants_take_long_to_list():
     text = METERS + "constant rate: Map[Meter, 0..9]\nassume forall m, n in Meter: rate[m] + rate[n] < 15\n"
     assert growing.ShortSearches(spec(text), 0).declared(["Each"])
-    monkeypatch.setattr(growing, "_WORLDS_WORK", 100)
-    assert not growing.ShortSearches(spec(text), 0).declared(["Each"])
-    assert growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0).declared(["Each"])
+    assert not growing.ShortSearches(spec(text), 0, listing_work=100).declared(["Each"])
+    assert growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100).declared(["Each"])
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_violation_beyond_the_sample_is_found_in_a_declared_instance():
+    rising = "".join(f"forall s{i + 1} in seen: s{i} < s{i + 1} => " for i in range(6))
+    text = f"""spec Slots
+order Slot from zero
+state seen: Set[Slot] = {{}}
+action add(s in Slot)
+    seen := seen union {{s}}
+invariant Few
+    forall s0 in seen: {rising}false
+instance nine
+    Slot = 9
+"""
+    found = repair(spec(text), replace(OPTIONS, hunt=False, proof=replace(OPTIONS.proof, timeout=0.5)))
+    assert found.verdict.assurance is Assurance.VIOLATED

@@ -33,9 +33,6 @@ _OBLIGATIONS_PER_ROUND = 20
 _FEW_STATES = 200
 """The states that the interpreter explores first. If they are all, or have a violation, nothing is compiled."""
 
-_WORLDS_WORK = 3_000_000
-"""The work to list the values of the constants for new sizes. No time limit interrupts this list."""
-
 _FEW_NODES = 3
 """Each further node makes a long run much harder to find. So orders grow first once a sort has this size."""
 
@@ -48,6 +45,8 @@ class ShortSearches:
     seed: int
     threads: int | None = None
     progress: OnProgress = None
+    listing_work: int | None = None
+    """The most work to list the values of the constants for new sizes. No time limit interrupts this list."""
     _in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
 
     def declared(self, names: Collection[str]) -> list[ir.InstanceDecl]:
@@ -101,11 +100,11 @@ class ShortSearches:
         return None
 
     def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
-        """Whether the instance satisfies the assumptions, and has no other error. New sizes must be cheap, too."""
+        """Whether the instance satisfies the assumptions, and has no other error. See also `listing_work`."""
         with suppress(SpecError, TooCostly):
-            if any(decl.sizes == own.sizes for own in self.spec.instances):
+            if self.listing_work is None or any(decl.sizes == own.sizes for own in self.spec.instances):
                 return bool(instantiate(self.spec, decl))
-            return bool(first_worlds(self.spec, decl, {}, Meter(_WORLDS_WORK), _WORLDS_WORK))
+            return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
         return False
 
 

@@ -38,8 +38,6 @@ _ATTEMPTS = (
 """The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
 _STATES_BEFORE, _STATES_AFTER = 20_000, 1_000_000
 """The states searched for a violation: few before the search for lemmas, and more once its first attempt has failed."""
-_FEW_STATES = 200
-"""The states before the search if only invariants are open, which the sample tests too."""
 _MOST_PROVER_ROUNDS = 30
 """How often the prover is asked. It ends a search in which each patch fails in a new way."""
 _AVOIDING_ROUNDS = 5  # the rounds in which an undecided obligation makes the search look for other lemmas
@@ -118,12 +116,11 @@ class _Session:
             try:
                 self.clauses = self.sampled(self.of_proof())
             except Unavailable as reason:
-                self.verifier.explore(self.failing, _STATES_BEFORE)
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None
             if not self.clauses.keeps_stated:
                 self.try_declared_network()
-                self.explore(self.failing, _STATES_BEFORE, ROUNDS)
+                self.explore(self.failing, 0, ROUNDS)
         return self.clauses
 
     def sampled(self, spec: ir.Spec) -> ClauseSource:
@@ -164,8 +161,7 @@ class _Session:
             self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
         if not failing:
             return
-        is_sampled = not self.verifier.false and all(o.kind == "kept" for o in failing)
-        self.explore(failing, _FEW_STATES if is_sampled else _STATES_BEFORE, 0)
+        self.explore(failing, _STATES_BEFORE, 0)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         if not goals.plan.constraints.assumed:
             self.verifier.find_false_ranges(failing, _STATES_BEFORE)

@@ -28,6 +28,7 @@ from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support import budget as limits
 from quorate.support.cache_directory import directory
+from quorate.support.work import PER_SECOND
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
@@ -66,7 +67,7 @@ class Verifier:
         self.hints = HintCache(directory() if options.proof.cache else None)
         self.runs = RunFinder(spec, self.tick)
         self.may_hunt, self.hunted = options.hunt, set[str]()
-        self.searches = ShortSearches(spec, self.options.seed, self.options.jobs, lambda _: self.tick())
+        self.searches = ShortSearches(spec, self.options.seed, self.options.jobs, lambda _: self.tick(), 3 * PER_SECOND)
         self.abstract = SpuriousSearch(self.searches)
         self.hunting: HuntInTurns | None = None
         self.hunted_seconds = 0.0

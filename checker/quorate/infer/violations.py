@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 
-from quorate.check.engines import SMALL, STAGES, automatic, engine
+from quorate.check.engines import engine
 from quorate.language import ir
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -54,9 +54,8 @@ class RunFinder:
         """The verdict, or None if the instance has an error. `check` reports these; proofs do not need instances."""
         decl = replace(decl, only=tuple(names), expected=(), engine=None, view=None)
         options = Options(states=states, deadlock=False, stop_at_first=False, threads=1)
-        chosen = engine("auto") if states > SMALL else automatic(STAGES[:1])
         try:
-            found = check(self.spec, decl, options, lambda _: self.tick(), engine=chosen)
+            found = check(self.spec, decl, options, lambda _: self.tick(), engine=engine("auto"))
         except SpecError:
             return None
         if found.cut == "time" or found.cut == "interrupted":  # not by a limit of this search
