@@ -130,7 +130,7 @@ class Reach:
             case ir.Fold(binders=(each, _)) if is_broadcast(expr) and not self._arity(each.type):
                 return inner
             case ir.InTransit() | ir.Suffix() | ir.Concat() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets():
-                types = (each.type for each in (expr, *children(expr), *binders(expr)))
+                types = [each.type for each in (expr, *children(expr))] + [each.type for each in binders(expr)]
                 return math.inf if any(map(self._arity, types)) else inner
             case (
                 ir.Const() | ir.NoneValue() | ir.Read() | ir.Old() | ir.Lift() | ir.Unwrap() | ir.FieldOf()
