@@ -2,28 +2,43 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import islice, product
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from quorate.interpret.closures import Env
+from quorate.interpret.domains import Domains
 from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.initial.sequences import Formulas
+from quorate.interpret.initial.steps import Place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
 from quorate.language.traverse import children
 
-if TYPE_CHECKING:
-    from quorate.interpret.initial.states import InitialPredicate
+
+class Predicate(Formulas, Protocol):
+    """Further methods of `InitialPredicate`."""
+
+    @property
+    def domains(self) -> Domains: ...
+
+    def type_at(self, place: Place) -> ty.Type: ...
+
+    def unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]: ...
+
+    def has_fixed_domains(self, binders: Iterable[ir.Binder]) -> bool: ...
+
+    def bindings(self, binders: Sequence[ir.Binder], names: Env) -> Iterator[Env]: ...
 
 
 @dataclass
 class Definedness:
     """The test for formulas that a plan may move or split."""
 
-    predicate: InitialPredicate
+    predicate: Predicate
 
     def holds(self, expr: ir.Expr, names: Env, most: int) -> bool:
         """Whether the expression is seen to be defined, in at `most` so many cases."""
