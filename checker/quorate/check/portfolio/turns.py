@@ -161,7 +161,7 @@ class _Scheduler:
             cut, reason = "", doubt_reason(self.results.doubts)
         verdict = self.results.merged(plain, cut, reason, self.clock.seconds)
         if verdict.assurance is Assurance.INCONCLUSIVE and verdict.doubts and not verdict.reason:
-            verdict = replace(verdict, reason=doubt_reason([p.name for p in verdict.doubts]))
+            verdict = replace(verdict, reason=f"a run may violate {', '.join(p.name for p in verdict.doubts)}")
         return replace(verdict, notes=(*verdict.notes, *dict.fromkeys(self.team.notes)))
 
     def _plain_verdict(self, stop: BaseException) -> Verdict:
