@@ -132,12 +132,12 @@ initially
 @pytest.mark.parametrize(
     "lines",
     [
-        ["shelves[true].high in 3..9", "shelves[true].stock.low in {-1, extra}", "shelves[true].stock.kind != true"],
-        ["shelves[true].stock.kind in {none, true}", "link[link[1]] + shelves[true].stock.low == 2"],
+        ["shelves[true].high in 3..9", "shelves[true].stock.low != extra", "shelves[true].stock.kind != true"],
+        ["shelves[true].stock.kind != false", "link[link[1]] + shelves[true].stock.low == 2"],
         ["forall i in (1..2) minus seen: less(link[link[i]], shelves[true].high - extra)"],
     ],
 )
-def test_compiled_code_enumerates_fields_and_members_and_follows_pointers(lines, monkeypatch) -> None:
+def test_compiled_code_enumerates_fields_and_follows_pointers(lines, monkeypatch) -> None:
     text = POINTERS + "\n    ".join(lines) + INSTANCE
     listed = list(interpreter_of(text).initial())
     monkeypatch.setattr(initial_solutions, "FEW_TRIES", 0)

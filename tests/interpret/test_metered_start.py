@@ -16,10 +16,12 @@ initially forall k in Key: not slots[k].is_used
 instance seven
     Key = 7
 """
+MEMBERS = SLOTS.replace("Map[Key, Slot]", "Map[Key, 0..4]").replace("not slots[k].is_used", "slots[k] in {0, 1, 2, 4}")
 
 
-def test_values_that_no_formula_tests_count_too():
-    spec = quorate.loads(SLOTS).typed
+@pytest.mark.parametrize("text", [SLOTS, MEMBERS], ids=["fields", "members"])
+def test_values_that_no_formula_tests_count_too(text):
+    spec = quorate.loads(text).typed
     interpreter = MeteredInterpreter(Interpreter(instantiate(spec, spec.instances[0])), Meter(10_000))
     with pytest.raises(TooCostly):
-        next(interpreter.initial())
+        list(interpreter.initial())

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 
 from quorate.interpret.closures import Env, Eval
@@ -53,19 +52,14 @@ MOST_DEFERRED = 200
 MOST_CASES = 2_000
 """The most values of bound names that are tried to show that a test is defined, so that it can be made early."""
 
-MOST_WASTE = 16
-"""`x in S` can become a loop over the type of `x`, if that has at most so many values for each one in `S`."""
-
 _SCALARS = (ty.Bool, ty.Range, ty.Sort, ty.Order, ty.Enum, ty.Quorum)
 
 
 def _is_deferrable(step: Step) -> bool:
     """Whether the step cannot fail, and is a test or a plain loop."""
-    return _is_plain(step.type) if isinstance(step, Enumerate) else isinstance(step, Filter) and step.is_total
-
-
-def _is_plain(type_: ty.Type) -> bool:
-    return isinstance(type_.item if isinstance(type_, ty.Option | ty.Set) else type_, _SCALARS)
+    if not isinstance(step, Enumerate):
+        return isinstance(step, Filter) and step.is_total
+    return isinstance(step.type.item if isinstance(step.type, ty.Option | ty.Set) else step.type, _SCALARS)
 
 
 @frozen
@@ -269,8 +263,6 @@ class InitialPredicate:
     def _solving(self, conjunct: Conjunct, reads: set[Place], known: set[Place]) -> list[Step]:
         formula, names = conjunct.formula, conjunct.names
         if (source := self._source(conjunct, known)) is not None:
-            if loop := self._looping(source, conjunct):
-                return [loop, Filter(conjunct, lambda *_: True, is_total=True)]  # only native code tries others
             return [*self._enumerating(source.reads - known), self._taking(source, names, known)]
         if not reads <= known and (alternatives := self._alternatives(conjunct)) is not None:
             plans = [self._plan(self.split(each.formula, each.names), set(known), reads) for each in alternatives]
@@ -291,18 +283,6 @@ class InitialPredicate:
                 missing, reads = set(self._cells(place)) - known, self.reads(values, names)
                 if missing and missing.isdisjoint(reads):
                     return _Source(place, formula.operator, values, reads)
-        return None
-
-    def _looping(self, source: _Source, conjunct: Conjunct) -> Enumerate | None:
-        """The loop for a cell that is in a fixed set, which native code can take."""
-        type_, names = self.type_at(source.place), conjunct.names
-        if source.operator != "in" or not _is_plain(type_) or not self.is_fixed(source.values):
-            return None
-        with suppress(EvaluationError):  # an earlier conjunct may prevent the evaluation
-            fitting = (each for each in self.value(source.values, names) if self.domains.has(type_, each))
-            values = sorted(fitting, key=self.domains.key(type_))
-            if len(values) > 1 and self.domains.size(type_) <= MOST_WASTE * len(values):
-                return Enumerate(source.place, type_, lambda: values)
         return None
 
     def _taking(self, source: _Source, names: Env, known: set[Place]) -> Step:

@@ -45,10 +45,7 @@ class Conjunct:
 
 @frozen
 class Enumerate:
-    """Gives a cell each value of its type. `values` lists them, or raises SpecError if there are too many.
-
-    The list may leave out values that the next step, a total `Filter`, rejects.
-    """
+    """Gives a cell each value of its type. `values` lists them, or raises SpecError if there are too many."""
 
     place: Place
     type: ty.Type
