@@ -248,11 +248,12 @@ def with_field(ty: Types, whole: Term, name: str, new: Term) -> Term:
 
 
 def as_sequence(ty: Types, term: Term) -> Term:
-    member = find(term.type, Indexed)
-    fits = member and (not ty.values(member) or ty.overlap(ty.keys(member), INT))
-    if member and not fits:  # a function with other keys is a sequence if it is empty
-        return conditional(ty, logic.comparison("<=", length(ty, term), number(0)), NO_ENTRIES, UNDEFINED)
-    return as_type(term, (Seq(ty.values(member)),)) if fits else UNDEFINED
+    if not (member := find(term.type, Indexed)):
+        return UNDEFINED
+    if not ty.values(member) or ty.overlap(ty.keys(member), INT):
+        return as_type(term, (Seq(ty.values(member)),))
+    # A function with other keys is a sequence if it is empty.
+    return conditional(ty, logic.comparison("<=", length(ty, term), number(0)), NO_ENTRIES, UNDEFINED)
 
 
 def item_type(sequence: Term) -> Type:

@@ -143,7 +143,7 @@ class Term:
 
     @property
     def may_read_state(self) -> bool:
-        """What an `open` routine reads is not known yet."""
+        """Whether it can depend on a state. The reads of an `open` routine are not known yet."""
         return bool(self.reads or self.next or self.open)
 
     def _depend_on(self, other: Term, bound: tuple[Local, ...], times: int) -> None:

@@ -95,7 +95,7 @@ def _cell(state: c.Name, at: int, shape: sh.Shape, place: Place, name: str) -> t
     if place and isinstance(shape, sh.Mapping) and sh.is_dense(shape.key):
         return _cell(state, at + place[0] * sh.bits(shape.value), shape.value, place[1:], name)
     if sh.is_wide(shape) or not sh.is_dense(shape):
-        raise sh.Unsupported("the position of an entry is not its code, or some codes are no values")
+        raise sh.Unsupported("the position of an entry is not its code, or some codes are not values")
     openings, value = _varied(Lowered(shape, state).part(at, shape), place, name)
     return openings, at, value
 
