@@ -232,7 +232,7 @@ def _with_field(ty: Types, whole: Term, name: Any, new: Term) -> Term:
 
 
 def with_field(ty: Types, whole: Term, name: str, new: Term) -> Term:
-    """What a term of the form WITH stands for."""
+    """The expansion of a WITH term: a copy of the record with one field replaced."""
     member = find(whole.type, Record)
 
     def copy(old: Term, value: Term) -> Term:

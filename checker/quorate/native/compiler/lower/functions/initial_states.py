@@ -142,7 +142,7 @@ def _parts(at: int, shape: sh.Shape, name: str) -> Iterator[tuple[int, sh.Shape,
         for key in range(sh.size(shape.key)):
             yield from _parts(at + key * sh.bits(shape.value), shape.value, name)
     elif isinstance(shape, sh.Tuple) and sh.is_wide(shape):
-        if shape.cases:  # most combinations of its fields are no values
+        if shape.cases:  # most combinations of its fields are not valid values
             raise sh.Unsupported("`any` of an enum whose fields need more than one word is not compiled")
         for field, part in shape.fields:
             yield from _parts(at, part, field)
