@@ -261,6 +261,15 @@ def test_a_wider_problem_that_lacks_runs_is_found(monkeypatch):
         check(spec, first(spec), OPTIONS, engine=engine("reduced"))
 
 
+def test_a_long_spec_is_sampled_too():
+    unused = " or ".join(f"time + {n} == time + time + time" for n in range(20))
+    actions = "".join(f"action idle{n}\n        require time < 0\n        require {unused}\n    " for n in range(70))
+    text = CLIMB.format(guard="time < 5", invariant="time < 3", deadlock="allow deadlock")
+    steps = sample.SampledSteps(question(replaced(text, ("action tick", f"{actions}action tick"))), (), 100_000)
+    with pytest.raises(EnginesDiffer, match="`Early` is violated"), steps.exploring():
+        steps.random_runs([])
+
+
 def test_the_interpreter_gives_up_within_one_costly_property():
     asked = climb(invariant="forall a, b, c in 0..99: a + b + c >= 0")
     interpreter = MeteredInterpreter(asked.interpreter, Meter(10_000))

@@ -44,10 +44,10 @@ CompiledBody: TypeAlias = Straight | Branching
 
 
 class Executor:
-    """Compiles the statements of one spec."""
+    """Compiles the statements of one spec. Their expressions are `compiled` by the evaluator, unless that is given."""
 
-    def __init__(self, evaluator: Evaluator, spec: ir.Spec) -> None:
-        self._evaluator, variables = evaluator, spec.variables
+    def __init__(self, evaluator: Evaluator, spec: ir.Spec, compiled: Callable[[ir.Expr], Eval] | None = None) -> None:
+        self._evaluator, self._compiled, variables = evaluator, compiled or evaluator.compile, spec.variables
         self._index = {variable.name: i for i, variable in enumerate(variables)}
         self._types = {variable.name: variable.type for variable in variables}
         self._ghosts = {variable.name for variable in variables if variable.kind == "ghost"}
@@ -64,7 +64,7 @@ class Executor:
         return _in_turn([self._statement(statement) for statement in statements])
 
     def _statement(self, statement: ir.Statement) -> CompiledBody:
-        compiled = self._evaluator.compile
+        compiled = self._compiled
         match statement:
             case ir.Require(condition=condition):
                 return Straight(compiled(condition))
@@ -84,7 +84,7 @@ class Executor:
                 assert_never(statement)
 
     def _assign(self, statement: ir.Assign) -> CompiledBody:
-        index, value = self._index[statement.variable], self._evaluator.compile(statement.value)
+        index, value = self._index[statement.variable], self._compiled(statement.value)
         domains = self._evaluator.domains
         outside = domains.outside(type_ := self._types[statement.variable])
         # A search cuts a step before a ghost exceeds a bound. A fair run can go further, and `--watch` follows it.
@@ -106,7 +106,7 @@ class Executor:
     def _pick(self, statement: ir.Pick) -> CompiledBody:
         binder = statement.binder
         choices = self._evaluator.picked(statement)
-        where = None if statement.where is None else self._evaluator.compile(statement.where)
+        where = None if statement.where is None else self._compiled(statement.where)
 
         def pick(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
             try:

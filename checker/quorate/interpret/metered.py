@@ -18,19 +18,19 @@ from quorate.language import types as ty
 from quorate.support.work import Meter, TooCostly
 
 _COMPILING = 40  # the work to make the closure for one expression
-_PREPARING = 400_000  # the most work to make those of all actions
 
 
 class MeteredInterpreter(Interpreter):
-    """A copy of an interpreter. Each method can raise TooCostly. So can the constructor, which has its own limit."""
+    """A copy of an interpreter. Each method can raise TooCostly.
+
+    Compiling its actions does not count, or a long spec would leave no work for its steps. The original has compiled
+    them all, so the copy can wait until it needs an expression.
+    """
 
     def __init__(self, original: Interpreter, meter: Meter) -> None:
         self._original, self.meter = original, meter
-        left, meter.limit = meter.left, meter.spent + _PREPARING
-        try:
+        with meter.uncounted():
             super().__init__(original.instance)
-        finally:
-            meter.limit = meter.spent + left
 
     @cached_property
     def beyond(self) -> Interpreter | None:
@@ -38,7 +38,7 @@ class MeteredInterpreter(Interpreter):
 
     def _compiled(self, domains: Domains) -> Machine:
         evaluator = _MeteredEvaluator(domains, reads(self.instance), self.meter)
-        return Machine(self.spec, evaluator, Executor(evaluator, self.spec))
+        return Machine(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.on_demand))
 
     def expand_action(self, action: int, state: State) -> Expansion:
         """The steps of one action, without the bounds that disable others."""
@@ -56,6 +56,19 @@ class _MeteredEvaluator(Evaluator):
     def __init__(self, domains: Domains, reads: Mapping[str, Eval], meter: Meter) -> None:
         super().__init__(domains, reads)
         self._meter = meter
+
+    def on_demand(self, expr: ir.Expr) -> Eval:
+        """The closure for an expression of an action, which compiles it at the first call."""
+        compiled: Eval | None = None
+
+        def evaluate(s: StateValues, e: Env) -> Any:
+            nonlocal compiled
+            if compiled is None:
+                with self._meter.uncounted():
+                    compiled = self.compile(expr)
+            return compiled(s, e)
+
+        return evaluate
 
     def _compile(self, expr: ir.Expr) -> Eval:
         self._meter.spend(_COMPILING)

@@ -57,3 +57,13 @@ class Meter:
             yield
         finally:
             self.limit = outer
+
+    @contextmanager
+    def uncounted(self) -> Iterator[None]:
+        """A block whose work neither counts nor has a limit."""
+        spent = self.spent
+        try:
+            with self.in_one_piece():
+                yield
+        finally:
+            self.spent = spent

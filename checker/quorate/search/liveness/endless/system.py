@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Hashable, Iterable
-from contextlib import suppress
 from functools import cached_property, lru_cache
 
 from quorate.interpret.closures import Env
@@ -18,7 +17,7 @@ from quorate.search.liveness.endless.outline import StateOutline, VariableFacts,
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.search.liveness.longer.bounds import Bounds
 from quorate.search.liveness.longer.start import Start
-from quorate.support.work import PER_SECOND, Meter, TooCostly
+from quorate.support.work import PER_SECOND, Meter
 
 _CACHED = 4096  # values of variables
 _PER_STEP = 30  # metered work for the facts, the outline and the group of a step
@@ -31,10 +30,8 @@ class System(FairSteps):
 
     def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
         self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
-        self._meter, interpreter = meter or Meter(sys.maxsize), bounds.lifted(self.sizes)
-        with suppress(TooCostly):  # the spec is long, whatever the sizes are
-            interpreter = MeteredInterpreter(interpreter, self._meter)
-        super().__init__(interpreter)
+        self._meter = meter or Meter(sys.maxsize)
+        super().__init__(MeteredInterpreter(bounds.lifted(self.sizes), self._meter))
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.counters))
         self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
