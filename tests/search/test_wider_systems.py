@@ -446,3 +446,37 @@ instance short
 """
     assert result(verdict_of(text), "L").only_within_bounds
     assert not result(verdict_of(text.replace("6 / left", "6 * left")), "L").only_within_bounds
+
+
+PAST_THE_END = """
+    order Epoch from zero
+    define has_two_more = zero.next.next > zero
+    state done: Bool = false
+    state turn: Bool = false
+    action finish
+        done := true
+        turn := not turn
+    action poll(b in Bool)
+        turn := not turn
+    timeout idle
+        turn := not turn
+    liveness Ends
+        {}
+    instance limited
+        Epoch = 2
+        timeouts <= 1
+"""
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "assuming always eventually taken finish or poll(has_two_more)\n        eventually done",
+        "taken poll(has_two_more) leads to done",
+        "taken poll(zero.next.next > zero) leads to taken finish",
+    ],
+)
+def test_an_argument_past_the_end_of_an_order_depends_on_its_size(lines):
+    text = PAST_THE_END.format(lines)
+    assert answer(replaced(text, ("Epoch = 2", "Epoch = 3")), "interpreter") == VIOLATED
+    assert answer(text, "interpreter") != ALL

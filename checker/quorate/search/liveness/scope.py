@@ -14,6 +14,8 @@ from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
+from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded import bounds_in, unbounded_in, unbounded_types
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -25,7 +27,7 @@ ALLOWED = Allowlist(
     "the test for bounds that do not matter",
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
-"""Of these, only `whole_types` has constructs that depend on the size of an order and do not stop a step."""
+"""Of these, only `seen_whole` has constructs that depend on the size of an order and do not stop a step."""
 
 
 def bound_names(spec: ir.Spec, decl: ir.InstanceDecl, met: Collection[Bound] = ()) -> list[str]:
@@ -43,7 +45,8 @@ def bound_names(spec: ir.Spec, decl: ir.InstanceDecl, met: Collection[Bound] = (
 
 def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl) -> set[str]:
     """The orders and unbounded types whose bounds matter even if they stop no step. An order of nodes is finite."""
-    whole = whole_types(spec, (in_use(spec), decl.constants, decl.quorums))
+    arguments = [step.where for p in spec.liveness for step in watched_steps(p)]  # past the end, they match no step
+    whole = (*whole_types(spec, (in_use(spec), decl.constants, decl.quorums)), *passed_orders(spec, arguments))
     parts = {part for type_ in whole for part in ty.types_in(type_, spec)} - node_types(spec)
     names = {name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_in(part))}
     return names.union(_limiting_constants(spec, decl))
