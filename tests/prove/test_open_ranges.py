@@ -111,3 +111,10 @@ proof Ends
 def test_a_sequence_that_is_too_long_in_another_statement_still_blocks():
     found = verdict(replaced(JOURNAL, ("light := 1 - light", "light := if [e, e] + [e, e] == entries then 0 else 1")))
     assert statuses(found) == {"Behind": Status.UNKNOWN}
+
+
+@pytest.mark.parametrize("statement", ["assert read <= 3", "assert size(Entry) < 50", "require 1 / (9 - read) >= 0"])
+def test_safety_is_not_claimed_while_an_error_is_possible_without_the_range(statement):
+    assert verdict(JOURNAL).is_safe_without_ranges
+    found = verdict(f"{JOURNAL}action look\n    {statement}\n")
+    assert not found.is_safe_without_ranges and "the properties hold" not in found.reason

@@ -104,7 +104,7 @@ def _available(spec: ir.Spec, whole: ir.Spec, clauses: Sequence[ir.Expr]) -> tup
 def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
     """The verdict about the spec without the change. The search has one only if it failed after a first proof."""
     verdict, change = replace(found.verdict, cut=found.cut or found.verdict.cut), found.patch
-    if change is None and verdict.properties:
+    if change is None and (verdict.properties or verdict.obligations):
         return verdict
     texts = () if change is None else (*(lemma.text for lemma in change.lemmas), *change.proofs)
     messages = {p.name: "proved with the repair" for p in verdict.properties if p.status is Status.HOLDS}
@@ -121,6 +121,7 @@ def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
         seconds=found.seconds,
         agenda=proof_agenda(spec),
         obligations=(),
+        is_safe_without_ranges=False,
         graph=ProofGraph(),
         notes=tuple(f"the proof needs `{' '.join(text.split())}`" for text in texts),
     )

@@ -31,22 +31,25 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
     empty = [*dict.fromkeys(_empty_ranges(plan, _failed(plan, results)))]
     if empty:
         found = _with_assumptions(found, plan, _failed(plan, results), empty)
-    kept, proved = dict[str, RangeEnds](), frozenset[str]()
+    kept, accepted = dict[str, RangeEnds](), Accepted()
     while (names := _open_variables(plan, results)) and any(kept.get(name) is not RangeEnds.NONE for name in names):
         kept |= {name: RangeEnds.NONE if name in kept else RangeEnds.LOW for name in names}
         results, accepted = attempt(kept)
-        proved = accepted.proved
-    notes = [_advice(plan, name, ends) for name, ends in kept.items() if not empty and not _failed(plan, results)]
-    listed = ", ".join(f"`{name}`" for name in kept)
+    failed, listed = _failed(plan, results), ", ".join(f"`{name}`" for name in kept)
+    notes = [_advice(plan, name, ends) for name, ends in kept.items() if not empty and not failed]
+    if kept and failed:
+        notes.append(f"without the range of {listed}, the proof fails at `{failed[0].name}`")
 
     def row(p: PropertyResult) -> PropertyResult:
-        if p.status is not Status.UNKNOWN or p.name not in proved or p.kind == "liveness":
+        if p.status is not Status.UNKNOWN or p.name not in accepted.proved or p.kind == "liveness":
             return p
         within = ["only for runs within the constraint"] * (p.name in plan.constraints.dependent)
         return replace(p, status=Status.HOLDS, message=", and ".join([*within, f"the range of {listed} is open"]))
 
-    found = replace(found, properties=tuple(map(row, found.properties)), notes=(*found.notes, *notes))
-    if kept and all(p.status is Status.HOLDS for p in found.properties):
+    rows = tuple(map(row, found.properties))
+    is_safe = accepted.safe and not failed and all(p.status is Status.HOLDS or p.kind == "liveness" for p in rows)
+    found = replace(found, properties=rows, notes=(*found.notes, *notes), is_safe_without_ranges=is_safe)
+    if is_safe and all(p.status is Status.HOLDS for p in rows):
         return replace(found, reason=f"the properties hold without the range of {listed}, which is open")
     return found
 

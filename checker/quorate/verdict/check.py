@@ -124,6 +124,8 @@ class Verdict:
     is_large: bool = False
     left_out: tuple[Item, ...] = ()
     error_free_but_liveness: bool = False
+    is_safe_without_ranges: bool = False
+    """Whether a proof without the `open_ranges` shows all of safety, including assertions and defined operations."""
 
     @property
     def assumption(self) -> str:

@@ -68,7 +68,10 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
         proved, _ = proof.how_proved(found.repaired)
         return printable(f"{word}: repair found: with {changes(found)}, the spec is {proved}"), "warn"
     open_ = [p.name for p in found.repaired.properties if p.status is not Status.HOLDS]
-    names = ", ".join([*open_, *found.repaired.open_ranges]) or "the spec"
+    open_ += found.repaired.open_ranges
+    if found.repaired.open_ranges and not found.repaired.is_safe_without_ranges:
+        open_.append("the absence of errors")
+    names = ", ".join(open_) or "the spec"
     done = f"{written} now has" if written else "even with"
     return printable(f"{word}: partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
 
@@ -108,8 +111,8 @@ def _obstacle(found: ProofRepair) -> str:
             return f"the search ran out of {found.verdict.cut}"
         case _ if names := found.verdict.unprovable:
             return f"no lemma or ranking can prove {', '.join(names)}"
-        case _ if ranges := _open_ranges(found.verdict):
-            return f"the properties of safety are proved, but not the {ranges}"
+        case _ if found.verdict.is_safe_without_ranges:
+            return f"the properties of safety are proved, but not the {' and the '.join(found.verdict.open_ranges)}"
         case _ if lacks_only_rankings(found):
             return "a liveness property needs a ranking; its proof may then need more lemmas"
         case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in found.verdict.obligations):
@@ -120,12 +123,6 @@ def _obstacle(found: ProofRepair) -> str:
             return f"a run violates {', '.join(p.name for p in false)}; correct or delete what is false"
         case _:
             return "the search found no lemmas that complete the proof"
-
-
-def _open_ranges(verdict: Verdict) -> str:
-    """The ranges that are not proved, if the properties of safety are."""
-    is_safe = all(p.status is Status.HOLDS or p.kind == "liveness" for p in verdict.properties)
-    return " and the ".join(verdict.open_ranges) if is_safe else ""
 
 
 def _guesses(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
