@@ -36,6 +36,9 @@ _WITHOUT_OPERATORS = {
 
 _PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
+_MISREAD = re.compile(r"\[\s*(?:Nat|Int|Real)(?=\s*(?:\|->|↦|:|\\in\b|∈))|\b(?:Nat|Int|Real)(?=\s*\()")
+"""Fields, bound names and operators that the grammar takes for sets of numbers."""
+
 
 @frozen_by_identity
 class Module:
@@ -79,7 +82,7 @@ class Modules:
             hint = "begin it with `---- MODULE Name ----`"
             raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
         text = separated(source, start)
-        tree = _parser().parse(text.code.encode()).root_node
+        tree = _parsed(text.code)
         _check(Module(source.name, text, tree, in_library))
         nodes = _outside_proofs(tree, "module")
         found = [Module(text_of(each.children_by_field_name("name")[0]), text, each, in_library) for each in nodes]
@@ -114,6 +117,14 @@ class Modules:
 
 def text_of(node: Node) -> str:
     return (node.text or b"").decode()
+
+
+def _parsed(code: str) -> Node:
+    """The parser gets another word for each misread name. Nodes take their text from the buffer, which is restored."""
+    buffer = bytearray(_MISREAD.sub(lambda found: found[0].lower(), code).encode())
+    tree = _parser().parse(buffer)
+    buffer[:] = code.encode()
+    return tree.root_node
 
 
 @cache
