@@ -4,6 +4,15 @@ from __future__ import annotations
 
 from quorate.source import Diagnostic, Span, SpecError
 
+HINTS = {
+    "TLCGet": "delete it; to limit the depth of a search, use `--depth`",
+    "TLCSet": "delete it",
+    "IOEnv": 'define its value, such as `Env == [N |-> "4"]` or `Env == <<>>`, and add `IOEnv <- Env` to the constants',
+    "RandomElement": "choose with `\\E`; `quorate hunt` takes random runs",
+    "RandomSubset": "choose with `\\E`; `quorate hunt` takes random runs",
+}
+"""What to do about each of these unsupported operators."""
+
 
 class Refusal(SpecError):
     """An error at one place of a module or a configuration."""

@@ -8,7 +8,8 @@ from functools import lru_cache
 from typing import Any, TypeAlias
 
 from quorate.source import Span
-from quorate.tla.errors import Refusal, TooLarge, Unsupported
+from quorate.support.waiting import on_wait
+from quorate.tla.errors import HINTS, Refusal, TooLarge, Unsupported
 from quorate.tla.modules import text_of
 from quorate.tla.reference.scopes import Constant, Context, Definition, Mapped
 from quorate.tla.reference.terms import Code, Frame, Term, applied, term, use
@@ -112,6 +113,7 @@ class Machine:
     def counted(self, items: Iterable[Any]) -> Iterable[Any]:
         for item in items:
             self.spend(1)
+            on_wait.get()("evaluating the module")
             yield item
 
 
@@ -155,6 +157,8 @@ def unsupported(m: Machine, t: Term, loose: bool) -> Code:
         message, hint = f"`{text}` cannot be evaluated", "replace it, for example with `<-` in the configuration"
         if isinstance(t.detail, Constant):
             message, hint = f"the constant `{text}` has no value", "give it one in the configuration"
+        elif (name := text.partition("(")[0].rpartition("!")[2].strip()) in HINTS:
+            message, hint = f"`{name}` is not supported", HINTS[name]
         elif t.node.type in ("choose", "unbounded_quantification"):
             hint = "bound it with `\\in`, or replace its definition in the configuration"
         raise placed(Unsupported(message, None, hint), t)

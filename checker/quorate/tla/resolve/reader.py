@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
-from quorate.tla.errors import BadModule, Refusal, Unsupported
+from quorate.tla.errors import HINTS, BadModule, Refusal, Unsupported
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol
@@ -42,13 +42,6 @@ _NEGATED = {"\\neq": "\\eq", "\\notin": "\\in"}
 _SETS = {"nat_number_set": "Nat", "int_number_set": "Int", "string_set": "STRING"}
 _LISTS = {"finite_set_literal": Op.SET, "tuple_literal": Op.TUPLE, "set_of_functions": Op.FUNCTIONS}
 _BASES = {"binary_number": 2, "octal_number": 8, "hex_number": 16}
-_HINTS = {
-    "TLCGet": "delete it; to limit the depth of a search, use `--depth`",
-    "TLCSet": "delete it",
-    "IOEnv": 'define its value, such as `Env == [N |-> "4"]` or `Env == <<>>`, and add `IOEnv <- Env` to the constants',
-    "RandomElement": "choose with `\\E`; `quorate hunt` takes random runs",
-    "RandomSubset": "choose with `\\E`; `quorate hunt` takes random runs",
-}
 _UNSUPPORTED = {
     "choose": ("`CHOOSE` without a set", "make its definition a model value in the configuration: `Name = Name`"),
     "unbounded_quantification": ("a quantifier without a set", "write `\\A x \\in S` or `\\E x \\in S`"),
@@ -299,8 +292,8 @@ def _constant(node: Node, span: Span | None) -> Expr:
 
 
 def _unknown(name: str, scope: Scope, span: Span | None) -> Expr:
-    if name in _HINTS:
-        return refused(Unsupported(f"`{name}` is not supported", span, _HINTS[name]))
+    if name in HINTS:
+        return refused(Unsupported(f"`{name}` is not supported", span, HINTS[name]))
     visible, outer = list[str](), scope
     while outer.parent:
         visible, outer = [*visible, *outer.names], outer.parent
