@@ -241,8 +241,8 @@ Inv == Listed(IF x = 0 THEN All ELSE {}) = Listed(All)
         (r"[by : Z \cup {Late}]", "1"),
         ("{[p |-> 1, q |-> 2], [r |-> 2], <<1>>, {1}, 3}", "1"),
         (r"[IF x = 0 THEN Z \cup {Early, Late} ELSE {} -> {1}]", "1"),
-        ("{<<0 :> 1>>, <<2 :> 0>>}", r"refused: e == CHOOSE e \in S : TRUE"),
-        (r"Z \cup {Early, Late}", r"refused: e == CHOOSE e \in S : TRUE"),
+        ("{<<0 :> 1>>, <<2 :> 0>>}", "1"),
+        (r"Z \cup {Early, Late}", "1"),
     ],
 )
 def test_choose_has_one_order_for_constants_and_states(values: str, result: str, tmp_path: Path) -> None:
@@ -250,7 +250,7 @@ def test_choose_has_one_order_for_constants_and_states(values: str, result: str,
 
 
 def test_a_fold_without_an_order_is_refused_at_its_set(tmp_path: Path) -> None:
-    text = f"EXTENDS Integers, TLC, FiniteSetsExt\n{COUNTER}All == {{<<0 :> 1>>, <<2 :> x>>}}\n"
+    text = f"EXTENDS Integers, TLC, FiniteSetsExt\n{COUNTER}All == {{<<TRUE>>, <<x + 2>>}}\n"
     text += "Inv == FoldSet(LAMBDA e, s : s \\cup {e}, {}, All) # {}\n-- INVARIANT Inv"
     assert outcome(tmp_path, text) == "refused: All"
 
@@ -287,6 +287,12 @@ def test_the_environment_needs_a_value(modules: str, limit: str, place: str, tmp
     text = LIMITED.format(modules, limit)
     assert outcome(tmp_path, text) == f"refused: {place}"
     assert outcome(tmp_path, text + "-- CONSTANT IOEnv <- Env") == "13"
+
+
+def test_an_initial_value_from_the_environment_gets_the_same_hint(tmp_path: Path) -> None:
+    with pytest.raises(Unsupported) as raised:
+        verdict_of(written(tmp_path, LIMITED.format("Setup", "2").replace("x = 0", "x = Limit")))
+    assert "IOEnv <- Env" in raised.value.hint
 
 
 def test_an_unused_environment_needs_no_value(tmp_path: Path) -> None:

@@ -162,10 +162,6 @@ class Import:
         if misfit.is_tie and self._style.has_unique_choices:
             self._style = replace(self._style, has_unique_choices=False)
             return
-        if misfit.is_tie and self._choices.has_none:  # a spec tries `none` first, but the module may not
-            self._choices = replace(self._choices, has_none=False)
-            self._translate()
-            return
         if misfit.is_tie:
             message = "several values fit a `CHOOSE` or are folded here, and the translation cannot order their kinds"
             span = span or next(iter(self._samples.reference.ambiguous), None)

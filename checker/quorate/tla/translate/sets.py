@@ -8,7 +8,7 @@ from typing import Any
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate import logic
-from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Routine, Term, number, same
+from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Choice, Form, Local, Routine, Term, number, same
 from quorate.tla.translate.types import (
     BOOL,
     EMPTY,
@@ -17,12 +17,10 @@ from quorate.tla.translate.types import (
     Elements,
     Integer,
     Interval,
-    Map,
     SetOf,
     Type,
     Types,
     find,
-    has_many_domains,
 )
 
 _MOST_WIDENINGS = 20
@@ -204,26 +202,12 @@ def chosen(name: Local, among: Term, condition: Term) -> Term:
         if test.form is Form.COMPARE and test.data in ("<=", ">=") and {each.data for each in test.args} == {*names}:
             word = "max" if (test.data == ">=") == (test.args[0].data is name) else "min"
             return Term(Form.EXTREME, INT, (among,), word, (name,))
-    if len(name.type) == 1 and has_many_domains(name.type[0]):
-        return logic.shared(image([(name, among)], name.term, condition), _first_function, "candidates")
-    return Term(Form.CHOOSE, name.type, (among, condition), (name.type,), (name,))
-
-
-def _first_function(among: Term) -> Term:
-    """Functions are ordered by their domains first, and a spec orders maps with one domain by their values."""
-    if not (member := find(item_type(among), Map)):
-        return UNDEFINED
-    one, other = each_of("f", among), each_of("g", among)
-    own, others = (Term(Form.KEYS, (SetOf(member.key),), (each.term,)) for each in (one, other))
-    first = Local("first", own.type)
-    fits = Term(Form.EQUAL, BOOL, (own, first.term), own.type)
-    found = Term(Form.CHOOSE, one.type, (among, fits), (member.key, member.value), (one,))
-    return logic.let(first, chosen(Local("domain", own.type), image([(other, among)], others), TRUE), found)
+    return Term(Form.CHOOSE, name.type, (among, condition), Choice.FIRST, (name,))
 
 
 def any_of(name: Local, among: Term, condition: Term) -> Term:
     """Like `chosen`, where it does not matter which element that is."""
-    return Term(Form.CHOOSE, name.type, (among, condition), (), (name,))
+    return Term(Form.CHOOSE, name.type, (among, condition), Choice.ANY, (name,))
 
 
 def fold(

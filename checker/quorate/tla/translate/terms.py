@@ -32,7 +32,7 @@ class Form(Enum):
     EQUAL, IN, SUBSET, INTERSECT, MINUS = auto(), auto(), auto(), auto(), auto()  # the type in which values meet
     ARITHMETIC, COMPARE, EXTREME = auto(), auto(), auto()  # the operator
     FORALL, EXISTS, SUM = auto(), auto(), auto()
-    CHOOSE = auto()  # the types whose order decides among its candidates
+    CHOOSE = auto()  # a Choice
     FOLD = auto()  # operands: a range, the first result, the next one
     IMAGE = auto()  # bodies: a condition and an element
     SET, RANGE, SIZE, SUBSETS, UNION = auto(), auto(), auto(), auto(), auto()
@@ -43,6 +43,12 @@ class Form(Enum):
     RECORD, TUPLE, FUNCTION, INDEX, KEYS, UPDATED, MERGE = auto(), auto(), auto(), auto(), auto(), auto(), auto()
     LENGTH, APPEND, CONCAT, TAIL, SLICE = auto(), auto(), auto(), auto(), auto()
     SELECT = auto()  # operands: a sequence, a condition and an item
+
+
+class Choice(Enum):
+    """Which of its candidates a CHOOSE term takes. The ONLY one is undefined if there are several."""
+
+    FIRST, ANY, ONLY = auto(), auto(), auto()
 
 
 @dataclass(eq=False)

@@ -36,14 +36,12 @@ class Choices:
 
     It leaves out the properties and fairness conditions `without`. A spec that one keeps `is_kept`: it gets the
     assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to read.
-    In one that `has_none`, a single string or model value beside other values is written as `none`.
     """
 
     without: Collection[str] = ()
     is_kept: bool = False
     unbounded: bool = False
     cautious: bool = False
-    has_none: bool = True
     deepest_action: int = 4
     symmetric: frozenset[Value] | None = None
 
@@ -69,7 +67,7 @@ class Translation:
 
 def translate(model: Model, choices: Choices) -> Translation:
     """Raises a Refusal for what has no translation."""
-    ty = Types(model.order, cautious=choices.cautious, has_none=choices.has_none)
+    ty = Types(model.order, cautious=choices.cautious)
     return settled(Translation(model, ty, Parameters(model, ty, choices.symmetric)), choices)
 
 

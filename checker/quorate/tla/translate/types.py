@@ -162,8 +162,8 @@ class Types:
     Formulas are folded by types, so a type never leaves out a value. One that would be recursive is refused.
     """
 
-    def __init__(self, order: Order, *, cautious: bool, has_none: bool) -> None:
-        self.order, self.cautious, self.changed, self._has_none = order, cautious, False, has_none
+    def __init__(self, order: Order, *, cautious: bool) -> None:
+        self.order, self.cautious, self.changed = order, cautious, False
         self.sorts: dict[str, frozenset[Value]] = {}
         self.helpers: dict[Hashable, Any] = {}
         self.refusals: list[Unsupported] = []
@@ -306,7 +306,7 @@ class Types:
 
     def sentinel(self, type_: Type) -> Enum | None:
         """The member that is written as `none`. Options cannot be nested."""
-        enum: Enum | None = find(type_, Enum) if len(type_) > 1 and self._has_none else None
+        enum: Enum | None = find(type_, Enum) if len(type_) > 1 else None
         is_alone = enum is not None and len(self._enums[enum.atom]) == 1
         return enum if enum and is_alone and enum.atom not in self._in_partial_maps else None
 
@@ -318,7 +318,7 @@ class Types:
             keys = [*map(self.order.key, self.sorts[member.name] if isinstance(member, Sort) else self.atoms(member))]
             return min(keys), max(keys)
         if isinstance(member, Seq | Map):
-            return self.order.key(()), (float("inf"),)
+            return self.order.key(()), (float("inf"),) if self.values(member) else self.order.key(())
         example: Value = frozenset() if isinstance(member, SetOf) else (0,) * len(components(member)) or 0
         key = self.order.key(Function(dict.fromkeys(member.fields, 0)) if isinstance(member, Record) else example)
         return key, key

@@ -8,9 +8,9 @@ from typing import Any
 from quorate.support.frozen import frozen
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import TRUE, Constant, Form, Local, Term, number
+from quorate.tla.translate.terms import TRUE, Choice, Constant, Form, Local, Term, number
 from quorate.tla.translate.types import BOOL, INT, Elements, Interval, Map, Member, Seq, SetOf, Sort, Tuple, Type, Types
-from quorate.tla.write import conversions
+from quorate.tla.write import conversions, ordering
 from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.definitions import Definitions
 from quorate.tla.write.layout import Doc, Group, Mark, flat, listed
@@ -214,6 +214,9 @@ class Expressions:
                 own = P.COMPARE if term.form is Form.COMPARE else P.SUM if data in "+-" else P.PRODUCT
                 left, right = self.code(args[0], INT).at(max(own, P.SUM)), self.code(args[1], INT).at(P(own + 1))
                 return Code(Group(left, f" {data}", Mark.GAP, right), own)
+            case Form.CHOOSE if data is Choice.FIRST and not self.ty.is_ordered(term.type):
+                candidates = sets.image([(name := term.binds[0], args[0])], name.term, args[1])
+                return self.code(ordering.first(self.ty, candidates), term.type)
             case Form.FORALL | Form.EXISTS | Form.CHOOSE | Form.EXTREME | Form.SUM | Form.FOLD:
                 with self.scope.block():
                     return self._loop(term)
@@ -252,10 +255,10 @@ class Expressions:
         return _infix(left.at(P.SUM), _OPPOSITES[sign] if negated else sign, right, P.COMPARE)
 
     def _loop(self, term: Term) -> Code:
-        """A choice is written so that a tie fails if it must be symmetric, or if the spec has another order."""
+        """A choice is written so that a tie fails if it must be symmetric."""
         form = term.form
         is_unique = form is Form.CHOOSE and (
-            not all(map(self.ty.is_ordered, term.data))
+            term.data is Choice.ONLY
             or (self._has_unique_choices and any(isinstance(each, Sort) for each in self.ty.parts(term.type)))
         )
         word = "max" if is_unique else term.data if form is Form.EXTREME else form.name.lower()
