@@ -35,7 +35,17 @@ spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
 spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)
 live = quorate.load("specs/paxos_duel.spec")
-live.check("duel"), live.hunt("duel", timeout=20)"""
+live.check("duel"), live.hunt("duel", timeout=20)
+quorate.loads('''spec Count
+state n: 0..2000 = 0
+action tick
+    n := (n + 1) % 2000
+fair tick
+liveness Wraps
+    always eventually n == 0
+instance one
+    allow deadlock
+''').check("one")"""
 """Compiles the searches, which happens once for each installation."""
 
 
