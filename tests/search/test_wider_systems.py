@@ -450,7 +450,7 @@ instance short
 
 PAST_THE_END = """
     order Epoch from zero
-    define has_two_more = zero.next.next > zero
+    define has_two_more(e in Epoch) = e.next.next > e
     state done: Bool = false
     state turn: Bool = false
     action finish
@@ -471,9 +471,9 @@ PAST_THE_END = """
 @pytest.mark.parametrize(
     "lines",
     [
-        "assuming always eventually taken finish or poll(has_two_more)\n        eventually done",
-        "taken poll(has_two_more) leads to done",
-        "taken poll(zero.next.next > zero) leads to taken finish",
+        "assuming always eventually taken finish or poll(has_two_more(zero))\n        eventually done",
+        "assuming always eventually taken poll(has_two_more(zero))\n        always eventually done",
+        "assuming always eventually taken finish or poll(not has_two_more(zero))\n        turn leads to done",
     ],
 )
 def test_an_argument_past_the_end_of_an_order_depends_on_its_size(lines):
