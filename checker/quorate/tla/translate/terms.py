@@ -46,9 +46,9 @@ class Form(Enum):
 
 
 class Choice(Enum):
-    """Which of its candidates a CHOOSE term takes. The ONLY one is undefined if there are several."""
+    """Which of its candidates a CHOOSE term takes."""
 
-    FIRST, ANY, ONLY = auto(), auto(), auto()
+    FIRST, ANY = auto(), auto()
 
 
 @dataclass(eq=False)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 from quorate.support.frozen import frozen
@@ -216,7 +217,10 @@ class Expressions:
                 return Code(Group(left, f" {data}", Mark.GAP, right), own)
             case Form.CHOOSE if data is Choice.FIRST and not self.ty.is_ordered(term.type):
                 candidates = sets.image([(name := term.binds[0], args[0])], name.term, args[1])
-                return self.code(ordering.first(self.ty, candidates), term.type)
+                with suppress(ordering.Unordered):
+                    return self.code(ordering.first(self.ty, candidates), term.type)
+                with self.scope.block():
+                    return self._loop(term, is_unique=True)
             case Form.FORALL | Form.EXISTS | Form.CHOOSE | Form.EXTREME | Form.SUM | Form.FOLD:
                 with self.scope.block():
                     return self._loop(term)
@@ -254,13 +258,10 @@ class Expressions:
             sign, right = "==", second.at(P.SUM)
         return _infix(left.at(P.SUM), _OPPOSITES[sign] if negated else sign, right, P.COMPARE)
 
-    def _loop(self, term: Term) -> Code:
-        """A choice is written so that a tie fails if it must be symmetric."""
-        form = term.form
-        is_unique = form is Form.CHOOSE and (
-            term.data is Choice.ONLY
-            or (self._has_unique_choices and any(isinstance(each, Sort) for each in self.ty.parts(term.type)))
-        )
+    def _loop(self, term: Term, *, is_unique: bool = False) -> Code:
+        """A choice is written so that a tie fails if it `is_unique`, or must be symmetric."""
+        if (form := term.form) is Form.CHOOSE and self._has_unique_choices:
+            is_unique |= any(isinstance(each, Sort) for each in self.ty.parts(term.type))
         word = "max" if is_unique else term.data if form is Form.EXTREME else form.name.lower()
         first = self.closed(term.args[1], term.type).at(P.IMPLIES) if form is Form.FOLD else ""
         bindings = [self.binding(term.binds[0], term.args[0])]

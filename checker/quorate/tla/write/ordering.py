@@ -5,12 +5,16 @@ from __future__ import annotations
 from functools import partial
 
 from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.terms import FALSE, TRUE, Choice, Form, Term, number, truth
+from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, number, truth
 from quorate.tla.translate.types import INT, Enum, Map, Record, Seq, SetOf, Sort, Tuple, Types, find
 
 
+class Unordered(Exception):
+    """The values of two members of a union alternate in the order."""
+
+
 def first(ty: Types, among: Term) -> Term:
-    """The least element of a set."""
+    """The least element of a set. Raises Unordered."""
 
     def least(items: Term) -> Term:
         def is_least(one: Term) -> Term:
@@ -37,19 +41,17 @@ def _precedes(ty: Types, a: Term, b: Term) -> Term:
 
 
 def _compared(ty: Types, a: Term, b: Term) -> Term:
-    def is_chosen(choice: Choice) -> Term:
-        name = sets.each_of("e", both := sets.enumeration(ty, [a, b]))
-        return logic.equality(ty, a, Term(Form.CHOOSE, a.type, (both, TRUE), choice, (name,)))
-
     def of_members(one: Term, other: Term) -> Term:
         if one.type == other.type:
             return FALSE if logic.equality(ty, one, other) is TRUE else _precedes(ty, one, other)
         if (opposite := _of_kinds(ty, other, one)) is not None:
             return logic.negation(opposite)
-        return _of_kinds(ty, one, other) or is_chosen(Choice.ONLY)
+        if (found := _of_kinds(ty, one, other)) is None:
+            raise Unordered
+        return found
 
     if ty.is_ordered(a.type):
-        return is_chosen(Choice.FIRST)
+        return logic.equality(ty, a, first(ty, sets.enumeration(ty, [a, b])))
     match a.type:
         case (Record() | Tuple(),):
             result = FALSE
