@@ -480,3 +480,32 @@ def test_an_argument_past_the_end_of_an_order_depends_on_its_size(lines):
     text = PAST_THE_END.format(lines)
     assert answer(replaced(text, ("Epoch = 2", "Epoch = 3")), "interpreter") == VIOLATED
     assert answer(text, "interpreter") != ALL
+
+
+FAR_PARAMETER = """
+    type Count = 0..
+    define sizes: Set[{}] = {{{}}}
+    state n: Count = 0
+    state m: Count = 0
+    state done: Bool = false
+    action tick
+        fair
+        require m <= n
+        m := n
+        n := n + 1
+    action finish(k in sizes)
+        fair
+        done := true
+    liveness Ends
+        eventually done
+    instance two
+        Count <= 2
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "form", [("Count", "50"), ("Count?", "50"), ("Set[Count]", "{50}"), ("Seq[0..1, Count]", "[50]")]
+)
+def test_a_livelock_cannot_put_off_a_fair_step_with_a_fixed_parameter(form):
+    assert answer(FAR_PARAMETER.format(*form)) != VIOLATED

@@ -101,8 +101,12 @@ class Numbers:
                     self._terms(expressions(statement))
 
     def _bind(self, names: Iterable[ir.Binder]) -> None:
+        """A name of an unbounded type stands for an element of it, also if its domain has only fixed numbers."""
         for each in names:
-            self._names[each.uid] = self._of_type(each.type) if each.domain is None else self._term(each.domain)
+            declared = self._of_type(each.type)
+            self._names[each.uid] = declared if each.domain is None else self._term(each.domain)
+            if declared.is_unbounded:
+                self._meet(self._names[each.uid], declared)
 
     def _give(self, parameters: Iterable[ir.Binder], arguments: Iterable[ir.Expr]) -> None:
         self._names.update(zip((each.uid for each in parameters), self._terms(arguments), strict=True))
