@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import field, replace
+from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeAlias
 
@@ -120,7 +120,7 @@ class Exploration:
         with SearchProgress(self.console, path):
             module = Import(Request(path, self.config, self.libraries, self.without, self.overrides, self.invariants))
         self.modules[module.loaded.spec.source.name] = module
-        return replace(module.loaded, warnings=module.warnings)
+        return module.loaded.with_warnings(module.warnings)
 
     def _watched(
         self, explore: Explore, budget: Budget, progress: Any, watcher: Watcher | None, spec: Spec, decl: InstanceDecl

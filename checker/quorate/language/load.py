@@ -38,6 +38,12 @@ class Loaded:
         """The spec for exploration, with sparse maps."""
         return with_sparse_maps(self.written)
 
+    def with_warnings(self, warnings: tuple[Diagnostic, ...]) -> Loaded:
+        """A copy that shares the `spec`, which takes long to compute."""
+        copy = Loaded(self.written, warnings)
+        vars(copy)["spec"] = self.spec
+        return copy
+
     @property
     def sources(self) -> tuple[Source, ...]:
         """The sources of the spec and of all specs that it extends or refines."""

@@ -85,7 +85,7 @@ def in_use(spec: ir.Spec) -> ir.Spec:
     """The spec without proofs and instances, and without the definitions and procedures that the rest does not use."""
     bare = replace(spec, proofs=(), step_proofs=(), rankings=(), refinements=(), instances=())
     found = reached(spec, replace(bare, definitions=(), procedures=()))
-    names = {part.name for part in found if isinstance(part, ir.DefinitionDecl | ir.ProcedureDecl)}
+    names = {part.name for part in found if isinstance(part, (ir.DefinitionDecl, ir.ProcedureDecl))}
     definitions = tuple(definition for definition in spec.definitions if definition.name in names)
     return replace(bare, definitions=definitions, procedures=tuple(p for p in spec.procedures if p.name in names))
 

@@ -78,7 +78,7 @@ class Ranges:
         for part in everything((spec.actions, spec.procedures, spec.variables)):
             if isinstance(part, ir.Binder):
                 self._binders[part.uid] = part
-            elif isinstance(part, ir.Let | ir.LetIn):
+            elif isinstance(part, (ir.Let, ir.LetIn)):
                 self._values.setdefault(part.binder.uid, []).append(part.value)
             elif isinstance(part, ir.Invoke):
                 for binder, argument in zip(parameters[part.procedure], part.arguments, strict=True):
