@@ -12,7 +12,7 @@ from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule, TooLarge
 
-MOST_BYTES = 2_000_000
+MOST_BYTES = 10_000_000
 
 _HEADER = r"(?<!-)-{4,}\s*MODULE\b"
 _STRING = r'"(?:[^"\\\n]|\\.)*"'

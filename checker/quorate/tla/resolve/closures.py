@@ -61,6 +61,11 @@ class Closure:
         return self.expr.facts.primes or any(each.primes for each in self.arguments())
 
     @property
+    def primes_names(self) -> bool:
+        """Whether a prime can reach the value of a name."""
+        return self.expr.facts.primes_names or any(each.primes_names for each in self.arguments())
+
+    @property
     def is_constant(self) -> bool:
         """Whether it depends neither on the state nor on a bound name."""
         meanings = (self.env.get(name) for name in self.expr.facts.free)

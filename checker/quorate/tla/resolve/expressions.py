@@ -48,13 +48,17 @@ class Level(IntEnum):
 
 
 class Facts(NamedTuple):
-    """What an expression depends on, also through calls. `primes` is also true for `ENABLED`."""
+    """What an expression depends on, also through calls. `primes` is also true for `ENABLED`.
+
+    It `primes_names` if a primed part can have a free name, as in `x[n]'` but not in `x'[n]`.
+    """
 
     level: Level = Level.CONSTANT
     primes: bool = False
     free: frozenset[Binder] = frozenset()
     recursions: frozenset[Definition] = frozenset()
     settings: frozenset[Definition] = frozenset()
+    primes_names: bool = False
 
 
 @dataclass(eq=False)
@@ -166,12 +170,13 @@ def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[D
         parts.append(_of_definition(expr.data, path))
     level, recursions, settings, missing = _LEVELS.get(expr.op, Level.CONSTANT), _NONE, _NONE, _NONE
     primes = level is Level.ACTION or expr.op is Op.ENABLED
+    primes_names = any(facts.primes_names or (primes and (facts.free or waiting)) for facts, waiting in parts)
     free = frozenset([expr.data]) if isinstance(expr.data, Binder) else _NONE
     for facts, waiting in parts:
         level, primes, free = max(level, facts.level), primes or facts.primes, free | facts.free
         recursions, settings, missing = recursions | facts.recursions, settings | facts.settings, missing | waiting
     level = Level.STATE if expr.op is Op.ENABLED else level
-    found = Facts(level, primes, free.difference(expr.binds), recursions, settings)
+    found = Facts(level, primes, free.difference(expr.binds), recursions, settings, primes_names)
     if not missing:
         expr.known_facts = found
     return found, missing

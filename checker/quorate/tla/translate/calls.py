@@ -164,7 +164,9 @@ class Calls:
         body, used = Closure(body.expr, {**body.env, **undefined}), [name for name in used if name not in undefined]
         arguments = [self._given(body.env[name]) for name in used]
         key = _identity(definition, body, used)
-        captures = _primes(definition, body) and any(each.may_read_state for each in arguments)
+        operators = filter(_is_operator, body.env.values())
+        captures = definition.facts.primes_names or any(each.primes_names for each in operators)
+        captures &= any(each.may_read_state for each in arguments)
         if captures or len(self._active) > _MOST_NESTED:
             message = f"the recursion of `{definition.name}` is not supported here"
             raise Unsupported(message, definition.span, "pass primed values and no new operators as its arguments")

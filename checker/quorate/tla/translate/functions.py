@@ -293,6 +293,8 @@ def subsequence(ty: Types, sequence: Term, first: Term, last: Term) -> Term:
     def sliced(items: Term, i: Term, j: Term) -> Term:
         return conditional(ty, logic.comparison(">", i, j), NO_ENTRIES, Term(Form.SLICE, items.type, (items, i, j)))
 
+    if not first.type or not last.type:
+        return UNDEFINED
     if not item_type(sequence := as_sequence(ty, sequence)):
         return sequence
     return helper(ty, "SubSeq", {"s": sequence, "first": as_type(first, INT), "last": as_type(last, INT)}, sliced)

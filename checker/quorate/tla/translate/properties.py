@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import Enum
 
@@ -14,7 +15,7 @@ from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import conjuncts
 from quorate.tla.translate import logic
 from quorate.tla.translate.formulas import Formulas
-from quorate.tla.translate.temporal import Clause, Literal, Mode, NormalForm, as_goal, negated
+from quorate.tla.translate.temporal import Clause, Literal, Mode, NormalForm, Unlisted, as_goal, negated
 from quorate.tla.translate.terms import FALSE, Form, Local, Term
 
 _INITIAL = "_initially"
@@ -85,10 +86,11 @@ def temporal(formulas: Formulas, name: str, formula: Closure, init: Sequence[Clo
 
 
 def _clauses(formulas: Formulas, formula: Closure) -> list[Clause]:
-    clauses = NormalForm(formulas, expands=False).of(formula)
-    if any(each.formula.free for clause in clauses for each in _split(clause)[1]):
-        return NormalForm(formulas, expands=True).of(formula)
-    return clauses
+    with suppress(Unlisted):  # the set of an `\E` can depend on the name of an `\A`
+        clauses = NormalForm(formulas, expands=False).of(formula)
+        if not any(each.formula.free for clause in clauses for each in _split(clause)[1]):
+            return clauses
+    return NormalForm(formulas, expands=True).of(formula)
 
 
 def _is_written_as_safety(conjunct: Closure) -> bool:

@@ -54,6 +54,10 @@ class Clause:
         return [each for each in self.literals if each.mode in modes]
 
 
+class Unlisted(Unsupported):
+    """The set of a temporal quantifier has no known value."""
+
+
 class NormalForm:
     """With `expands`, `\\A` becomes a conjunction for the values in the instance, as `\\E` always does."""
 
@@ -120,7 +124,7 @@ class NormalForm:
             clauses = self.of(body, positive) if bound[0].type else []
             return [replace(each, bounds=(bound, *each.bounds)) for each in clauses]
         if not isinstance(values := self._formulas.parameters.evaluated(among), frozenset):
-            raise Unsupported("this set cannot be listed in advance", among.expr.span, "quantify over a small set")
+            raise Unlisted("this set cannot be listed in advance", among.expr.span, "quantify over a small set")
         bodies = (formula.inside(known(each)) for each in self._formulas.ty.order.sorted(values))
         return _combined([self.of(each, positive) for each in bodies], is_universal, formula.expr.span)
 
