@@ -187,7 +187,7 @@ def test_the_answer_names_a_check_without_lines(checks: str, answer: str, name: 
 
 def test_a_pattern_that_no_check_needs_is_optional() -> None:
     found = check({"a.log": b"voted in 1"}, "checks.x = ['vote']" + RESTARTS)
-    assert (sentence(found), found.warnings) == ("conforms: all 1 events are steps of the spec", ())
+    assert (sentence(found), found.warnings) == ("conforms: the only event is a step of the spec", ())
 
 
 @pytest.mark.parametrize("line", [" in term 2", " in 2,000", " in 2e3", " in 2; voted in", "\xa0in 2"])

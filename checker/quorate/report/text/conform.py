@@ -53,7 +53,8 @@ def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
         logs = [(log.lines, log.events, log.file, ", ".join(log.nodes)) for log in found.logs]
         blocks.append(_table(("lines", "events", "log", "node"), logs, style))
     blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", style.width, indent=4)))
-    blocks.append(style.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
+    totals = count(found.events, "event"), count(found.steps, "step"), seconds(found.seconds)
+    blocks.append(style.paint(f"  {', '.join(totals)}", "soft"))
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -88,15 +89,16 @@ def _title(found: Conformance, style: Style) -> str:
 def sentence(found: Conformance) -> str:
     """The answer with its scope."""
     start = " from the given state" if found.started else ""
+    steps = "the only event is a step" if found.events == 1 else f"all {found.events:,} events are steps"
     match word := word_of_log(found):
         case Word.CONFORMS if found.not_done and not found.assumed:
-            steps, checks = f"all {found.events:,} events", "; ".join(each.text for each in found.not_done)
-            return f"{word} in part: {steps} are steps of the spec{start}; not checked: {checks}"
+            checks = "; ".join(each.text for each in found.not_done)
+            return f"{word} in part: {steps} of the spec{start}; not checked: {checks}"
         case Word.CONFORMS if found.assumed:
             steps = f"{found.events - found.assumed:,} of {found.events:,} events are steps of the spec{start}"
             return f"{word} in part: {steps}; not checked: the others, which need messages from before the start"
         case Word.CONFORMS:
-            return f"{word}: all {found.events:,} events are steps of the spec{start}"
+            return f"{word}: {steps} of the spec{start}"
         case Word.DEVIATES if found.fault is not None:
             total = f" of {found.events:,}" if found.finished else ""
             unchecked = found.assumed or (found.deviations and found.deviations[0].doubt)
