@@ -142,7 +142,8 @@ def answer_of(document: dict[str, Any]) -> Answer:
     undecided = [each["name"] for each in verdict["properties"] if each["status"] == "unknown"]
     if document["exit_code"] not in (0, 5) or verdict["assurance"] != "exhaustive" or undecided:
         return Answer(Result.UNKNOWN, message=verdict["reason"] or ", ".join(undecided))
-    census = verdict["census"]
+    plain = (each for each in verdict.get("contributions", ()) if each["engine"] == verdict["engine"])
+    census = next(plain, verdict)["census"]  # a later search can be without the view, which TLC always uses
     return Answer(Result.SUCCESS, None if census.get("reduced") else census["states"], bool(census["symmetry"]))
 
 
