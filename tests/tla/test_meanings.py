@@ -611,3 +611,31 @@ May(k) == IF k = 0 THEN x' # 300 ELSE ENABLED (x' = 0 /\ May(k - 1))
 Init == x = 0
 Next == x < 400 /\ x' = x + 1 /\ May(1)"""
     assert outcome(tmp_path, text) == "refused: May(k - 1)"
+
+
+@pytest.mark.parametrize(
+    ("start", "columns"),
+    [("(* \U0001f600 *) ", 9), ('(* "\t" *) ', 13), ('"\t" # "" => ', 18), ('(* " *) "\U0001f600\t" # "" => ', 26)],
+)
+def test_a_bullet_has_the_column_that_tlc_counts(start: str, columns: int, tmp_path: Path) -> None:
+    def result(indent: int) -> str:
+        return outcome(
+            tmp_path, f"{COUNTER}Inv ==\n{start}/\\ x = 7 => x = 8\n{' ' * indent}/\\ x = 9\n-- INVARIANT Inv"
+        )
+
+    assert (result(columns), result(columns + 1)) == ("violated", "3")
+
+
+def test_a_recursion_within_a_fold_over_strings_is_refused(tmp_path: Path) -> None:
+    text = f'EXTENDS Integers, FiniteSetsExt\n{COUNTER}Both == {{"a", "b"}}\nRECURSIVE R(_)\n'
+    text += "R(n) == IF n <= 0 THEN 1 ELSE FoldSet(LAMBDA e, a : a * 2 + R(n - 1), 0, Both)\nInv == R(x) > 0\n"
+    assert outcome(tmp_path, text + "-- INVARIANT Inv") == "refused: Both"
+
+
+def test_a_word_after_tabs_has_its_place_in_the_configuration() -> None:
+    (word,) = configuration(Source("M.cfg", "INIT\tInit\nNEXT\tNext\nINVARIANT\n\tSafe\n"), {}).invariants
+    assert (word.span.line, word.span.text) == (4, "Safe")
+
+
+def test_a_configuration_can_name_a_model_value_that_no_module_declares(tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"{COUNTER}-- CONSTANT spare = spare") == "3"

@@ -67,7 +67,7 @@ _DEEPEST = 20
 def configuration(source: Source, overrides: Mapping[str, str]) -> Configuration:
     """Reads a configuration, in which `overrides` replace the values of constants. Raises SpecError."""
     reader = _Reader(source)
-    found = Configuration(source, reader.code)
+    found = Configuration(reader.source, reader.code)
     while reader.words:
         reader.section(found)
     for name, text in overrides.items():
@@ -91,7 +91,8 @@ def _override(found: Configuration, name: str, reader: _Reader) -> None:
 
 class _Reader:
     def __init__(self, source: Source) -> None:
-        places, self.code = Places(source), separated(source).code
+        text = separated(source)
+        places, self.source, self.code = Places(text.source), text.source, text.code
         self.words = [Word(each[0], places.span(*each.span())) for each in _TOKEN.finditer(self.code)][::-1]
         self._end = places.span(len(self.code.rstrip()), len(self.code.rstrip()))
 

@@ -16,7 +16,7 @@ MOST_BYTES = 10_000_000
 
 _HEADER = r"(?<!-)-{4,}\s*MODULE\b"
 _STRING = r'"(?:[^"\\\n]|\\.)*"'
-_BLANKS = re.compile(f"{_STRING}|\u00a0")
+_WIDE = re.compile("[\U00010000-\U0010ffff]")
 _MARKS = re.compile(rf"{_STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
 _NESTING = re.compile(r"\(\*|\*\)")
 
@@ -40,16 +40,10 @@ class Text:
 
 
 def read(name: str) -> Source:
-    """A file with the tab stops of TLC's parser, on which the meaning of bulleted lists depends."""
     content = read_bytes(name, MOST_BYTES)
     if len(content) > MOST_BYTES:
         raise TooLarge(f"`{name}` has more than {MOST_BYTES:,} bytes", None, "import a smaller model")
-    return Source(name, _BLANKS.sub(_plain, text_of(content)).expandtabs(8))
-
-
-def _plain(found: re.Match[str]) -> str:
-    """A no-break space becomes a space, but a string keeps its characters."""
-    return found[0].replace("\t", r"\t") if found[0].startswith('"') else " "
+    return Source(name, text_of(content))
 
 
 class Places:
@@ -72,6 +66,7 @@ def module_start(source: Source, name: str = r"\w+") -> int | None:
 
 def separated(source: Source, module: int | None = None) -> Text:
     """The code of a configuration, or of the module at an offset. Raises BadModule if it or a comment does not end."""
+    source = _aligned(source, module)
     text, places = source.text, Places(source)
     code, comments, done = list[str](), list[Comment](), 0
     for start, end, is_comment in _ignored(text, places, module):
@@ -81,6 +76,29 @@ def separated(source: Source, module: int | None = None) -> Text:
             comments.append(Comment(places.span(start, end), text[start:end], trailing))
         done = end
     return Text(source, "".join(code) + text[done:], tuple(comments))
+
+
+def _aligned(source: Source, module: int | None) -> Source:
+    """The file with the columns of TLC's parser, on which the meaning of bulleted lists depends.
+
+    That has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
+    after it make up the difference. Elsewhere, a no-break space becomes a space.
+    """
+    text, parts, done, column = source.text, list[str](), 0, 0
+
+    def add(part: str, *, is_kept: bool) -> None:
+        nonlocal column
+        indent = " " * (column % 8)
+        own = indent + part if is_kept else (indent + part).replace("\u00a0", " ").expandtabs(8)
+        column = len(_WIDE.sub("  ", (indent + part).rpartition("\n")[2]).expandtabs(8))
+        parts.append(own[len(indent) :] + " " * (column - len(own.rpartition("\n")[2])))
+
+    for start, end, is_comment in (*_ignored(text, Places(source), module), (len(text), len(text), False)):
+        for number, part in enumerate(re.split(f"({_STRING})", text[done:start])):
+            add(part, is_kept=number % 2 == 1)
+        add(text[start:end], is_kept=not is_comment)
+        done = end
+    return Source(source.name, "".join(parts))
 
 
 def _ignored(text: str, places: Places, module: int | None) -> Iterator[tuple[int, int, bool]]:

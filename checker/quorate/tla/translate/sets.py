@@ -237,6 +237,9 @@ def fold(
                 return whole if first.literal == 0 else logic.arithmetic("+", first, whole)
     if item.type == INT:
         return Term(Form.FOLD, result.type, (among, first, body), binds=(item, result))
+    if body.open:
+        message, hint = "a recursion calls itself within this fold", "fold over a range of numbers instead"
+        ty.refusals.append(Unsupported(message, span, hint))
     rest = Local("rest", among.type)
     routine = Routine("folded", span, (rest, result), None, is_recursive=True, measure=size(rest.term))
     least = choose(each_of(item.word, among), rest.term, TRUE)
