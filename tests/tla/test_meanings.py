@@ -639,3 +639,11 @@ def test_a_word_after_tabs_has_its_place_in_the_configuration() -> None:
 
 def test_a_configuration_can_name_a_model_value_that_no_module_declares(tmp_path: Path) -> None:
     assert outcome(tmp_path, f"{COUNTER}-- CONSTANT spare = spare") == "3"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("table", "entry", "key"), [("[{}]", "r{0} |-> {0}", '"r{}"'), ("<<{}>>", "{}", "{}")])
+def test_a_long_table_takes_a_computed_key(table: str, entry: str, key: str, tmp_path: Path) -> None:
+    text = f"Table == {table.format(', '.join(map(entry.format, range(1, 121))))}\nVARIABLE x\nInit == x = 0\n"
+    text += f"Next == \\E k \\in {{{', '.join(map(key.format, (1, 60, 61, 120)))}}}: x' = Table[k]\n"
+    assert outcome(tmp_path, text + "Inv == x \\in {0, 1, 60, 61, 120}\n-- INVARIANT Inv") == "5"

@@ -26,6 +26,7 @@ from quorate.tla.translate.types import (
 NO_ENTRIES = Term(Form.TUPLE, (Seq(EMPTY),))
 
 _TAGS = ("type", "kind", "tag")
+_LONGEST_CHAIN = 16  # of cases, because a spec has a limit on nesting
 
 
 def tuple_of(items: Sequence[Term]) -> Term:
@@ -166,10 +167,20 @@ def _cases(
     """One value for each field of a record or a tuple that the key can be."""
     member = whole.type[0]
     names = member.fields if isinstance(member, Record) else range(1, len(find(whole.type, Tuple).items) + 1)
-    for name in reversed(names):
-        own = logic.atom(ty, name) if isinstance(name, str) else number(name)  # type: ignore[arg-type]
-        other = conditional(ty, equality(ty, key, own), make(ty, whole, name), other)
-    return other
+
+    def is_key(name: Any) -> Term:
+        return equality(ty, key, logic.atom(ty, name) if isinstance(name, str) else number(name))
+
+    def among(some: Sequence[Any]) -> Term:
+        if len(some) > _LONGEST_CHAIN:
+            first, second = some[: len(some) // 2], some[len(some) // 2 :]
+            return conditional(ty, logic.disjunction(map(is_key, first)), among(first), among(second))
+        result = other
+        for name in reversed(some):
+            result = conditional(ty, is_key(name), make(ty, whole, name), result)
+        return result
+
+    return among(names)
 
 
 def parts(ty: Types, whole: Term) -> list[Term]:
