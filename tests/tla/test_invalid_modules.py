@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.tla.errors import BadModule
+from quorate.tla.errors import BadModule, Unsupported
 from quorate.tla.importer import Import, Request
 from quorate.tla.modules import Modules
 
@@ -19,6 +19,13 @@ from tests.tla.importing import written
 def test_a_precedence_conflict_is_refused(formula: str, tmp_path: Path) -> None:
     with pytest.raises(BadModule, match="precedence conflict"):
         Modules(written(tmp_path, f"F(a, b, c, d) == {formula}"))
+
+
+@pytest.mark.parametrize("formula", [r"~(a) \in b", "~(a)' = b", "DOMAIN (a)[1]", "SUBSET (a).f", "UNCHANGED (a)[1]"])
+def test_a_prefix_operator_that_looks_like_a_call_is_refused(formula: str, tmp_path: Path) -> None:
+    with pytest.raises(Unsupported, match="applies to more than the parentheses"):
+        Modules(written(tmp_path, f"F(a, b) == {formula}"))
+    assert Modules(written(tmp_path, r"F(a, b) == ~(a)' /\ ~((a) = b) /\ DOMAIN (a) = b")).root.name == "Main"
 
 
 @pytest.mark.parametrize("formula", [r"a /\ (b \/ c) /\ ~[]<>d", "a - b - c + d' = ~a", r"SUBSET a \ b \X c \X d"])

@@ -14,9 +14,9 @@ from tree_sitter import Language, Node, Parser
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
-from quorate.tla.errors import BadModule, TooLarge
+from quorate.tla.errors import BadModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_start, read, separated
-from quorate.tla.precedence import conflict
+from quorate.tla.precedence import conflict, misread_prefix
 
 DEEPEST = 500
 """The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level."""
@@ -161,6 +161,9 @@ def _check(file: Module) -> None:
         if not errors and not node.has_error and (symbols := conflict(node)):
             message = "`{}` and `{}` have a precedence conflict".format(*map(text_of, symbols))
             raise BadModule(message, file.span(symbols[1]), "add parentheses around the part that applies first")
+        if not errors and not node.has_error and (prefix := misread_prefix(node)):
+            message = f"`{text_of(prefix)}` applies to more than the parentheses after it, which is not supported"
+            raise Unsupported(message, file.span(prefix), "put its whole operand in parentheses, as in `~((a) = b)`")
         if node.type not in _PROOFS:
             todo += ((child, depth + 1) for child in reversed(node.children if node.has_error else node.named_children))
     if errors or file.node.children[0].type != "module":

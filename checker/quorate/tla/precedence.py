@@ -49,3 +49,17 @@ def conflict(node: Node) -> tuple[Node, Node] | None:
                 return (inner, outer) if side == "lhs" else (outer, inner)
             operand = operand.child_by_field_name("rhs" if side == "lhs" else "lhs")
     return None
+
+
+def misread_prefix(node: Node) -> Node | None:
+    """The `~` of `~(a) = b`, or a similar operator. The parser takes `~(a)` for a call, but TLC negates the whole."""
+    if node.type not in ("bound_infix_op", "bound_postfix_op", "function_evaluation", "record_value"):
+        return None
+    operand, outer = node.named_children[0], node.child_by_field_name("symbol")
+    while operand.type == "bound_postfix_op":
+        operand = operand.named_children[0]
+    if operand.type != "bound_nonfix_op" or operand.children[0].type != "prefix_op_symbol":
+        return None
+    prefix = operand.children[0].children[0]
+    commutes = outer and outer.type == "prime" and prefix.type in ("lnot", "powerset", "union", "domain")
+    return None if commutes or (outer and _RANGES.get(outer.type, _RELATION)[1] < _RANGES[prefix.type][0]) else prefix
