@@ -647,3 +647,27 @@ def test_a_long_table_takes_a_computed_key(table: str, entry: str, key: str, tmp
     text = f"Table == {table.format(', '.join(map(entry.format, range(1, 121))))}\nVARIABLE x\nInit == x = 0\n"
     text += f"Next == \\E k \\in {{{', '.join(map(key.format, (1, 60, 61, 120)))}}}: x' = Table[k]\n"
     assert outcome(tmp_path, text + "Inv == x \\in {0, 1, 60, 61, 120}\n-- INVARIANT Inv") == "5"
+
+
+@pytest.mark.parametrize(
+    ("use", "result"),
+    [
+        ("INSTANCE Inner\nV == W", "refused: Inner"),
+        ("I == INSTANCE Inner\nV == I!W", "refused: Inner"),
+        ("V == 9", "3"),
+    ],
+)
+def test_a_nested_module_is_refused_if_it_is_used(use: str, result: str, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers\n{COUNTER}Head(s) == s[2]\n---- MODULE Inner ----\nW == Head(<<9, 1>>)\n====\n"
+    assert outcome(tmp_path, f"{text}{use}\nInv == x <= V\n-- INVARIANT Inv") == result
+
+
+def test_an_appended_module_cannot_have_the_name_of_a_library(tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, FiniteSetsExt\n{COUNTER}====\n---- MODULE FiniteSetsExt ----\nMax(S) == 9\n"
+    assert outcome(tmp_path, text) == "refused: FiniteSetsExt"
+
+
+def test_of_two_libraries_with_one_operator_the_first_counts(tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, Graphs, UndirectedGraphs\n{COUNTER}"
+    text += "Inv == ~AreConnectedIn(0, x + 1, [node |-> 0..3, edge |-> {<<0, 2>>}])\n-- INVARIANT Inv"
+    assert outcome(tmp_path, text) == "violated"

@@ -49,6 +49,10 @@ class Module:
     node: Node
     in_library: bool
 
+    @property
+    def is_nested(self) -> bool:
+        return self.node.parent is not None and self.node.parent.type == "module"
+
     def contains(self, span: Span) -> bool:
         is_within = self.node.start_point[0] < span.line <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
@@ -105,11 +109,15 @@ class Modules:
         for directory in () if name in _STANDARD else self._directories:
             if (directory / f"{name}.tla").is_file():
                 return read(str(directory / f"{name}.tla")), False
+        own = files(__package__) / "library" / f"{name}.tla"
         if module_start(self.root.text.source, name) is not None:
+            if own.is_file() or name in _WITHOUT_OPERATORS:
+                message = f"`{name}` is a module of `{self.root.text.source.name}`, and also of the library"
+                raise Unsupported(message, span, "rename yours, because TLC can take the other")
             return self.root.text.source, False
         if name in _WITHOUT_OPERATORS:
             return Source(name, f"---- MODULE {name} ----\nEXTENDS {_WITHOUT_OPERATORS[name]}\n===="), True
-        if (own := files(__package__) / "library" / f"{name}.tla").is_file():
+        if own.is_file():
             return Source(f"{name}.tla", own.read_text(encoding="utf-8")), True
         hint = f"put `{name}.tla` beside `{span.source.name}`, or name its directory with `--library DIR`"
         raise BadModule(f"there is no module `{name}`", span, hint)

@@ -189,8 +189,9 @@ class Context:
     def scope(self, name: str) -> Scope:
         if name not in self._scopes:
             module, outer = self.names.modules.by_name[name], self._outer
-            is_nested = module.node.parent is not None and module.node.parent.type == "module"
-            scope = self._scopes[name] = Scope(module, self, outer.depth if outer else 1, outer if is_nested else None)
+            scope = self._scopes[name] = Scope(
+                module, self, outer.depth if outer else 1, outer if module.is_nested else None
+            )
             for unit in () if name in ("Naturals", "Integers", "Sequences") else module.node.named_children:
                 scope.read(unit)
             scope.exported.update(dict.fromkeys(_BUILT_IN.get(name, "").split()))

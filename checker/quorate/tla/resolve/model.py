@@ -168,6 +168,9 @@ class Model(Reader):
         return Definition(name, parameters, lambda: refused(error), span)
 
     def _load(self, module: Module, declare: _Declare, loaded: dict[str, Scope], mapped: Instantiation | None) -> Scope:
+        if module.is_nested:
+            message, span = "a module within a module is not supported", module.span(child(module.node, "name"))
+            raise Unsupported(message, span, f"move it to `{module.name}.tla`, and declare there what it uses")
         if module.name in loaded:
             return loaded[module.name]
         loaded[module.name] = scope = Scope(

@@ -69,14 +69,14 @@ class Scope:
         return None if self.module.in_library else self.module.span(node)
 
     def include(self, other: Scope, *, with_parameters: bool, private: bool = False) -> None:
-        """Adds the public names of another module. A user's definition hides one of the library."""
+        """Adds the public names of another module. The first meaning stays, but a user's hides one of the library."""
         for name, meaning in other.public.items():
             if with_parameters or name not in other.parameters:
                 if private and name not in self.names:
                     self.private.add(name)
                 elif not private:
                     self.private.discard(name)
-                if name not in self.names or is_of_library(self.names[name]):
+                if name not in self.names or (is_of_library(self.names[name]) and not is_of_library(meaning)):
                     self.names[name] = meaning
         self.parameters |= other.parameters if with_parameters else set()
 
