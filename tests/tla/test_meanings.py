@@ -671,3 +671,40 @@ def test_of_two_libraries_with_one_operator_the_first_counts(tmp_path: Path) -> 
     text = f"EXTENDS Integers, Graphs, UndirectedGraphs\n{COUNTER}"
     text += "Inv == ~AreConnectedIn(0, x + 1, [node |-> 0..3, edge |-> {<<0, 2>>}])\n-- INVARIANT Inv"
     assert outcome(tmp_path, text) == "violated"
+
+
+# --- names that several modules have ----------------------------------------------------------------
+
+BASE = "++ M\nF == 2\nG == F\n"
+WITH_CONSTANT = "++ M\nCONSTANT c\nF == c\n++ N\nINSTANCE M WITH c <- 2\nG == F\n"
+
+
+@pytest.mark.parametrize(
+    ("head", "setting", "modules", "result"),
+    [
+        ("\nLOCAL INSTANCE M", "F <- H", BASE, "refused: INSTANCE M"),
+        ("\nINSTANCE M", "F <- H", BASE, "violated"),
+        (", M\nI == INSTANCE N", "c = 0 F <- H", WITH_CONSTANT, "refused: INSTANCE M WITH c <- 2"),
+        (", SequencesExt, M", "a = a", BASE + "++ Functions\nG == 9\n", "refused: G == F"),
+        (", Bags", "a = a", "++ Bags\nG == 1\n", "refused: Bags"),
+        (
+            ", C, M\nI == INSTANCE M",
+            "F <- H",
+            BASE + "++ C\nLOCAL INSTANCE P WITH c <- 1\n++ P\nCONSTANT c\nF == c\n",
+            "violated",
+        ),
+    ],
+)
+def test_a_name_has_the_meaning_that_tlc_gives_it(head, setting, modules, result, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers{head}\n{COUNTER}H == 1\nInv == x <= G\n-- INVARIANT Inv CONSTANT {setting}\n{modules}"
+    assert outcome(tmp_path, text.replace("<= G", "<= I!G") if "I ==" in head else text) == result
+
+
+def test_a_setting_within_an_instance_is_not_ignored(tmp_path: Path) -> None:
+    with pytest.raises(BadConfiguration, match="`I!F` is not a constant"):
+        verdict_of(written(tmp_path, f"{COUNTER}I == INSTANCE M\n-- CONSTANT I!F = 1\n{BASE}"))
+
+
+def test_two_appended_modules_cannot_have_one_name(tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, A\n{COUNTER}====\n\\* ---- MODULE A ----\n====\n---- MODULE A ----\n"
+    assert outcome(tmp_path, text) == "refused: A"

@@ -58,10 +58,9 @@ class Places:
         return Span(self._source, first, start - self._starts[first - 1] + 1, last, end - self._starts[last - 1] + 1)
 
 
-def module_start(source: Source, name: str = r"\w+") -> int | None:
-    """The offset of the first module with this name."""
-    header = re.search(rf"{_HEADER}\s*{name}\b", source.text)
-    return header.start() if header else None
+def module_starts(source: Source, name: str = r"\w+") -> list[int]:
+    """The offsets of the modules with this name."""
+    return [header.start() for header in re.finditer(rf"{_HEADER}\s*{name}\b", source.text)]
 
 
 def separated(source: Source, module: int | None = None) -> Text:

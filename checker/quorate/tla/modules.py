@@ -15,14 +15,15 @@ from tree_sitter import Language, Node, Parser
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, TooLarge, Unsupported
-from quorate.tla.lexical import Text, module_start, read, separated
+from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.precedence import conflict, misread_prefix
 
 DEEPEST = 500
 """The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level."""
 
-_STANDARD = frozenset({"Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "Bags", "TLC", "TLCExt", "TLAPS"})
+_STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
+_PARTLY_BUILT_IN = frozenset({"Reals", "Bags", "TLCExt"})
 
 _WITHOUT_OPERATORS = {
     **dict.fromkeys(("Naturals", "Integers", "Reals", "Sequences", "TLAPS"), "Integers"),
@@ -70,6 +71,8 @@ class Modules:
     def __init__(self, path: str, directories: Sequence[str] = ()) -> None:
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
+        self.used_by_library: set[Module] = set()
+        """The user's modules that the library extends, and those that they use. TLC's library may not export them."""
         self.root = self._add(read(path), Path(path).stem, in_library=False)
         self._follow(self.root, (self.root.name,))
 
@@ -81,11 +84,10 @@ class Modules:
         return " ".join(" ".join(rows)[span.column - 1 :].split())
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
-        starts = (module_start(source, re.escape(name)), module_start(source))
-        if (start := next((each for each in starts if each is not None), None)) is None:
+        if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
             hint = "begin it with `---- MODULE Name ----`"
             raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
-        text = separated(source, start)
+        text = separated(source, starts[0])
         tree = _parsed(text.code)
         _check(Module(source.name, text, tree, in_library))
         nodes = _outside_proofs(tree, "module")
@@ -104,16 +106,21 @@ class Modules:
                 if (found := self._add(source, name, in_library=in_library)).name != name:
                     raise BadModule(f"`{source.name}` has the module `{found.name}`", span, f"name it `{name}`")
                 self._follow(found, (*path, name))
+            if not self.by_name[name].in_library and any(self.by_name[each].in_library for each in path):
+                self.used_by_library.add(self.by_name[name])
 
     def _find(self, name: str, span: Span) -> tuple[Source, bool]:
         for directory in () if name in _STANDARD else self._directories:
             if (directory / f"{name}.tla").is_file():
+                if name in _PARTLY_BUILT_IN:
+                    message = f"TLC uses only some definitions of `{directory / name}.tla`"
+                    raise Unsupported(message, span, "rename your module, or remove it to get the standard one")
                 return read(str(directory / f"{name}.tla")), False
         own = files(__package__) / "library" / f"{name}.tla"
-        if module_start(self.root.text.source, name) is not None:
-            if own.is_file() or name in _WITHOUT_OPERATORS:
-                message = f"`{name}` is a module of `{self.root.text.source.name}`, and also of the library"
-                raise Unsupported(message, span, "rename yours, because TLC can take the other")
+        if starts := module_starts(self.root.text.source, name):
+            if starts[1:] or own.is_file() or name in _WITHOUT_OPERATORS:
+                message = f"the module `{name}` in `{self.root.text.source.name}` is not the only one of that name"
+                raise Unsupported(message, span, "rename it, because TLC can take the other")
             return self.root.text.source, False
         if name in _WITHOUT_OPERATORS:
             return Source(name, f"---- MODULE {name} ----\nEXTENDS {_WITHOUT_OPERATORS[name]}\n===="), True

@@ -46,7 +46,6 @@ class Model(Reader):
         self._constants: dict[str, Definition] = {}
         self._replaced: dict[Span | str, Definition] = {}
         self._everywhere: set[Definition] = set()
-        self._instantiated: set[str] = set()
         self.root = self._load(modules.root, self._declare, {}, None)
         for setting in config.settings:
             self._apply(setting)
@@ -105,9 +104,14 @@ class Model(Reader):
         replaced = self._replaced.get(_origin(found, name)) if isinstance(found, Definition | str) else None
         if replaced is None or scope.module.in_library:
             return found
-        is_copy |= scope.is_private(name) and scope.module is not self.root.module
-        is_copy |= scope.mapped is not None and name in self._instantiated
-        return found if is_copy and replaced not in self._everywhere else replaced
+        if replaced in self._everywhere:
+            return replaced
+        if is_copy or (scope.is_private(name) and scope.module is not self.root.module):
+            return found
+        if (here := scope.copied_at(name)) != (meant := self.root.copied_at(name)):
+            message = f"this copies `{name}`, so TLC may not apply its setting in `{scope.module.name}`"
+            raise Unsupported(message, here or meant, f"name the module that defines it: `{name} <- [Module] Other`")
+        return replaced
 
     def _apply(self, setting: Setting) -> None:
         name, home, extended = setting.name.text, self.root, dict[str, Scope]()
@@ -117,7 +121,8 @@ class Model(Reader):
             home = self._load(self.modules.by_name[setting.module], self._constant, extended, Instantiation(None))
         old = home.find(name) or name
         if not (isinstance(old, Definition) or name in _REPLACEABLE):
-            if setting.replacement or old != name or setting.name.span.source is not self.config.source:
+            is_option = setting.name.span.source is not self.config.source
+            if setting.replacement or old != name or "!" in name or is_option:
                 hint = did_you_mean(name, self._constants) or "delete this setting"
                 raise BadConfiguration(f"`{name}` is not a constant or a definition", setting.name.span, hint)
             return  # TLC allows a value for an unknown name, which declares a model value
@@ -181,7 +186,7 @@ class Model(Reader):
                 case "extends":
                     for base in (self.modules.by_name[text_of(each)] for each in children(unit)):
                         self._note(scope, (inner := self._load(base, declare, loaded, mapped)).public)
-                        scope.include(inner, with_parameters=True)
+                        scope.include(inner)
                 case "constant_declaration" | "variable_declaration":
                     for item in children(unit):
                         _enter(scope, item, declare(item, scope, unit.type == "variable_declaration"))
@@ -209,12 +214,8 @@ class Model(Reader):
     def define(self, node: Node, scope: Scope, *, private: bool = False) -> None:
         if node.type == "instance":
             inner = self._instance(node, scope)
-            if inner.parameters and scope.mapped is None:
-                self._instantiated |= {name for name, each in inner.names.items() if not is_of_library(each)} - {
-                    *scope.names
-                }
             self._note(scope, {name: each for name, each in inner.public.items() if name not in inner.parameters})
-            scope.include(inner, with_parameters=False, private=private)
+            scope.include(inner, node, private=private)
         elif node.type in ("module_definition", "operator_definition", "function_definition"):
             name, meaning = child(node, "name"), self._definition(node, scope)
             self._note(scope, {name_of(name): meaning})
@@ -223,8 +224,13 @@ class Model(Reader):
 
     def _note(self, scope: Scope, added: Mapping[str, Meaning]) -> None:
         for name, meaning in added.items():
-            if isinstance(meaning, Definition) and meaning.span and (old := scope.find(name)) and is_of_library(old):
+            if not (isinstance(meaning, Definition) and meaning.span and (old := scope.find(name))):
+                continue
+            if is_of_library(old):
                 self.hiding[meaning.span] = None
+            elif isinstance(old, Definition) and old.span and not _same_text(old, meaning):
+                for each in (each for each in self.modules.used_by_library if each.contains(old.span)):
+                    raise Unsupported(f"`{each.name}` defines `{name}`, too", meaning.span, "rename one of them")
 
     def _definition(self, node: Node, scope: Scope) -> Meaning:
         name, body = name_of(child(node, "name")), child(node, "definition")

@@ -42,7 +42,7 @@ class Scope:
     """The names of a module, or those that an expression adds.
 
     No other module sees the `private` names, and an instance does not export the `parameters`. In an instance, `mapped`
-    has the definitions that its variables stand for.
+    has the definitions that its variables stand for. `copies` has the `INSTANCE` in which TLC may copy a definition.
     """
 
     module: Module
@@ -51,6 +51,7 @@ class Scope:
     names: dict[str, Meaning] = field(default_factory=dict)
     private: set[str] = field(default_factory=set)
     parameters: set[str] = field(default_factory=set)
+    copies: dict[str, Span | None] = field(default_factory=dict)
 
     def find(self, name: str) -> Meaning | None:
         return self.names.get(name) or (self.parent.find(name) if self.parent else None)
@@ -62,23 +63,28 @@ class Scope:
     def is_private(self, name: str) -> bool:
         return self.parent.is_private(name) if self.parent and name not in self.names else name in self.private
 
+    def copied_at(self, name: str) -> Span | None:
+        return self.parent.copied_at(name) if self.parent and name not in self.names else self.copies.get(name)
+
     def inner(self, names: Mapping[str, Meaning]) -> Scope:
         return Scope(self.module, self.mapped, self, dict(names))
 
     def span(self, node: Node) -> Span | None:
         return None if self.module.in_library else self.module.span(node)
 
-    def include(self, other: Scope, *, with_parameters: bool, private: bool = False) -> None:
+    def include(self, other: Scope, instance: Node | None = None, *, private: bool = False) -> None:
         """Adds the public names of another module. The first meaning stays, but a user's hides one of the library."""
         for name, meaning in other.public.items():
-            if with_parameters or name not in other.parameters:
+            if instance is None or name not in other.parameters:
                 if private and name not in self.names:
                     self.private.add(name)
                 elif not private:
                     self.private.discard(name)
                 if name not in self.names or (is_of_library(self.names[name]) and not is_of_library(meaning)):
                     self.names[name] = meaning
-        self.parameters |= other.parameters if with_parameters else set()
+                    is_copy = private or (other.parameters and not is_of_library(meaning))
+                    self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
+        self.parameters |= other.parameters if instance is None else set()
 
 
 def is_of_library(meaning: Meaning) -> bool:
