@@ -708,3 +708,24 @@ def test_a_setting_within_an_instance_is_not_ignored(tmp_path: Path) -> None:
 def test_two_appended_modules_cannot_have_one_name(tmp_path: Path) -> None:
     text = f"EXTENDS Integers, A\n{COUNTER}====\n\\* ---- MODULE A ----\n====\n---- MODULE A ----\n"
     assert outcome(tmp_path, text) == "refused: A"
+
+
+@pytest.mark.parametrize("setting", ["Nat = {1}", "Nat = [Naturals] {1}", "Fact = FALSE"])
+def test_a_value_that_tlc_can_ignore_is_refused(setting: str, tmp_path: Path) -> None:
+    with pytest.raises(BadConfiguration, match=r"can ignore|is an assumption"):
+        verdict_of(written(tmp_path, f"EXTENDS Naturals\n{COUNTER}ASSUME Fact == TRUE\n-- CONSTANT {setting}"))
+
+
+@pytest.mark.parametrize("bases", ["Naturals, A", "A, Naturals"])
+@pytest.mark.parametrize(
+    ("lines", "place"),
+    [("EXTENDS Sequences\nLOCAL INSTANCE Naturals", "INSTANCE Naturals"), ("LOCAL F == 1\nINSTANCE M", "INSTANCE M")],
+)
+def test_a_name_that_is_both_local_and_public_is_refused(bases: str, lines: str, place: str, tmp_path: Path) -> None:
+    text = f"EXTENDS {bases}\n{COUNTER}Few == 0..2\n-- INVARIANT Inv CONSTANT Nat <- Few\n"
+    assert outcome(tmp_path, f"{text}++ A\n{lines}\nInv == 5 \\notin Nat\n{BASE}") == f"refused: {place}"
+
+
+def test_a_copy_of_a_community_module_gets_a_warning(tmp_path: Path) -> None:
+    path = written(tmp_path, f"EXTENDS Integers, Functions\n{COUNTER}++ Functions\nIsInjective(f) == TRUE")
+    assert [(each.code, each.span.text) for each in Import(Request(path)).warnings] == [("Q1110", "Functions")]

@@ -7,6 +7,7 @@ import warnings
 from collections.abc import Iterator, Sequence
 from functools import cache
 from importlib.resources import files
+from importlib.resources.abc import Traversable
 from pathlib import Path
 
 import tree_sitter_tlaplus
@@ -76,6 +77,12 @@ class Modules:
         self.root = self._add(read(path), Path(path).stem, in_library=False)
         self._follow(self.root, (self.root.name,))
 
+    @property
+    def hiding(self) -> list[Span]:
+        """The names of the user's modules that the library has, too. TLC can replace their operators by its own."""
+        own = (each for each in self.by_name.values() if not each.in_library and _in_library(each.name).is_file())
+        return [each.span(each.node.children_by_field_name("name")[0]) for each in own]
+
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
         text = next(each.text for each in self.by_name.values() if each.contains(span))
@@ -116,7 +123,7 @@ class Modules:
                     message = f"TLC uses only some definitions of `{directory / name}.tla`"
                     raise Unsupported(message, span, "rename your module, or remove it to get the standard one")
                 return read(str(directory / f"{name}.tla")), False
-        own = files(__package__) / "library" / f"{name}.tla"
+        own = _in_library(name)
         if starts := module_starts(self.root.text.source, name):
             if starts[1:] or own.is_file() or name in _WITHOUT_OPERATORS:
                 message = f"the module `{name}` in `{self.root.text.source.name}` is not the only one of that name"
@@ -128,6 +135,10 @@ class Modules:
             return Source(f"{name}.tla", own.read_text(encoding="utf-8")), True
         hint = f"put `{name}.tla` beside `{span.source.name}`, or name its directory with `--library DIR`"
         raise BadModule(f"there is no module `{name}`", span, hint)
+
+
+def _in_library(name: str) -> Traversable:
+    return files(__package__) / "library" / f"{name}.tla"
 
 
 def text_of(node: Node) -> str:

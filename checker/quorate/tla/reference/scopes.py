@@ -105,7 +105,7 @@ class Scope:
         if isinstance(found := scope.entries.get(name), Scope):
             return found.find(name)
         is_copy |= self.module.in_library or (name in scope.copies and scope is not self.context.names.root)
-        return self.context.names.configured(self, name, found, is_copy)
+        return self.context.names.configured(name, found, is_copy)
 
     def with_parameters(self, names: Sequence[str]) -> Scope:
         inner = Scope(self.module, self.context, self.depth + len(names), self)
@@ -220,10 +220,10 @@ class Names:
         self.root = Context(self, None, {}).scope(modules.root.name)
         self._apart = Context(self, None, {})
 
-    def configured(self, scope: Scope, name: str, found: Binding | None, is_copy: bool) -> Binding | None:
+    def configured(self, name: str, found: Binding | None, is_copy: bool) -> Binding | None:
         is_copy &= (name, found) != ("IOEnv", None)
         for setting in self._settings.get(name, ()):
-            if (is_copy and not setting.module) or not self._applies(setting, scope, found):
+            if (is_copy and not setting.module) or not self._applies(setting, found):
                 continue
             if (word := setting.replacement) is None:
                 return Constant(setting.value)
@@ -233,16 +233,13 @@ class Names:
             return self.root.find(word.text) if other is not found else other
         return found
 
-    def _applies(self, setting: Setting, scope: Scope, found: Binding | None) -> bool:
-        """A setting replaces a definition in all its uses. But to substitute in a module is to copy it."""
+    def _applies(self, setting: Setting, found: Binding | None) -> bool:
+        """A setting replaces a definition in all its uses. The translation refuses it if there are copies."""
         if setting.module and setting.module not in self.modules.by_name:
             return False
         meant = (self._apart.scope(setting.module) if setting.module else self.root).entries.get(setting.name.text)
         if isinstance(meant, Definition) and isinstance(found, Definition):
-            home = meant.scope.context
-            has_parameters = not home.declared.keys().isdisjoint(meant.scope.entries)
-            is_copy = not setting.module and home is not self.root.context and has_parameters
-            return found.node == meant.node and (not is_copy or scope.context is self.root.context)
+            return found.node == meant.node
         return found is meant or (isinstance(meant, Constant) and isinstance(found, Constant))
 
 

@@ -14,7 +14,7 @@ from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
-from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of
+from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of, origin
 from quorate.tla.values import Order, Value, is_same
 
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
@@ -41,11 +41,12 @@ class Model(Reader):
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
         self.settings: list[Definition] = []
-        self.hiding: dict[Span, None] = {}
+        self.hiding = dict.fromkeys(modules.hiding)
         self._given: dict[Span | str, tuple[Value | None, str | None]] = {}
         self._constants: dict[str, Definition] = {}
         self._replaced: dict[Span | str, Definition] = {}
         self._everywhere: set[Definition] = set()
+        self._statements: set[Span | str] = set()
         self.root = self._load(modules.root, self._declare, {}, None)
         for setting in config.settings:
             self._apply(setting)
@@ -101,16 +102,20 @@ class Model(Reader):
             return self.meaning(found.name, found.scope)
         if found == "IOEnv":  # it has no value of its own that a copy could keep
             return self._replaced.get(name, name)
-        replaced = self._replaced.get(_origin(found, name)) if isinstance(found, Definition | str) else None
+        replaced = self._replaced.get(origin(found, name)) if isinstance(found, Definition | str) else None
         if replaced is None or scope.module.in_library:
             return found
         if replaced in self._everywhere:
             return replaced
-        if is_copy or (scope.is_private(name) and scope.module is not self.root.module):
+        holder = scope.holder(name)
+        if is_copy or (name in holder.private and scope.module is not self.root.module):
             return found
-        if (here := scope.copied_at(name)) != (meant := self.root.copied_at(name)):
+        here, meant = holder.copies.get(name), self.root.copies.get(name)
+        mixed = holder.mixed.get(name) or self.root.mixed.get(name)
+        if holder is not self.root and (here != meant or mixed):
             message = f"this copies `{name}`, so TLC may not apply its setting in `{scope.module.name}`"
-            raise Unsupported(message, here or meant, f"name the module that defines it: `{name} <- [Module] Other`")
+            hint = f"name the module in the setting: `{name} <- [Module] Other`"
+            raise Unsupported(message, mixed or here or meant, hint)
         return replaced
 
     def _apply(self, setting: Setting) -> None:
@@ -126,13 +131,18 @@ class Model(Reader):
                 hint = did_you_mean(name, self._constants) or "delete this setting"
                 raise BadConfiguration(f"`{name}` is not a constant or a definition", setting.name.span, hint)
             return  # TLC allows a value for an unknown name, which declares a model value
+        if origin(old, name) in self._statements:
+            raise BadConfiguration(f"`{name}` is an assumption or a theorem", setting.name.span, "delete this setting")
+        if is_of_library(old) and setting.replacement is None:
+            hint = f"define the value in the module, and write `{name} <- Name`"
+            raise BadConfiguration(f"TLC can ignore a value for `{name}` of the library", setting.name.span, hint)
         span = old.span if isinstance(old, Definition) and old.span else setting.name.span
         if extended and not is_of_library(old) and not any(each.module.contains(span) for each in extended.values()):
             message = f"`{setting.module}` has `{name}` from an instance, where it cannot be replaced"
             raise BadConfiguration(message, setting.name.span, "name the module that defines it")
         self.hiding |= {span: None} if is_of_library(old) and name not in _USUALLY_REPLACED else {}
         given = setting.value, setting.replacement.text if setting.replacement else None
-        if not is_same(self._given.setdefault(_origin(old, name), given), given):
+        if not is_same(self._given.setdefault(origin(old, name), given), given):
             raise BadConfiguration(f"`{name}` has two settings", setting.name.span, "delete one of them")
         if setting.replacement is None:
             assert setting.value is not None
@@ -152,7 +162,7 @@ class Model(Reader):
                 return self.use(body.data.name, body.args, self.root, span)
             return body
 
-        self._replaced[_origin(old, name)] = definition = Definition(name, parameters, read, span, setting=True)
+        self._replaced[origin(old, name)] = definition = Definition(name, parameters, read, span, setting=True)
         self._everywhere |= {definition} if setting.module else set()
         self.settings.append(definition)
 
@@ -210,6 +220,7 @@ class Model(Reader):
         self.assumptions += [definition] * is_assumed
         if names:
             scope.names.setdefault(name, definition)
+            self._statements.add(origin(definition, name))
 
     def define(self, node: Node, scope: Scope, *, private: bool = False) -> None:
         if node.type == "instance":
@@ -304,11 +315,6 @@ class Model(Reader):
             if given[name_of(target)] != value:
                 raise BadModule(f"`{text_of(target)}` is substituted twice", scope.span(target), "delete one of them")
         return inner
-
-
-def _origin(meaning: Meaning, name: str) -> Span | str:
-    """What all copies of a definition have in common."""
-    return (meaning.span if isinstance(meaning, Definition) else None) or name
 
 
 def _enter(scope: Scope, node: Node, meaning: Meaning) -> None:

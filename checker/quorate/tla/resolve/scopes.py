@@ -10,6 +10,7 @@ from typing import TypeAlias
 from tree_sitter import Node
 
 from quorate.source import Span
+from quorate.tla.errors import Unsupported
 from quorate.tla.modules import Module, text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation
 
@@ -43,6 +44,7 @@ class Scope:
 
     No other module sees the `private` names, and an instance does not export the `parameters`. In an instance, `mapped`
     has the definitions that its variables stand for. `copies` has the `INSTANCE` in which TLC may copy a definition.
+    `mixed` has the `LOCAL INSTANCE` of a name that is also public. The library here exports more than that of TLC.
     """
 
     module: Module
@@ -52,6 +54,7 @@ class Scope:
     private: set[str] = field(default_factory=set)
     parameters: set[str] = field(default_factory=set)
     copies: dict[str, Span | None] = field(default_factory=dict)
+    mixed: dict[str, Span | None] = field(default_factory=dict)
 
     def find(self, name: str) -> Meaning | None:
         return self.names.get(name) or (self.parent.find(name) if self.parent else None)
@@ -60,11 +63,9 @@ class Scope:
     def public(self) -> dict[str, Meaning]:
         return {name: meaning for name, meaning in self.names.items() if name not in self.private}
 
-    def is_private(self, name: str) -> bool:
-        return self.parent.is_private(name) if self.parent and name not in self.names else name in self.private
-
-    def copied_at(self, name: str) -> Span | None:
-        return self.parent.copied_at(name) if self.parent and name not in self.names else self.copies.get(name)
+    def holder(self, name: str) -> Scope:
+        """The scope that has a name, or else that of the module."""
+        return self.parent.holder(name) if self.parent and name not in self.names else self
 
     def inner(self, names: Mapping[str, Meaning]) -> Scope:
         return Scope(self.module, self.mapped, self, dict(names))
@@ -76,6 +77,11 @@ class Scope:
         """Adds the public names of another module. The first meaning stays, but a user's hides one of the library."""
         for name, meaning in other.public.items():
             if instance is None or name not in other.parameters:
+                if instance and name in self.names and private != (name in self.private):
+                    if not private and origin(self.names[name], name) != origin(meaning, name):
+                        message = f"this has another `{name}` than the local one"
+                        raise Unsupported(message, self.span(instance), "rename one of them")
+                    self.mixed[name] = self.span(instance) if private else self.copies.get(name)
                 if private and name not in self.names:
                     self.private.add(name)
                 elif not private:
@@ -85,6 +91,11 @@ class Scope:
                     is_copy = private or (other.parameters and not is_of_library(meaning))
                     self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
         self.parameters |= other.parameters if instance is None else set()
+
+
+def origin(meaning: Meaning, name: str) -> Span | str:
+    """What all copies of a definition have in common."""
+    return (meaning.span if isinstance(meaning, Definition) else None) or name
 
 
 def is_of_library(meaning: Meaning) -> bool:
