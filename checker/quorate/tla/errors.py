@@ -11,7 +11,7 @@ HINTS = {
     "RandomElement": "choose with `\\E`; `quorate hunt` takes random runs",
     "RandomSubset": "choose with `\\E`; `quorate hunt` takes random runs",
 }
-"""What to do about each of these unsupported operators."""
+"""The hint for each of these unsupported operators."""
 
 
 class Refusal(SpecError):

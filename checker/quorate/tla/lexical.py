@@ -80,7 +80,7 @@ def separated(source: Source, module: int | None = None) -> Text:
 def _aligned(source: Source, module: int | None) -> Source:
     """The file with the columns of TLC's parser, on which the meaning of bulleted lists depends.
 
-    That has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
+    TLC has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
     after it make up the difference. Elsewhere, a no-break space becomes a space.
     """
     text, parts, done, column = source.text, list[str](), 0, 0

@@ -94,7 +94,7 @@ class Scope:
 
 
 def origin(meaning: Meaning, name: str) -> Span | str:
-    """What all copies of a definition have in common."""
+    """The place or name that all copies of a definition share."""
     return (meaning.span if isinstance(meaning, Definition) else None) or name
 
 
