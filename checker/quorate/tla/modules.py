@@ -83,6 +83,11 @@ class Modules:
         own = (each for each in self.by_name.values() if not each.in_library and _in_library(each.name).is_file())
         return [each.span(each.node.children_by_field_name("name")[0]) for each in own]
 
+    def bases(self, module: Module) -> frozenset[Module]:
+        """A module of the user, and those that it extends."""
+        found = (self.bases(self.by_name[text_of(each)]) for each in _extended(module) if not module.in_library)
+        return frozenset([module]).union(*found)
+
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
         text = next(each.text for each in self.by_name.values() if each.contains(span))
@@ -103,8 +108,7 @@ class Modules:
         return found[0]
 
     def _follow(self, module: Module, path: tuple[str, ...]) -> None:
-        uses = [name for each in _outside_proofs(module.node, "extends") for name in each.named_children]
-        for use in uses + [each.named_children[0] for each in _outside_proofs(module.node, "instance")]:
+        for use in _extended(module) + [each.named_children[0] for each in _outside_proofs(module.node, "instance")]:
             name, span = text_of(use), module.span(use)
             if name in path and not module.in_library:
                 raise BadModule(f"the module `{name}` uses itself", span, "break the cycle: " + ", ".join(path))
@@ -139,6 +143,10 @@ class Modules:
 
 def _in_library(name: str) -> Traversable:
     return files(__package__) / "library" / f"{name}.tla"
+
+
+def _extended(module: Module) -> list[Node]:
+    return [name for each in _outside_proofs(module.node, "extends") for name in each.named_children]
 
 
 def text_of(node: Node) -> str:

@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from quorate.source import Span
+from quorate.tla.modules import Module
 
 
 class Op(Enum):
@@ -127,6 +128,7 @@ class Instantiation:
     """The definitions that the `variables` of an instance stand for. It is written in the `outer` instance."""
 
     outer: Instantiation | None
+    modules: frozenset[Module] = frozenset()  # those that it, the instances around it and the root extend
     variables: list[Definition] = field(default_factory=list)
 
     @property

@@ -283,11 +283,16 @@ class Model(Reader):
     def _instance(self, node: Node, scope: Scope) -> Scope:
         name, *substitutions = children(node)
         given = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
+        module, bases = self.modules.by_name[text_of(name)], self.modules.bases
+        around = scope.mapped.modules if scope.mapped else bases(self.modules.root)
+        mapped = Instantiation(scope.mapped, around | bases(module))
 
-        mapped = Instantiation(scope.mapped)
-
-        def declare(item: Node, _: Scope, is_variable: bool) -> Meaning:
-            word = name_of(item)
+        def declare(item: Node, home: Scope, is_variable: bool) -> Meaning:
+            word, base = name_of(item), home.module
+            if base in around and (base not in bases(scope.module) or name_of(given.get(word, item)) != word):
+                message = f"TLC can confuse the `{word}` of this instance with that of `EXTENDS {base.name}`"
+                hint = f"replace that `EXTENDS` by an `INSTANCE`, or extend a copy of `{base.name}` with another name"
+                raise Unsupported(message, scope.span(node), hint)
             if is_variable:
                 span = scope.span(given.get(word, name))
                 mapped.variables.append(
@@ -306,7 +311,7 @@ class Model(Reader):
                 return self.expr(new, scope).data  # type: ignore[no-any-return]
             return Definition(word, (), lambda: self.expr(new, scope), scope.span(new))
 
-        inner = self._load(self.modules.by_name[text_of(name)], declare, {}, mapped)
+        inner = self._load(module, declare, {}, mapped)
         for target, *_, value in map(children, substitutions):
             if name_of(target) not in inner.parameters:
                 message = f"`{text_of(target)}` is not a constant or a variable of `{text_of(name)}`"

@@ -1,0 +1,42 @@
+"""Names that TLC resolves in another way than TLA+ does. Each is refused, and a similar model has TLC's count."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from quorate.source import SpecError
+
+from tests.tla.importing import verdict_of, written
+
+
+def outcome(directory: Path, text: str) -> int | str:
+    """The value of `V`, or the message with which the model is refused."""
+    head, mark, modules = text.partition("++")
+    counter = "VARIABLE x\nInit == x = 0\nNext == x < V /\\ x' = x + 1\n"
+    try:
+        return verdict_of(written(directory, f"{head}{counter}{mark}{modules}"), "interpreter").census.states - 1
+    except SpecError as error:
+        return error.diagnostics[0].message
+
+
+def check(directory: Path, text: str, expected: int | str) -> None:
+    found = outcome(directory, text)
+    assert found == expected if isinstance(expected, int) else expected in str(found)
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ("I == INSTANCE B WITH c <- 2\nV == I!G", "can confuse the `c`"),
+        ("I == INSTANCE A WITH c <- 2\nV == I!Apply(LAMBDA a : c)", "can confuse the `c`"),
+        ("I == INSTANCE C\nV == I!H", "can confuse the `c`"),
+        ("I == INSTANCE B WITH c <- 2\nV == F", 1),
+        ("I == INSTANCE B WITH c <- c\nV == I!G", 1),
+        ("I == INSTANCE B\nV == I!G", 1),
+    ],
+)
+def test_an_instance_cannot_change_a_constant_of_an_extended_module(lines, expected, tmp_path: Path) -> None:
+    modules = "++ A\nCONSTANT c\nF == c\nApply(Op(_)) == Op(0)\n++ B\nEXTENDS A\nG == F\n"
+    modules += "++ C\nLOCAL c == 2\nJ == INSTANCE B\nH == J!G\n"
+    check(tmp_path, f"EXTENDS Integers, A\n{lines}\n-- CONSTANT c = 1\n{modules}", expected)
