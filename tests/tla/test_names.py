@@ -40,3 +40,24 @@ def test_an_instance_cannot_change_a_constant_of_an_extended_module(lines, expec
     modules = "++ A\nCONSTANT c\nF == c\nApply(Op(_)) == Op(0)\n++ B\nEXTENDS A\nG == F\n"
     modules += "++ C\nLOCAL c == 2\nJ == INSTANCE B\nH == J!G\n"
     check(tmp_path, f"EXTENDS Integers, A\n{lines}\n-- CONSTANT c = 1\n{modules}", expected)
+
+
+@pytest.mark.parametrize(
+    ("config", "expected"),
+    [
+        ("CONSTANT Small <- [M] Fine INVARIANT Small", "ignores the setting of `Small`"),
+        ("CONSTANT V <- F F = [M] 2", "ignores the setting of `F`"),
+        ("CONSTANT H <- F F <- [M] G", "ignores the setting of `F`"),
+        ("INVARIANT I!Small", "`I!Small` is not defined"),
+        ("CONSTANT Small <- Fine INVARIANT Small", 1),
+        ("CONSTANT F <- [M] G", 2),
+    ],
+)
+def test_a_setting_for_a_module_does_not_reach_the_configuration(config, expected, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, M\nI == INSTANCE M\nV == F\nG == 2\nH == 3\nFine == TRUE\n-- {config}\n"
+    check(tmp_path, f"{text}++ M\nF == 1\nSmall == FALSE\n", expected)
+
+
+def test_a_setting_for_a_module_cannot_replace_a_copy(tmp_path: Path) -> None:
+    modules = "++ A\nEXTENDS C\nF == c\nV == F\n++ B\nEXTENDS C\nINSTANCE A\n++ C\nCONSTANT c\n"
+    check(tmp_path, f"EXTENDS Integers, B, A\n-- CONSTANT c = 1 F = [Main] 9\n{modules}", "from an instance")

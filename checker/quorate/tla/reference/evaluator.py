@@ -163,7 +163,7 @@ class Evaluator:
     def _named(self, name: str) -> Term:
         if name not in self._terms:
             with self._at(Term("module", self._root.module.node.named_children[1], self._root), {}):
-                t = use([(each, ()) for each in name.split("!")], self._root.module.node.named_children[1], self._root)
+                t = use([(name, ())], self._root.module.node.named_children[1], self._root)
                 if t.detail is None:
                     raise BadConfiguration(f"`{name}` is not defined", None, "define it, or correct the configuration")
             if isinstance(t.detail, Definition):

@@ -50,6 +50,8 @@ class Model(Reader):
         self.root = self._load(modules.root, self._declare, {}, None)
         for setting in config.settings:
             self._apply(setting)
+        for word in filter(None, (each.replacement for each in config.settings)):
+            self._configured(word)
         for name, constant in self._constants.items():
             if constant.span not in self._replaced:
                 hint = f"add `CONSTANT {name} = …` to `{config.source.name}`"
@@ -57,11 +59,8 @@ class Model(Reader):
 
     def named(self, word: Word) -> Closure:
         """A formula that the configuration names."""
-        *path, name = word.text.split("!")
-        scope = self.root
-        for each in path:
-            scope = found.plain if isinstance(found := scope.find(each), Instance) else scope.inner({})
-        if not isinstance(found := self.meaning(name, scope), Definition | Expr):
+        name, scope = word.text, self.root
+        if not isinstance(found := self._configured(word), Definition | Expr):
             hint = did_you_mean(name, scope.names) or "define it there, or delete it here"
             raise BadConfiguration(f"`{word.text}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(found, Definition) and found.parameters:
@@ -118,12 +117,18 @@ class Model(Reader):
             raise Unsupported(message, mixed or here or meant, hint)
         return replaced
 
+    def _configured(self, word: Word) -> Meaning:
+        if isinstance(found := self.meaning(word.text, self.root), Definition) and found in self._everywhere:
+            hint = f"remove `[…]` from the setting, or define `Other == {word.text}` and write `Other` here"
+            raise BadConfiguration(f"TLC ignores the setting of `{word.text}` here", word.span, hint)
+        return found
+
     def _apply(self, setting: Setting) -> None:
-        name, home, extended = setting.name.text, self.root, dict[str, Scope]()
+        name, home = setting.name.text, self.root
         if setting.module is not None:
             if setting.module not in self.modules.by_name:
                 raise BadConfiguration(f"there is no module `{setting.module}`", setting.name.span, "correct its name")
-            home = self._load(self.modules.by_name[setting.module], self._constant, extended, Instantiation(None))
+            home = self._load(self.modules.by_name[setting.module], self._constant, {}, Instantiation(None))
         old = home.find(name) or name
         if not (isinstance(old, Definition) or name in _REPLACEABLE):
             is_option = setting.name.span.source is not self.config.source
@@ -137,7 +142,7 @@ class Model(Reader):
             hint = f"define the value in the module, and write `{name} <- Name`"
             raise BadConfiguration(f"TLC can ignore a value for `{name}` of the library", setting.name.span, hint)
         span = old.span if isinstance(old, Definition) and old.span else setting.name.span
-        if extended and not is_of_library(old) and not any(each.module.contains(span) for each in extended.values()):
+        if setting.module and not is_of_library(old) and home.copies.get(name):
             message = f"`{setting.module}` has `{name}` from an instance, where it cannot be replaced"
             raise BadConfiguration(message, setting.name.span, "name the module that defines it")
         self.hiding |= {span: None} if is_of_library(old) and name not in _USUALLY_REPLACED else {}
