@@ -61,3 +61,19 @@ def test_a_setting_for_a_module_does_not_reach_the_configuration(config, expecte
 def test_a_setting_for_a_module_cannot_replace_a_copy(tmp_path: Path) -> None:
     modules = "++ A\nEXTENDS C\nF == c\nV == F\n++ B\nEXTENDS C\nINSTANCE A\n++ C\nCONSTANT c\n"
     check(tmp_path, f"EXTENDS Integers, B, A\n-- CONSTANT c = 1 F = [Main] 9\n{modules}", "from an instance")
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ("V == I!f[1]\n-- CONSTANT f <- g", "the function `f` has a setting"),
+        ("V == I!f[1]\n-- CONSTANT f <- [M] g", 5),
+        ("V == LET J == INSTANCE M IN J!F\n-- CONSTANT F = [M] 2", "can ignore the value of `F`"),
+        ("V == LET J == INSTANCE M IN IF 1 \\in J!Nat THEN 1 ELSE 0", "can ignore the value of `Nat`"),
+        ("V == LET J == INSTANCE M IN J!F\n-- CONSTANT F = 2", 1),
+        ("V == I!F\n-- CONSTANT F = [M] 2", 2),
+    ],
+)
+def test_a_copy_has_the_value_that_tlc_gives_it(lines, expected, tmp_path: Path) -> None:
+    module = "++ M\nEXTENDS Naturals\nF == 1\nf[n \\in 0..1] == IF n = 0 THEN 0 ELSE f[0] + 1\n"
+    check(tmp_path, f"EXTENDS M\nI == INSTANCE M\ng[n \\in 0..1] == 5\n{lines}\n{module}", expected)

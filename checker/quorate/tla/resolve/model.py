@@ -108,6 +108,9 @@ class Model(Reader):
             return replaced
         holder = scope.holder(name)
         if is_copy or (name in holder.private and scope.module is not self.root.module):
+            if isinstance(found, Definition) and found.at:  # a recursion in the copy would get the setting
+                hint = f"name the module in the setting: `{name} <- [Module] Other`"
+                raise Unsupported(f"the function `{name}` has a setting, and is also copied", found.span, hint)
             return found
         here, meant = holder.copies.get(name), self.root.copies.get(name)
         mixed = holder.mixed.get(name) or self.root.mixed.get(name)

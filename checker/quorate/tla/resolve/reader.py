@@ -175,7 +175,12 @@ class Reader(ABC):
             head, *given = children(part) if part.type in ("bound_op", "bound_nonfix_op") else [part]
             name, arguments = name_of(head), [self.expr(each, scope) for each in given]
             if part is last and node.type == "prefixed_op":
-                return self.use(name, arguments, inside, span, is_copy=True)
+                found = self.use(name, arguments, inside, span, is_copy=True)
+                is_plain = isinstance(found.data, Definition) and found.data.span and not found.data.setting
+                if arguments or is_plain or not scope.holder(text_of(path[0])).parent:
+                    return found
+                hint = "move the `INSTANCE` out of the `LET`"
+                return refused(Unsupported(f"TLC can ignore the value of `{name}` in this instance", span, hint))
             if isinstance(instance := self.meaning(name, inside), Instance):
                 inside = instance.load(arguments) if arguments else instance.plain
                 continue
