@@ -77,3 +77,20 @@ def test_a_setting_for_a_module_cannot_replace_a_copy(tmp_path: Path) -> None:
 def test_a_copy_has_the_value_that_tlc_gives_it(lines, expected, tmp_path: Path) -> None:
     module = "++ M\nEXTENDS Naturals\nF == 1\nf[n \\in 0..1] == IF n = 0 THEN 0 ELSE f[0] + 1\n"
     check(tmp_path, f"EXTENDS M\nI == INSTANCE M\ng[n \\in 0..1] == 5\n{lines}\n{module}", expected)
+
+
+@pytest.mark.parametrize(
+    ("head", "expected"),
+    [
+        ("Local, N\nV == F", "already has as a local name"),
+        ("OfM\nV == LET I == INSTANCE N IN I!F", "two instances have the name `I`"),
+        ("OfM, OfN\nV == I!G", "two instances have the name `I`"),
+        ("M\nF == 1\nV == F", "`F` is declared twice"),
+        ("OfM, Again\nV == I!F", 1),
+        ("N, M\nV == F", 2),
+    ],
+)
+def test_a_name_with_two_meanings_has_the_first_or_is_refused(head, expected, tmp_path: Path) -> None:
+    modules = "++ M\nF == 1\nLOCAL G == 3\n++ N\nF == 2\nG == 4\n++ Local\nLOCAL INSTANCE M\nINSTANCE M\n"
+    modules += "++ OfM\nI == INSTANCE M\n++ Again\nI == INSTANCE M\n++ OfN\nI == INSTANCE N\n"
+    check(tmp_path, f"EXTENDS Integers, {head}\n{modules}", expected)

@@ -243,11 +243,14 @@ class Model(Reader):
 
     def _note(self, scope: Scope, added: Mapping[str, Meaning]) -> None:
         for name, meaning in added.items():
-            if not (isinstance(meaning, Definition) and meaning.span and (old := scope.find(name))):
+            if not (isinstance(meaning, Definition | Instance) and meaning.span and (old := scope.find(name))):
                 continue
             if is_of_library(old):
                 self.hiding[meaning.span] = None
-            elif isinstance(old, Definition) and old.span and not _same_text(old, meaning):
+            elif isinstance(old, Instance) and isinstance(meaning, Instance):
+                if scope.parent or not old.span or old.span.text != meaning.span.text:
+                    raise Unsupported(f"two instances have the name `{name}`", meaning.span, "rename one of them")
+            elif isinstance(old, Definition) and old.span and old.span.text != meaning.span.text:
                 for each in (each for each in self.modules.used_by_library if each.contains(old.span)):
                     raise Unsupported(f"`{each.name}` defines `{name}`, too", meaning.span, "rename one of them")
 
@@ -262,7 +265,7 @@ class Model(Reader):
                     raise BadModule(f"the instance `{name}` takes {len(names)} arguments", span, "correct its use")
                 return self._instance(body, scope.inner(dict(zip(names, arguments, strict=True))))
 
-            return Instance(load)
+            return Instance(load, span)
         if node.type == "operator_definition":
             binders = {each: Binder(each) for each in names}
             inner = scope.inner(binders)
@@ -332,17 +335,10 @@ class Model(Reader):
 
 def _enter(scope: Scope, node: Node, meaning: Meaning) -> None:
     name = name_of(node)
-    old = scope.names.get(name)
-    if old is not None and not is_of_library(old):
-        if isinstance(old, Definition) and isinstance(meaning, Definition) and _same_text(old, meaning):
-            return
+    if name in scope.names and not is_of_library(scope.names[name]):
         raise BadModule(f"`{text_of(node)}` is declared twice", scope.span(node), "rename one of them")
     scope.names[name] = meaning
     scope.private.discard(name)
-
-
-def _same_text(first: Definition, second: Definition) -> bool:
-    return bool(first.span and second.span and first.span.text == second.span.text)
 
 
 def conjuncts(formula: Closure) -> Iterator[Closure]:

@@ -28,6 +28,7 @@ class Instance:
     """`I(p) == INSTANCE M`. `load` gives the names of M for the arguments."""
 
     load: Callable[[Sequence[Expr]], Scope]
+    span: Span | None
 
     @cached_property
     def plain(self) -> Scope:
@@ -78,9 +79,9 @@ class Scope:
         for name, meaning in other.public.items():
             if instance is None or name not in other.parameters:
                 if instance and name in self.names and private != (name in self.private):
-                    if not private and origin(self.names[name], name) != origin(meaning, name):
-                        message = f"this has another `{name}` than the local one"
-                        raise Unsupported(message, self.span(instance), "rename one of them")
+                    if not private and not (is_of_library(self.names[name]) and is_of_library(meaning)):
+                        message = f"this has `{name}`, which the module already has as a local name"
+                        raise Unsupported(message, self.span(instance), "remove the `LOCAL`, or rename one of them")
                     self.mixed[name] = self.span(instance) if private else self.copies.get(name)
                 if private and name not in self.names:
                     self.private.add(name)
