@@ -13,7 +13,7 @@ from tests.tla.importing import verdict_of, written
 def outcome(directory: Path, text: str) -> int | str:
     """The value of `V`, or the message with which the model is refused."""
     head, mark, modules = text.partition("++")
-    counter = "VARIABLE x\nInit == x = 0\nNext == x < V /\\ x' = x + 1\n"
+    counter = "" if "Init ==" in head else "VARIABLE x\nInit == x = 0\nNext == x < V /\\ x' = x + 1\n"
     try:
         return verdict_of(written(directory, f"{head}{counter}{mark}{modules}"), "interpreter").census.states - 1
     except SpecError as error:
@@ -94,3 +94,13 @@ def test_a_name_with_two_meanings_has_the_first_or_is_refused(head, expected, tm
     modules = "++ M\nF == 1\nLOCAL G == 3\n++ N\nF == 2\nG == 4\n++ Local\nLOCAL INSTANCE M\nINSTANCE M\n"
     modules += "++ OfM\nI == INSTANCE M\n++ Again\nI == INSTANCE M\n++ OfN\nI == INSTANCE N\n"
     check(tmp_path, f"EXTENDS Integers, {head}\n{modules}", expected)
+
+
+@pytest.mark.parametrize(
+    ("setting", "expected"),
+    [("v <- [M] Outer", "primes `x` of a module outside"), ("G <- [M] Guard", 2), ("G = [M] TRUE", 3)],
+)
+def test_enabled_in_an_instance_primes_only_its_own_variables(setting, expected, tmp_path: Path) -> None:
+    text = "EXTENDS Integers\nVARIABLE x\nI == INSTANCE M\nOuter == x\nGuard == x < 2\n"
+    text += f"Init == x = 0\nNext == I!Can /\\ x' = x + 1\n-- CONSTANT {setting}\n++ M\nEXTENDS Integers\nVARIABLE x\n"
+    check(tmp_path, f"{text}v == x\nG == x < 1\nCan == ENABLED <<G /\\ x < 3 /\\ x' = x + 1>>_v\n", expected)

@@ -29,13 +29,17 @@ def enabling(formula: Closure) -> Sequence[Definition]:
     """The variables of an instance for which an `ENABLED`, `WF` or `SF` chooses values.
 
     Within an instance with variables, only one form is supported: the module that has the variables writes the formula,
-    and no parameter in it stands for an expression with variables.
+    primes no other variable, and no parameter in it stands for an expression with variables.
     """
     if (instance := formula.expr.data) is None or not instance.substitutes:
         return ()
     if not instance.variables or any(each.level > Level.CONSTANT for each in formula.arguments()):
         message = "this `ENABLED`, `WF` or `SF` is not supported within an instance that has variables"
         hint = "write it in the module that declares them, and pass it no action or variable as an argument"
+        raise Unsupported(message, formula.expr.span, hint)
+    if others := formula.parts[0].variables(dict.fromkeys(instance.variables, ""), primed=True) - {""}:
+        message = f"this `ENABLED`, `WF` or `SF` primes `{min(others)}` of a module outside of its instance"
+        hint = "change the definition in the instance's module, and not with `<-` in the configuration"
         raise Unsupported(message, formula.expr.span, hint)
     return [*instance.variables]
 
