@@ -726,6 +726,8 @@ def test_a_name_that_is_both_local_and_public_is_refused(bases: str, lines: str,
     assert outcome(tmp_path, f"{text}++ A\n{lines}\nInv == 5 \\notin Nat\n{BASE}") == f"refused: {place}"
 
 
-def test_a_copy_of_a_community_module_gets_a_warning(tmp_path: Path) -> None:
-    path = written(tmp_path, f"EXTENDS Integers, Functions\n{COUNTER}++ Functions\nIsInjective(f) == TRUE")
-    assert [(each.code, each.span.text) for each in Import(Request(path)).warnings] == [("Q1110", "Functions")]
+@pytest.mark.parametrize("name", ["Functions", "Combinatorics", "Compiled"])
+def test_a_module_that_tlc_can_replace_by_java_code_gets_a_warning(name: str, tmp_path: Path) -> None:
+    (tmp_path / "Compiled.class").touch()
+    path = written(tmp_path, f"EXTENDS Integers, {name}\n{COUNTER}++ {name}\nIsInjective(f) == TRUE")
+    assert [(each.code, each.span.text) for each in Import(Request(path)).warnings] == [("Q1110", name)]

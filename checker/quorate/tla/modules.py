@@ -25,6 +25,11 @@ DEEPEST = 500
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
 _PARTLY_BUILT_IN = frozenset({"Reals", "Bags", "TLCExt"})
+_ONLY_IN_JAVA = frozenset({
+    "AnySet", "CSV", "Combinatorics", "GraphViz", "Json", "Randomization", "SVG", "Statistics", "TLCEval", "TLCGetSet",
+    "TransitiveClosure", "VectorClocks", "_JsonTrace", "_Possible", "_TLCTrace",
+})  # fmt: skip
+"""The modules without a file in `library/` for which TLC has Java code. It uses that code in any module of the name."""
 
 _WITHOUT_OPERATORS = {
     **dict.fromkeys(("Naturals", "Integers", "Reals", "Sequences", "TLAPS"), "Integers"),
@@ -79,9 +84,13 @@ class Modules:
 
     @property
     def hiding(self) -> list[Span]:
-        """The names of the user's modules that the library has, too. TLC can replace their operators by its own."""
-        own = (each for each in self.by_name.values() if not each.in_library and _in_library(each.name).is_file())
+        """The names of the user's modules whose operators TLC can replace by Java code, its own or the user's."""
+        own = (each for each in self.by_name.values() if not each.in_library and self._has_java(each.name))
         return [each.span(each.node.children_by_field_name("name")[0]) for each in own]
+
+    def _has_java(self, name: str) -> bool:
+        places = [_in_library(name), *(each / f"{name}.class" for each in self._directories)]
+        return name in _ONLY_IN_JAVA or any(each.is_file() for each in places)
 
     def bases(self, module: Module) -> frozenset[Module]:
         """A module of the user, and those that it extends."""
