@@ -104,3 +104,11 @@ def test_enabled_in_an_instance_primes_only_its_own_variables(setting, expected,
     text = "EXTENDS Integers\nVARIABLE x\nI == INSTANCE M\nOuter == x\nGuard == x < 2\n"
     text += f"Init == x = 0\nNext == I!Can /\\ x' = x + 1\n-- CONSTANT {setting}\n++ M\nEXTENDS Integers\nVARIABLE x\n"
     check(tmp_path, f"{text}v == x\nG == x < 1\nCan == ENABLED <<G /\\ x < 3 /\\ x' = x + 1>>_v\n", expected)
+
+
+def test_a_setting_can_name_naturals_if_integers_is_extended(tmp_path: Path) -> None:
+    check(
+        tmp_path,
+        "EXTENDS Integers\nFew == 0..2\nV == IF 5 \\in Nat THEN 1 ELSE 2\n-- CONSTANT Nat <- [Naturals] Few\n",
+        2,
+    )

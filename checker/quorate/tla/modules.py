@@ -32,7 +32,8 @@ _ONLY_IN_JAVA = frozenset({
 """The modules without a file in `library/` for which TLC has Java code. It uses that code in any module of the name."""
 
 _WITHOUT_OPERATORS = {
-    **dict.fromkeys(("Naturals", "Integers", "Reals", "Sequences", "TLAPS"), "Integers"),
+    "Integers": "Naturals",
+    **dict.fromkeys(("Naturals", "Reals", "Sequences", "TLAPS"), "Integers"),
     **dict.fromkeys(("NaturalsInduction", "WellFoundedInduction"), "Integers"),
     **dict.fromkeys(("Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox"), "Integers"),
     **dict.fromkeys(("Statistics", "VectorClocks", "ShiViz", "HTML", "Apalache"), "Integers"),
