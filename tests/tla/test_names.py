@@ -112,3 +112,22 @@ def test_a_setting_can_name_naturals_if_integers_is_extended(tmp_path: Path) -> 
         "EXTENDS Integers\nFew == 0..2\nV == IF 5 \\in Nat THEN 1 ELSE 2\n-- CONSTANT Nat <- [Naturals] Few\n",
         2,
     )
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ("Now == I!Get(0)", 6),
+        ("Now == I!Get(x)", 2),
+        ("Now == I!Own\n-- CONSTANT Z = 1", 4),
+        ("Now == Apply(I!Get)", 6),
+        ("Now == I!Apply(Get)", "can confuse the `x`"),
+        ("Pass(Op(_)) == I!Apply(Op)\nNow == Pass(Get)", "can confuse the `x`"),
+        ("X == x\nNow == I!Own\n-- CONSTANT Z <- X", "can confuse the `x`"),
+        ("INSTANCE B WITH x <- 0\nNow == Own", "can confuse the `x`"),
+    ],
+)
+def test_an_instance_that_changes_a_shared_variable_gets_only_values(lines, expected, tmp_path: Path) -> None:
+    text = f"EXTENDS A\nI == INSTANCE B WITH x <- x \\div 2\n{lines}\nInit == x = 0\nNext == Now < 3 /\\ x' = x + 1\n"
+    text += "++ A\nEXTENDS Integers\nVARIABLE x\nZ == 0\nGet(a) == x + a\nApply(Op(_)) == Op(Z)\n"
+    check(tmp_path, f"{text}++ B\nEXTENDS A\nOwn == Apply(Get)\n", expected)
