@@ -131,3 +131,9 @@ def test_an_instance_that_changes_a_shared_variable_gets_only_values(lines, expe
     text = f"EXTENDS A\nI == INSTANCE B WITH x <- x \\div 2\n{lines}\nInit == x = 0\nNext == Now < 3 /\\ x' = x + 1\n"
     text += "++ A\nEXTENDS Integers\nVARIABLE x\nZ == 0\nGet(a) == x + a\nApply(Op(_)) == Op(Z)\n"
     check(tmp_path, f"{text}++ B\nEXTENDS A\nOwn == Apply(Get)\n", expected)
+
+
+@pytest.mark.parametrize("line", ["CONSTANT c", "c == 1"])
+def test_a_setting_reaches_a_lambda_of_an_unnamed_instance(line: str, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers\n{line}\nINSTANCE M WITH Op <- LAMBDA a : a + c\n-- CONSTANT c = 2\n"
+    check(tmp_path, f"{text}++ M\nCONSTANT Op(_)\nV == Op(1)\n", 3)

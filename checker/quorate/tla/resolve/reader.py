@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
+from functools import partial
 
 from tree_sitter import Node
 
@@ -98,8 +99,8 @@ class Reader(ABC):
                 return self.expr(child(node, "expression"), scope)
             case "lambda":
                 names = {text_of(each): Binder(text_of(each)) for each in parts[:-1]}
-                body = self.expr(parts[-1], scope.inner(names))
-                return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", (*names.values(),), lambda: body, span, True))
+                read = partial(self.expr, parts[-1], scope.inner(names))  # an `INSTANCE` is loaded before the settings
+                return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", (*names.values(),), read, span, True))
             case kind if kind in _LISTS:
                 return made(_LISTS[kind], *parts)
             case "record_literal" | "set_of_records":
