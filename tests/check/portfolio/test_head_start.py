@@ -59,7 +59,7 @@ def checked(monkeypatch):
         ran.append("plain")
         return INTERPRETER.answer(problem, options, progress)
 
-    def check(claim, nodes, attempt=AtOnce, text=VOTES, options=None, **policy):
+    def check(claim, nodes, attempt=AtOnce, text=VOTES, options=None, progress=None, **policy):
         def begin(question):
             ran.append(question.member.name)
             return attempt(question)
@@ -67,7 +67,7 @@ def checked(monkeypatch):
         monkeypatch.setattr("quorate.check.portfolio.team.Attempt", begin)
         spec = quorate.loads("spec Votes" + text.format(claim=claim, nodes=nodes)).typed
         policy = Policy(moment=1e9, fraction=0, **policy)
-        return take_turns(spec, spec.instances[0], options or Options(), None, plain_engine(), policy), ran
+        return take_turns(spec, spec.instances[0], options or Options(), progress, plain_engine(), policy), ran
 
     brief, last = (replace(INTERPRETER, explore=each) for each in (give_up, compiled))
     monkeypatch.setattr(engines, "STAGES", (engines.Stage(brief, is_brief=True), engines.Stage(last)))
@@ -92,6 +92,13 @@ def test_the_plain_search_is_not_compiled_if_the_head_start_decides_everything(c
     verdict, ran = checked(claim, 13)
     assert (verdict.outcome, ran) == (outcome, ["reduced"])
     assert "engine plain" not in report(verdict, Style())
+
+
+def test_a_decision_is_reported_before_the_next_attempt(checked):
+    reports = []
+    text = VOTES.replace("instance only", "reachable Voted\n    exists n in Node: n.voted\ninstance only")
+    checked(TRUE, 13, text=text, progress=reports.append)
+    assert ([each.name for each in reports[-1].decided], reports[-1].open) == (["Claim"], ("Voted",))
 
 
 def test_a_small_instance_has_no_head_start(checked):

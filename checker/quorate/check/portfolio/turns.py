@@ -132,7 +132,7 @@ class _Scheduler:
         now = self.plain.progress
         if self.plain.verdict is not None or isinstance(now, HeadStart):
             busy = (seat for seat in self.team.seats if seat.attempt is not None)
-            now = next((replace(s.pulse.progress or _NO_PROGRESS, stage=f"engine {s.member.name}") for s in busy), None)
+            now = next((replace(s.pulse.progress or _NO_PROGRESS, stage=f"engine {s.member.name}") for s in busy), now)
         if now is not None and self.has_members:
             now = replace(now, seconds=self.clock.seconds, decided=(*self._decisions().values(),), open=self.open())
         if now is not None:
