@@ -38,6 +38,7 @@ from quorate.language.analyses.unbounded import can_be_lemma
 from quorate.language.traverse import reached
 from quorate.search.engine import Unavailable
 from quorate.source import SpecError
+from quorate.support import plurals
 
 FIRST_STATES = 49_152
 """The size of the first sample. More states refute more false clauses before the solver gets them, but slow each test.
@@ -139,7 +140,8 @@ class ClauseSource:
     @property
     def notes(self) -> tuple[str, ...]:
         """The states in which the clauses were tested, and the limits of their grammar."""
-        found = [f"candidates were tested in {self.states:,} states of {len(self._samples)} small instances"]
+        states, instances = plurals.count(self.states, "state"), plurals.count(len(self._samples), "small instance")
+        found = [f"candidates were tested in {states} of {instances}"]
         if left_out := (*self._circuit.tables.left_out, *self._vocabulary.left_out):
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")
         ranges = [each for each in self._circuit.tables.domains if isinstance(each, ty.Range)]

@@ -421,7 +421,7 @@ def _grammar() -> _Grammar:
 
 
 def _save(parser: Lark, store: Store, name: str) -> None:
-    """Saves Lark's pickle of the tables. Building them takes 0.1 seconds, loading them 0.01."""
+    """Saves Lark's pickle of the tables. Building them takes ten times as long as loading them."""
     buffer = io.BytesIO()
     parser.save(buffer)
     store.put(name, buffer.getvalue())
