@@ -114,23 +114,11 @@ def test_a_setting_can_name_naturals_if_integers_is_extended(tmp_path: Path) -> 
     )
 
 
-@pytest.mark.parametrize(
-    ("lines", "expected"),
-    [
-        ("Now == I!Get(0)", 6),
-        ("Now == I!Get(x)", 2),
-        ("Now == I!Own\n-- CONSTANT Z = 1", 4),
-        ("Now == Apply(I!Get)", 6),
-        ("Now == I!Apply(Get)", "can confuse the `x`"),
-        ("Pass(Op(_)) == I!Apply(Op)\nNow == Pass(Get)", "can confuse the `x`"),
-        ("X == x\nNow == I!Own\n-- CONSTANT Z <- X", "can confuse the `x`"),
-        ("INSTANCE B WITH x <- 0\nNow == Own", "can confuse the `x`"),
-    ],
-)
-def test_an_instance_that_changes_a_shared_variable_gets_only_values(lines, expected, tmp_path: Path) -> None:
-    text = f"EXTENDS A\nI == INSTANCE B WITH x <- x \\div 2\n{lines}\nInit == x = 0\nNext == Now < 3 /\\ x' = x + 1\n"
-    text += "++ A\nEXTENDS Integers\nVARIABLE x\nZ == 0\nGet(a) == x + a\nApply(Op(_)) == Op(Z)\n"
-    check(tmp_path, f"{text}++ B\nEXTENDS A\nOwn == Apply(Get)\n", expected)
+def test_an_instance_cannot_change_a_variable_of_an_extended_module(tmp_path: Path) -> None:
+    """TLC evaluates `Get` with the `x` of the instance, and finds 3 states instead of 4."""
+    text = "EXTENDS A\nPass(Op(_)) == LET I == INSTANCE B WITH x <- x + 1, K <- Op IN I!Own\n"
+    text += "Init == x = 0\nNext == Pass(Get) < 3 /\\ x' = x + 1\n++ A\nEXTENDS Integers\nVARIABLE x\nGet(a) == x\n"
+    check(tmp_path, f"{text}++ B\nEXTENDS A\nCONSTANT K(_)\nOwn == K(0)\n", "can confuse the `x`")
 
 
 @pytest.mark.parametrize("line", ["CONSTANT c", "c == 1"])

@@ -9,7 +9,6 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from quorate.source import Span
-from quorate.tla.errors import Refusal
 from quorate.tla.modules import Module
 
 
@@ -68,7 +67,6 @@ class Binder:
     """A parameter or a bound name."""
 
     name: str
-    is_operator: bool = False
 
 
 @dataclass(eq=False)
@@ -132,7 +130,6 @@ class Instantiation:
     outer: Instantiation | None
     modules: frozenset[Module] = frozenset()  # those that it, the instances around it and the root extend
     variables: list[Definition] = field(default_factory=list)
-    confusion: Refusal | None = None  # if it changes a variable of those around it, the error for an operator argument
 
     @property
     def substitutes(self) -> bool:

@@ -47,7 +47,6 @@ class Model(Reader):
         self._replaced: dict[Span | str, Definition] = {}
         self._everywhere: set[Definition] = set()
         self._statements: set[Span | str] = set()
-        self._are_settings_constant: bool | None = None
         self.root = self._load(modules.root, self._declare, {}, None)
         for setting in config.settings:
             self._apply(setting)
@@ -160,7 +159,7 @@ class Model(Reader):
             if isinstance(old, Definition) and len(old.parameters) != len(new.parameters):
                 message = f"`{name}` and `{new.name}` have different numbers of parameters"
                 raise BadConfiguration(message, setting.replacement.span, "name another definition")
-            parameters = tuple(Binder(each.name, each.is_operator) for each in new.parameters)
+            parameters = tuple(Binder(each.name) for each in new.parameters)
             body = Expr(Op.CALL, tuple(Expr(Op.BOUND, (), span, each) for each in parameters), span, new)
         else:
             hint = did_you_mean(setting.replacement.text, self.root.names) or "define it in the module"
@@ -268,8 +267,7 @@ class Model(Reader):
 
             return Instance(load, span)
         if node.type == "operator_definition":
-            kinds = {name_of(each): each.type for each in children(node, "parameter")}
-            binders = {each: Binder(each, kind == "operator_declaration") for each, kind in kinds.items()}
+            binders = {each: Binder(each) for each in names}
             inner = scope.inner(binders)
             is_list = body.type in ("conj_list", "disj_list")
             parameters = (*binders.values(),)
@@ -305,9 +303,7 @@ class Model(Reader):
             if base in around and (base not in bases(scope.module) or name_of(given.get(word, item)) != word):
                 message = f"TLC can confuse the `{word}` of this instance with that of `EXTENDS {base.name}`"
                 hint = f"replace that `EXTENDS` by an `INSTANCE`, or extend a copy of `{base.name}` with another name"
-                mapped.confusion = Unsupported(message, scope.span(node), hint)
-                if not is_variable:
-                    raise mapped.confusion
+                raise Unsupported(message, scope.span(node), hint)
             if is_variable:
                 span = scope.span(given.get(word, name))
                 mapped.variables.append(
@@ -327,9 +323,6 @@ class Model(Reader):
             return Definition(word, (), lambda: self.expr(new, scope), scope.span(new))
 
         inner = self._load(module, declare, {}, mapped)
-        is_named = node.parent is not None and node.parent.type == "module_definition"
-        if mapped.confusion and not (is_named and self._has_constant_settings()):
-            raise mapped.confusion
         for target, *_, value in map(children, substitutions):
             if name_of(target) not in inner.parameters:
                 message = f"`{text_of(target)}` is not a constant or a variable of `{text_of(name)}`"
@@ -338,13 +331,6 @@ class Model(Reader):
             if given[name_of(target)] != value:
                 raise BadModule(f"`{text_of(target)}` is substituted twice", scope.span(target), "delete one of them")
         return inner
-
-    def _has_constant_settings(self) -> bool:
-        """Whether no setting mentions a variable. It is false during the test, as a setting can use an instance."""
-        if self._are_settings_constant is None:
-            self._are_settings_constant = False
-            self._are_settings_constant = all(each.facts.level is Level.CONSTANT for each in self.settings)
-        return self._are_settings_constant
 
 
 def _enter(scope: Scope, node: Node, meaning: Meaning) -> None:

@@ -170,13 +170,11 @@ class Reader(ABC):
     def _prefixed(self, node: Node, scope: Scope) -> Expr:
         """`I!Op(a)` for an instance, or `Name!2` for an item of a list."""
         prefix, last = children(node)
-        span, inside, confusion = scope.span(node), scope, None
+        span, inside = scope.span(node), scope
         path = [children(each)[0] for each in children(prefix)]
         for part in [*path, last]:
             head, *given = children(part) if part.type in ("bound_op", "bound_nonfix_op") else [part]
             name, arguments = name_of(head), [self.expr(each, scope) for each in given]
-            if confusion and any(map(_is_operator, arguments)):
-                return refused(confusion)
             if part is last and node.type == "prefixed_op":
                 found = self.use(name, arguments, inside, span, is_copy=True)
                 is_plain = isinstance(found.data, Definition) and found.data.span and not found.data.setting
@@ -186,7 +184,6 @@ class Reader(ABC):
                 return refused(Unsupported(f"TLC can ignore the value of `{name}` in this instance", span, hint))
             if isinstance(instance := self.meaning(name, inside), Instance):
                 inside = instance.load(arguments) if arguments else instance.plain
-                confusion = confusion or (inside.mapped and inside.mapped.confusion)
                 continue
             whole = self.use(name, arguments, inside, span)
             if part is path[-1] and isinstance(whole.data, Definition) and not arguments and text_of(last).isdecimal():
@@ -270,10 +267,6 @@ def literal(value: Value, span: Span | None) -> Expr:
 
 def refused(error: Refusal) -> Expr:
     return Expr(Op.UNSUPPORTED, (), error.span, error)
-
-
-def _is_operator(argument: Expr) -> bool:
-    return argument.op is Op.LAMBDA or (argument.op is Op.BOUND and argument.data.is_operator)
 
 
 def _item(whole: Expr, position: int) -> Expr:
