@@ -98,12 +98,23 @@ def test_a_name_with_two_meanings_has_the_first_or_is_refused(head, expected, tm
 
 @pytest.mark.parametrize(
     ("setting", "expected"),
-    [("v <- [M] Outer", "primes `x` of a module outside"), ("G <- [M] Guard", 2), ("G = [M] TRUE", 3)],
+    [
+        ("v <- [M] Outer", "primes `x` of a module outside"),
+        ("G <- [M] Guard", "`G`, whose setting has variables"),
+        ("G = [M] TRUE", 3),
+    ],
 )
 def test_enabled_in_an_instance_primes_only_its_own_variables(setting, expected, tmp_path: Path) -> None:
     text = "EXTENDS Integers\nVARIABLE x\nI == INSTANCE M\nOuter == x\nGuard == x < 2\n"
     text += f"Init == x = 0\nNext == I!Can /\\ x' = x + 1\n-- CONSTANT {setting}\n++ M\nEXTENDS Integers\nVARIABLE x\n"
     check(tmp_path, f"{text}v == x\nG == x < 1\nCan == ENABLED <<G /\\ x < 3 /\\ x' = x + 1>>_v\n", expected)
+
+
+def test_a_setting_cannot_bring_an_action_of_the_instance_into_its_enabled(tmp_path: Path) -> None:
+    """For TLC, `I!A` is `0' = 1` there, so no step is enabled."""
+    text = "VARIABLE x\nI == INSTANCE M WITH x <- 0\nOuter == I!A\nInit == x = 0\nNext == I!Can /\\ x' = 1\n"
+    text += "-- CONSTANT B <- [M] Outer\n++ M\nVARIABLE x\nA == x' = 1\nB == x' = 2\nCan == ENABLED B\n"
+    check(tmp_path, text, "`B`, whose setting has variables")
 
 
 def test_a_setting_can_name_naturals_if_integers_is_extended(tmp_path: Path) -> None:

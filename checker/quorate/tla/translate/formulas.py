@@ -23,13 +23,14 @@ _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIF
 _COMPUTED = "computed string\ud800"
 """In a type, this atom stands for all strings that an operation can give. No text file has its last character."""
 _INFINITE = {Op.NAT: "Nat", Op.INT: "Int", Op.STRINGS: "STRING", Op.SEQUENCES: "Seq"}
+_WITHOUT_SETTING = "change the definition in its module, and not with `<-` in the configuration"
 
 
 def enabling(formula: Closure) -> Sequence[Definition]:
     """The variables of an instance for which an `ENABLED`, `WF` or `SF` chooses values.
 
     Within an instance with variables, only one form is supported: the module that has the variables writes the formula,
-    primes no other variable, and no parameter in it stands for an expression with variables.
+    primes no other variable, and no parameter or setting in it stands for an expression with variables.
     """
     if (instance := formula.expr.data) is None or not instance.substitutes:
         return ()
@@ -39,8 +40,10 @@ def enabling(formula: Closure) -> Sequence[Definition]:
         raise Unsupported(message, formula.expr.span, hint)
     if others := formula.parts[0].variables(dict.fromkeys(instance.variables, ""), primed=True) - {""}:
         message = f"this `ENABLED`, `WF` or `SF` primes `{min(others)}` of a module outside of its instance"
-        hint = "change the definition in the instance's module, and not with `<-` in the configuration"
-        raise Unsupported(message, formula.expr.span, hint)
+        raise Unsupported(message, formula.expr.span, _WITHOUT_SETTING)
+    if names := {each.name for each in formula.settings if each.facts.level > Level.CONSTANT}:
+        message = f"this `ENABLED`, `WF` or `SF` of an instance uses `{min(names)}`, whose setting has variables"
+        raise Unsupported(message, formula.expr.span, _WITHOUT_SETTING)
     return [*instance.variables]
 
 
