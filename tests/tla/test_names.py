@@ -136,3 +136,10 @@ def test_an_instance_cannot_change_a_variable_of_an_extended_module(tmp_path: Pa
 def test_a_setting_reaches_a_lambda_of_an_unnamed_instance(line: str, tmp_path: Path) -> None:
     text = f"EXTENDS Integers\n{line}\nINSTANCE M WITH Op <- LAMBDA a : a + c\n-- CONSTANT c = 2\n"
     check(tmp_path, f"{text}++ M\nCONSTANT Op(_)\nV == Op(1)\n", 3)
+
+
+@pytest.mark.parametrize("library", ["Functions", "FiniteSetsExt", "SequencesExt", "Relation", "Graphs"])
+def test_a_library_exports_the_names_that_tlc_gets_from_it(library: str, tmp_path: Path) -> None:
+    """The `Nat` of `A` is public in TLC, so it gets the setting, unlike one that is only local."""
+    text = f"EXTENDS A, Integers\nFew == 0..2\n-- CONSTANT Nat <- Few\n++ A\nEXTENDS {library}\n"
+    check(tmp_path, f"{text}LOCAL INSTANCE Naturals\nV == IF 5 \\in Nat THEN 1 ELSE 2\n", "this copies `Nat`")

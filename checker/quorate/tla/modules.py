@@ -36,11 +36,17 @@ _WITHOUT_OPERATORS = {
     **dict.fromkeys(("Naturals", "Reals", "Sequences", "TLAPS"), "Integers"),
     **dict.fromkeys(("NaturalsInduction", "WellFoundedInduction"), "Integers"),
     **dict.fromkeys(("Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox"), "Integers"),
-    **dict.fromkeys(("Statistics", "VectorClocks", "ShiViz", "HTML", "Apalache"), "Integers"),
-    **dict.fromkeys(("FiniteSetTheorems", "SequenceTheorems", "FunctionTheorems"), "Functions, FiniteSets"),
-    **{f"{base}Theorems": base for base in ("FiniteSetsExt", "SequencesExt", "Folds", "Bags")},
+    **dict.fromkeys(("Statistics", "ShiViz", "HTML", "Apalache"), "Integers"),
+    **dict.fromkeys(("FiniteSetTheorems", "FunctionTheorems"), "Functions, FiniteSets"),
+    **{f"{base}Theorems": base for base in ("FiniteSetsExt", "SequencesExt", "Bags")},
+    "FoldsTheorems": "Folds, FiniteSets",
+    "SequenceTheorems": "Sequences, Functions, FiniteSets",
+    "VectorClocks": "Sequences, Functions",
 }
-"""Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends."""
+"""Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends.
+
+Each of these and of `library/` must extend all that TLC's does, or a `LOCAL INSTANCE` hides a name from its setting.
+"""
 
 _PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 

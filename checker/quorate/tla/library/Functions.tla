@@ -1,5 +1,5 @@
 ---- MODULE Functions ----
-EXTENDS Folds
+EXTENDS Integers, Folds
 Range(fun) == {fun[key] : key \in DOMAIN fun}
 Restrict(fun, keys) == [key \in keys |-> fun[key]]
 RestrictDomain(fun, Keeps(_)) == [key \in {k \in DOMAIN fun : Keeps(k)} |-> fun[key]]

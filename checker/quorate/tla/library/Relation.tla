@@ -1,5 +1,5 @@
 ---- MODULE Relation ----
-EXTENDS FiniteSets
+EXTENDS Naturals, FiniteSets
 IsReflexive(R, S) == \A a \in S : R[a, a]
 IsIrreflexive(R, S) == ~ \E a \in S : R[a, a]
 IsSymmetric(R, S) == \A a, b \in S : R[a, b] = R[b, a]

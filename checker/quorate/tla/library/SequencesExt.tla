@@ -1,5 +1,5 @@
 ---- MODULE SequencesExt ----
-EXTENDS FiniteSetsExt, Bags
+EXTENDS Sequences, FiniteSetsExt, Bags
 ToSet(s) == {s[i] : i \in DOMAIN s}
 ToBag(s) == [item \in ToSet(s) |-> Cardinality({i \in DOMAIN s : s[i] = item})]
 SetToSeq(S) == Fold(LAMBDA item, s : Append(s, item), <<>>, S)
