@@ -265,7 +265,6 @@ def test_choose_among_all_functions_takes_the_least(tmp_path: Path) -> None:
 LIMITED = """EXTENDS Integers, {}
 VARIABLE x
 Env == [LIMIT |-> "12"]
-IO == INSTANCE IOUtils
 Init == x = 0
 Next == x < {} /\\ x' = x + 1
 ++ Setup
@@ -275,18 +274,13 @@ Limit == IF "LIMIT" \\in DOMAIN IOEnv THEN atoi(IOEnv.LIMIT) ELSE 2
 
 
 @pytest.mark.parametrize(
-    ("modules", "limit", "place"),
-    [
-        ("IOUtils", "atoi(IOEnv.LIMIT)", "IOEnv"),
-        ("Setup", "Limit", "IOEnv"),
-        ("Setup, IOUtils", "Limit", "IOEnv"),
-        ("IOUtils", "atoi(IO!IOEnv.LIMIT)", "IO!IOEnv"),
-    ],
+    ("modules", "limit", "home"),
+    [("IOUtils", "atoi(IOEnv.LIMIT)", ""), ("Setup", "Limit", "[IOUtils]"), ("Setup, IOUtils", "Limit", "[IOUtils]")],
 )
-def test_the_environment_needs_a_value(modules: str, limit: str, place: str, tmp_path: Path) -> None:
+def test_the_environment_needs_a_value(modules: str, limit: str, home: str, tmp_path: Path) -> None:
     text = LIMITED.format(modules, limit)
-    assert outcome(tmp_path, text) == f"refused: {place}"
-    assert outcome(tmp_path, text + "-- CONSTANT IOEnv <- Env") == "13"
+    assert outcome(tmp_path, text) == "refused: IOEnv"
+    assert outcome(tmp_path, f"{text}-- CONSTANT IOEnv <- {home} Env") == "13"
 
 
 def test_an_initial_value_from_the_environment_gets_the_same_hint(tmp_path: Path) -> None:
@@ -717,13 +711,9 @@ def test_a_value_that_tlc_can_ignore_is_refused(setting: str, tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("bases", ["Naturals, A", "A, Naturals"])
-@pytest.mark.parametrize(
-    ("lines", "place"),
-    [("EXTENDS Sequences\nLOCAL INSTANCE Naturals", "INSTANCE Naturals"), ("LOCAL F == 1\nINSTANCE M", "INSTANCE M")],
-)
-def test_a_name_that_is_both_local_and_public_is_refused(bases: str, lines: str, place: str, tmp_path: Path) -> None:
-    text = f"EXTENDS {bases}\n{COUNTER}Few == 0..2\n-- INVARIANT Inv CONSTANT Nat <- Few\n"
-    assert outcome(tmp_path, f"{text}++ A\n{lines}\nInv == 5 \\notin Nat\n{BASE}") == f"refused: {place}"
+def test_a_name_that_is_both_local_and_public_is_refused(bases: str, tmp_path: Path) -> None:
+    text = f"EXTENDS {bases}\n{COUNTER}++ A\nLOCAL F == 1\nINSTANCE M\n{BASE}"
+    assert outcome(tmp_path, text) == "refused: INSTANCE M"
 
 
 @pytest.mark.parametrize("name", ["Functions", "Combinatorics", "Compiled"])

@@ -138,8 +138,21 @@ def test_a_setting_reaches_a_lambda_of_an_unnamed_instance(line: str, tmp_path: 
     check(tmp_path, f"{text}++ M\nCONSTANT Op(_)\nV == Op(1)\n", 3)
 
 
-@pytest.mark.parametrize("library", ["Functions", "FiniteSetsExt", "SequencesExt", "Relation", "Graphs"])
-def test_a_library_exports_the_names_that_tlc_gets_from_it(library: str, tmp_path: Path) -> None:
-    """The `Nat` of `A` is public in TLC, so it gets the setting, unlike one that is only local."""
-    text = f"EXTENDS A, Integers\nFew == 0..2\n-- CONSTANT Nat <- Few\n++ A\nEXTENDS {library}\n"
-    check(tmp_path, f"{text}LOCAL INSTANCE Naturals\nV == IF 5 \\in Nat THEN 1 ELSE 2\n", "this copies `Nat`")
+REPLACED = [
+    ("Naturals", "Nat", "Other == {1}", "2 \\notin {}"),
+    ("Sequences", "Seq", "Other(S) == {<<>>}", "<<1>> \\notin {}({{1}})"),
+    ("TLC", "TLCGet", "Other(key) == 7", '{}("level") = 7'),
+    ("IOUtils", "IOEnv", 'Other == [N |-> "4"]', '"N" \\in DOMAIN {}'),
+]
+"""A library module, its operator, a replacement, and a test that is true only of the replacement."""
+
+
+@pytest.mark.parametrize(("library", "name", "other", "test"), REPLACED)
+def test_a_setting_of_the_library_needs_its_module_if_an_instance_is_local(
+    library: str, name: str, other: str, test: str, tmp_path: Path
+) -> None:
+    """Without the module in the setting, TLC keeps the original operator in `A`."""
+    text = f"EXTENDS Integers, {library}, A\n{other}\n++ A\nLOCAL INSTANCE {library}\n"
+    text += f"V == IF {test.format(name)} THEN 2 ELSE 1\n-- CONSTANT {name} <- "
+    check(tmp_path, f"{text}Other\n", "with this `LOCAL INSTANCE`")
+    check(tmp_path, f"{text}[{library}] Other\n", 2)

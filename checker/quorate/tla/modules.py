@@ -43,10 +43,7 @@ _WITHOUT_OPERATORS = {
     "SequenceTheorems": "Sequences, Functions, FiniteSets",
     "VectorClocks": "Sequences, Functions",
 }
-"""Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends.
-
-Each of these and of `library/` must extend all that TLC's does, or a `LOCAL INSTANCE` hides a name from its setting.
-"""
+"""Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends."""
 
 _PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
@@ -94,6 +91,13 @@ class Modules:
         """The names of the user's modules whose operators TLC can replace by Java code, its own or the user's."""
         own = (each for each in self.by_name.values() if not each.in_library and self._has_java(each.name))
         return [each.span(each.node.children_by_field_name("name")[0]) for each in own]
+
+    @property
+    def local_instances(self) -> list[Span]:
+        """Each unnamed `LOCAL INSTANCE` in the user's modules."""
+        own = (each for each in self.by_name.values() if not each.in_library)
+        found = ((each, node) for each in own for node in _outside_proofs(each.node, "instance"))
+        return [each.span(node) for each, node in found if node.parent and node.parent.type == "local_definition"]
 
     def _has_java(self, name: str) -> bool:
         places = [_in_library(name), *(each / f"{name}.class" for each in self._directories)]

@@ -221,7 +221,6 @@ class Names:
         self._apart = Context(self, None, {})
 
     def configured(self, name: str, found: Binding | None, is_copy: bool) -> Binding | None:
-        is_copy &= (name, found) != ("IOEnv", None)
         for setting in self._settings.get(name, ()):
             if (is_copy and not setting.module) or not self._applies(setting, found):
                 continue

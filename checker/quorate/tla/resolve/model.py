@@ -99,8 +99,6 @@ class Model(Reader):
         found = scope.find(name) or name
         if isinstance(found, Alias):
             return self.meaning(found.name, found.scope)
-        if found == "IOEnv":  # it has no value of its own that a copy could keep
-            return self._replaced.get(name, name)
         replaced = self._replaced.get(origin(found, name)) if isinstance(found, Definition | str) else None
         if replaced is None or scope.module.in_library:
             return found
@@ -144,6 +142,10 @@ class Model(Reader):
         if is_of_library(old) and setting.replacement is None:
             hint = f"define the value in the module, and write `{name} <- Name`"
             raise BadConfiguration(f"TLC can ignore a value for `{name}` of the library", setting.name.span, hint)
+        if is_of_library(old) and not setting.module and (instances := self.modules.local_instances):
+            message = f"with this `LOCAL INSTANCE`, TLC may not apply the setting of `{name}` in every module"
+            hint = f"remove `LOCAL`, or name the library module that defines `{name}`: `{name} <- [Module] Other`"
+            raise Unsupported(message, instances[0], hint)
         span = old.span if isinstance(old, Definition) and old.span else setting.name.span
         if setting.module and not is_of_library(old) and home.copies.get(name):
             message = f"`{setting.module}` has `{name}` from an instance, where it cannot be replaced"

@@ -45,7 +45,7 @@ class Scope:
 
     No other module sees the `private` names, and an instance does not export the `parameters`. In an instance, `mapped`
     has the definitions that its variables stand for. `copies` has the `INSTANCE` in which TLC may copy a definition.
-    `mixed` has the `LOCAL INSTANCE` of a name that is also public. The library here exports more than that of TLC.
+    `mixed` has the `LOCAL INSTANCE` of a name that is also public.
     """
 
     module: Module
@@ -79,10 +79,11 @@ class Scope:
         for name, meaning in other.public.items():
             if instance is None or name not in other.parameters:
                 if instance and name in self.names and private != (name in self.private):
-                    if not private and not (is_of_library(self.names[name]) and is_of_library(meaning)):
+                    if private:
+                        self.mixed[name] = self.span(instance)
+                    elif not (is_of_library(self.names[name]) and is_of_library(meaning)):
                         message = f"this has `{name}`, which the module already has as a local name"
                         raise Unsupported(message, self.span(instance), "remove the `LOCAL`, or rename one of them")
-                    self.mixed[name] = self.span(instance) if private else self.copies.get(name)
                 if private and name not in self.names:
                     self.private.add(name)
                 elif not private:
