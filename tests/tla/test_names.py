@@ -156,3 +156,14 @@ def test_a_setting_of_the_library_needs_its_module_if_an_instance_is_local(
     text += f"V == IF {test.format(name)} THEN 2 ELSE 1\n-- CONSTANT {name} <- "
     check(tmp_path, f"{text}Other\n", "with this `LOCAL INSTANCE`")
     check(tmp_path, f"{text}[{library}] Other\n", 2)
+
+
+@pytest.mark.parametrize(("library", "name", "other", "test"), REPLACED)
+def test_an_operator_of_the_library_with_a_setting_is_refused_in_a_named_instance(
+    library: str, name: str, other: str, test: str, tmp_path: Path
+) -> None:
+    """TLC applies the setting to `I!Op` only if the setting names the module."""
+    text = f"EXTENDS Integers, {library}\n{other}\nI == INSTANCE {library}\n"
+    text += f"V == IF {test.format('I!' + name)} THEN 2 ELSE 1\n-- CONSTANT {name} <- "
+    for home in ("", f"[{library}]"):
+        check(tmp_path, f"{text}{home} Other\n", f"also used as `…!{name}`")

@@ -100,6 +100,9 @@ class Model(Reader):
         if isinstance(found, Alias):
             return self.meaning(found.name, found.scope)
         replaced = self._replaced.get(origin(found, name)) if isinstance(found, Definition | str) else None
+        if replaced and is_copy and is_of_library(found):
+            message = f"`{name}` of the library has a setting, and is also used as `…!{name}` of an instance"
+            raise Unsupported(message, replaced.span, f"extend its module, and write `{name}` without the instance")
         if replaced is None or scope.module.in_library:
             return found
         if replaced in self._everywhere:
