@@ -81,6 +81,7 @@ class Modules:
     def __init__(self, path: str, directories: Sequence[str] = ()) -> None:
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
+        self._bases: dict[Module, frozenset[Module]] = {}
         self.used_by_library: set[Module] = set()
         """The user's modules that the library extends, and those that they use. TLC's library may not export them."""
         self.root = self._add(read(path), Path(path).stem, in_library=False)
@@ -105,8 +106,10 @@ class Modules:
 
     def bases(self, module: Module) -> frozenset[Module]:
         """A module of the user, and those that it extends."""
-        found = (self.bases(self.by_name[text_of(each)]) for each in _extended(module) if not module.in_library)
-        return frozenset([module]).union(*found)
+        if module not in self._bases:
+            found = (self.bases(self.by_name[text_of(each)]) for each in _extended(module) if not module.in_library)
+            self._bases[module] = frozenset([module]).union(*found)
+        return self._bases[module]
 
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
