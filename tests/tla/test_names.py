@@ -167,3 +167,18 @@ def test_an_operator_of_the_library_with_a_setting_is_refused_in_a_named_instanc
     text += f"V == IF {test.format('I!' + name)} THEN 2 ELSE 1\n-- CONSTANT {name} <- "
     for home in ("", f"[{library}]"):
         check(tmp_path, f"{text}{home} Other\n", f"also used as `…!{name}`")
+
+
+@pytest.mark.parametrize(
+    ("operator", "value", "expected"),
+    [("I!F", "J!G", "only a plain name or a `LAMBDA`"), ("I!F", "1", 1), ("LAMBDA a : I!F(a)", "J!G", 3)],
+)
+def test_an_operator_of_an_instance_is_substituted_as_a_lambda(operator, value, expected, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers\nI == INSTANCE M\nJ == INSTANCE N WITH Op <- {operator}\nV == {value}\n"
+    check(tmp_path, f"{text}++ M\nEXTENDS Integers\nF(a) == a + 2\n++ N\nCONSTANT Op(_)\nG == Op(1)\n", expected)
+
+
+def test_modules_that_extend_many_of_each_other_are_visited_once(tmp_path: Path) -> None:
+    """There are more than 10^12 paths of `EXTENDS` to the first of them."""
+    ladder = "".join(f"++ M{i}\nEXTENDS M{i - 1}, M{i - 2}\n" for i in range(2, 61))
+    check(tmp_path, f"EXTENDS Integers, M60\nI == INSTANCE K\nV == I!F\n++ K\nF == 2\n++ M0\n++ M1\n{ladder}", 2)

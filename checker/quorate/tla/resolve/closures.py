@@ -6,6 +6,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
+from quorate.support.plurals import count
 from quorate.tla.errors import BadModule, TooLarge
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.values import Value
@@ -87,7 +88,7 @@ class Closure:
         """The body of its `operator` for these arguments."""
         definition, env = self.operator()
         if len(arguments) != len(definition.parameters):
-            message = f"`{definition.name}` takes {len(definition.parameters)} arguments, not {len(arguments)}"
+            message = f"`{definition.name}` takes {count(len(definition.parameters), 'argument')}, not {len(arguments)}"
             raise BadModule(message, self.expr.span, "correct the call")
         captured = {name: env[name] for name in definition.facts.free if name in env}
         return Closure(definition.body, captured | dict(zip(definition.parameters, arguments, strict=True)))

@@ -8,8 +8,9 @@ from typing import TypeAlias
 from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
+from quorate.support.plurals import count
 from quorate.tla.configuration import Configuration, Setting, Word
-from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
+from quorate.tla.errors import BadConfiguration, BadModule, Refusal, Unsupported
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
@@ -59,13 +60,13 @@ class Model(Reader):
 
     def named(self, word: Word) -> Closure:
         """A formula that the configuration names."""
-        name, scope = word.text, self.root
+        name = word.text
         if not isinstance(found := self._configured(word), Definition | Expr):
-            hint = did_you_mean(name, scope.names) or "define it there, or delete it here"
-            raise BadConfiguration(f"`{word.text}` is not defined in `{self.root.module.name}`", word.span, hint)
+            hint = did_you_mean(name, self.root.names) or "define it there, or delete it here"
+            raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(found, Definition) and found.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
-        return Closure(self.use(name, (), scope, found.span), {})
+        return Closure(self.use(name, (), self.root, found.span), {})
 
     def behaviour(self) -> tuple[list[Closure], Closure, list[Closure]]:
         """The conjuncts of the initial predicate, the next-state action, and the other conjuncts of the spec."""
@@ -192,8 +193,7 @@ class Model(Reader):
     def _constant(self, node: Node, scope: Scope, _: bool = False) -> Definition:
         name, span = name_of(node), scope.module.span(node)
         error = BadConfiguration(f"the constant `{name}` is replaced by itself", span, "give it a value")
-        parameters = tuple(Binder("argument") for each in children(node) if each.type == "placeholder")
-        return Definition(name, parameters, lambda: refused(error), span)
+        return _without_value(node, span, error)
 
     def _load(self, module: Module, declare: _Declare, loaded: dict[str, Scope], mapped: Instantiation | None) -> Scope:
         if module.is_nested:
@@ -267,7 +267,8 @@ class Model(Reader):
 
             def load(arguments: Sequence[Expr]) -> Scope:
                 if len(arguments) != len(names):
-                    raise BadModule(f"the instance `{name}` takes {len(names)} arguments", span, "correct its use")
+                    message = f"the instance `{name}` takes {count(len(names), 'argument')}"
+                    raise BadModule(message, span, "correct its use")
                 return self._instance(body, scope.inner(dict(zip(names, arguments, strict=True))))
 
             return Instance(load, span)
@@ -325,6 +326,10 @@ class Model(Reader):
                 return Alias(word if new is None else name_of(new), scope)
             if new.type == "lambda":
                 return self.expr(new, scope).data  # type: ignore[no-any-return]
+            if item.type == "operator_declaration":
+                message = f"only a plain name or a `LAMBDA` is supported for the operator `{text_of(item)}`"
+                error = Unsupported(message, scope.span(new), "write it in the form `LAMBDA a : I!F(a)`")
+                return _without_value(item, scope.span(new), error)
             return Definition(word, (), lambda: self.expr(new, scope), scope.span(new))
 
         inner = self._load(module, declare, {}, mapped)
@@ -336,6 +341,12 @@ class Model(Reader):
             if given[name_of(target)] != value:
                 raise BadModule(f"`{text_of(target)}` is substituted twice", scope.span(target), "delete one of them")
         return inner
+
+
+def _without_value(declaration: Node, span: Span | None, error: Refusal) -> Definition:
+    """A constant or an operator that is an error if the model needs it."""
+    parameters = tuple(Binder("argument") for each in children(declaration) if each.type == "placeholder")
+    return Definition(name_of(declaration), parameters, lambda: refused(error), span)
 
 
 def _enter(scope: Scope, node: Node, meaning: Meaning) -> None:

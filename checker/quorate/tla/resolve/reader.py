@@ -10,6 +10,7 @@ from functools import partial
 from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
+from quorate.support import plurals
 from quorate.tla.errors import HINTS, BadModule, Refusal, Unsupported
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
@@ -157,7 +158,8 @@ class Reader(ABC):
                     return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", binders, lambda: body, span, True))
             case str(word):
                 return _unknown(word, scope, span)
-        return refused(BadModule(f"`{name}` does not take {len(arguments)} arguments", span, "correct the call"))
+        message = f"`{name}` does not take {plurals.count(len(arguments), 'argument')}"
+        return refused(BadModule(message, span, "correct the call"))
 
     def _operation(self, node: Node, scope: Scope) -> Expr:
         name, left = symbol(child(node, "symbol")), children(node, "lhs")
