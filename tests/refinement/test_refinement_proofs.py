@@ -9,7 +9,7 @@ from textwrap import dedent
 import pytest
 from quorate.ci.plan import plan
 from quorate.ci.settings import ProjectSettings
-from quorate.prove.prove import prove
+from quorate.prove.prove import inheritance, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.formats.cache import VerdictCache
@@ -138,3 +138,21 @@ def test_cached_verdicts_depend_on_the_abstract_file(tmp_path: Path) -> None:
     before = keys(MUTEX)
     assert len(before) == 2 and before == keys(MUTEX)
     assert before.isdisjoint(keys(replaced(MUTEX, ("require inside == {}", "skip"))))
+
+
+@pytest.mark.parametrize(("guard", "is_decided"), [("require a < 9", True), ("skip", False)])
+def test_the_abstract_proof_ends_when_a_step_can_leave_a_range(guard: str, is_decided: bool) -> None:
+    """Nothing can be inherited then, so no work goes to the obligations that are not easy."""
+    counted = f"""
+    state a: 1..9 = 1
+    action count
+        {guard}
+        a := a + 1
+    invariant Light
+        (sum n in inside: 2) <= 2
+    """
+    reports = []
+    with solving_here():
+        known = inheritance(loaded(FLAG + "        a = 1\n", MUTEX + counted).spec, OPTIONS, reports.append)
+    assert any(now.latest and now.latest.name == "Light by enter" for now in reports) == is_decided
+    assert any("within their ranges" in note for note in known.notes) != is_decided

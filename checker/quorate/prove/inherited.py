@@ -43,7 +43,7 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Accepted]) -> Inherited:
         proved |= {within_refinement(refinement.name, name) for name in wanted if name in holding}
         if lacking := [name for name in wanted if name not in holding]:
             file, what = refinement.abstract.name, ", ".join(lacking)
-            if proofs[refinement.name].proved.intersection(lacking):
+            if not proofs[refinement.name].safe:
                 what = "that its steps are defined and within their ranges"
             what += " without its constraints" if any(decl.constraints for decl in abstract.instances) else ""
             notes.append(f"`quorate prove {file}` does not prove {what}, so this proof cannot rely on it")

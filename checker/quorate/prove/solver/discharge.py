@@ -59,6 +59,7 @@ class ProofOptions:
     `in_transit`: use the declared network, although the spec does not read the messages in transit.
     `left_out`: the liveness properties that the proof is not about. No other proof may use them.
     `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
+    `is_abstract`: the proof is only for a refinement, which inherits nothing if a step can fail. So it ends there.
     `in_vain`: recalls and keeps the slow queries that fail, for a series of proofs.
     """
 
@@ -80,6 +81,7 @@ class ProofOptions:
     in_transit: bool = field(default=False, repr=False)
     left_out: tuple[str, ...] = field(default=(), repr=False)
     hasty: bool = field(default=False, repr=False)
+    is_abstract: bool = field(default=False, repr=False)
     in_vain: FailedQueries | None = field(default=None, repr=False, compare=False)
 
 
@@ -231,6 +233,8 @@ class _Schedule:
     ) -> None:
         self.discharger, self.options, self.report, self.waiting = discharger, discharger.options, report, waiting
         self.results: dict[Obligation, Discharged] = {}
+        self.refuted = set[str]()
+        """The subjects of the obligations that have a counterexample."""
         self.idle: LifoQueue[SolverProcess] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
@@ -243,7 +247,7 @@ class _Schedule:
         hard: list[ObligationWork] = []
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
-            left = self.run_phase(phases.SCREENING, first) if self.options.hasty else first
+            left = self.run_phase(phases.SCREENING, first) if self.options.hasty or self.options.is_abstract else first
             if self.gives_up and self.discharger.is_cheap:  # or the search for lemmas would be slower than a proof
                 self.run_phase(phases.AFTER_FAILURE, left)
             elif left := self.run_phase(phases.SMALL_SCOPE, left):
@@ -255,11 +259,16 @@ class _Schedule:
 
     @property
     def gives_up(self) -> bool:
-        refuted = (o.about for o, r in self.results.items() if r.status == "refuted")
-        return self.options.hasty and not {p.name for p in self.discharger.plan.spec.properties}.isdisjoint(refuted)
+        return self.options.hasty and any(p.name in self.refuted for p in self.discharger.plan.spec.properties)
+
+    @property
+    def is_useless(self) -> bool:
+        return self.options.is_abstract and not self.refuted <= {p.name for p in self.discharger.plan.spec.provable}
 
     def run_phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises Stopped."""
+        if self.is_useless:
+            return works
         for known in self.results.values():
             self.discharger.writer.needed[known.obligation.about].update(known.used)
         alone = not phase.batched or self.discharger.is_small
@@ -278,6 +287,8 @@ class _Schedule:
     def record(self, results: Iterable[Discharged]) -> None:
         for result in results:
             self.results[result.obligation] = result
+            if result.status == "refuted":
+                self.refuted.add(result.obligation.about)
             self.report(result)
 
     def run_batch(
