@@ -99,6 +99,8 @@ _TABLES = {
         Half(Zero) ==> [num |-> 0, den |-> 1]
         Add(Half(One), Half(One)) ==> [num |-> 1, den |-> 1]
         Add(Half(One), Half(Half(One))) ==> [num |-> 3, den |-> 4]
+        Add(Zero, [num |-> 2, den |-> 4]) ==> [num |-> 2, den |-> 4]
+        Half([num |-> 3, den |-> 3]) ==> [num |-> 1, den |-> 2]
         <<IsDyadicRational(Half(One)), IsDyadicRational([num |-> 1, den |-> 3])>> ==> <<TRUE, FALSE>>
     """,
     "Folds": rf"""

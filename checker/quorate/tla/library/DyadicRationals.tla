@@ -1,11 +1,14 @@
 ---- MODULE DyadicRationals ----
-RECURSIVE Lowest(_, _)
-LOCAL Lowest(num, den) == IF den > 1 /\ num % 2 = 0 THEN Lowest(num \div 2, den \div 2) ELSE [num |-> num, den |-> den]
+RECURSIVE Lowest(_, _, _, _)
+\* Euclid's algorithm on a and b finds the common factor.
+LOCAL Lowest(num, den, a, b) == IF b = 0 THEN [num |-> num \div a, den |-> den \div a] ELSE Lowest(num, den, b, a % b)
+LOCAL Reduced(num, den) == Lowest(num, den, num, den)
 Zero == [num |-> 0, den |-> 1]
 One == [num |-> 1, den |-> 1]
 IsDyadicRational(r) == r.den \in {2 ^ i : i \in 0..30}
-Half(r) == Lowest(r.num, 2 * r.den)
+Half(r) == Reduced(r.num, 2 * r.den)
 Add(a, b) ==
-    IF a.den < b.den THEN Lowest(a.num * (b.den \div a.den) + b.num, b.den)
-    ELSE Lowest(b.num * (a.den \div b.den) + a.num, a.den)
+    CASE a = Zero -> b
+      [] a.den < b.den -> Reduced(a.num * (b.den \div a.den) + b.num, b.den)
+      [] OTHER -> Reduced(b.num * (a.den \div b.den) + a.num, a.den)
 ====
