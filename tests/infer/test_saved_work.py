@@ -102,6 +102,12 @@ def test_a_hasty_proof_leaves_hard_obligations_only_after_a_failure(more, status
     assert obligations(WITH_COUNTER + more, hasty=True, only=only)["Counted by use"].status is status
 
 
+def test_a_hasty_proof_finds_a_failure_of_a_later_step_before_it_proves_hard_obligations():
+    text = replaced(WITH_COUNTER, ("action bill\n", "action bill\n    units := 0\n"))
+    found = obligations(text, hasty=True, only=("Counted by use", "Counted by bill"))
+    assert (found["Counted by use"].status, found["Counted by bill"].status) == (Status.UNKNOWN, Status.VIOLATED)
+
+
 def test_a_failed_query_with_sums_is_not_repeated_but_a_proof_is():
     options = {"only": ("Counted by use",), "in_vain": {}}
     obligations(WITH_COUNTER, **options)

@@ -136,9 +136,10 @@ class Discharger:
             child.close()
 
     @cached_property
-    def is_cheap(self) -> bool:
-        """Whether the properties have few instances in the larger scope."""
-        return sum(instances(f.formula, self.checks[3].scope) for f in self.plan.invariants) <= _CHEAP
+    def cheap_scopes(self) -> set[int]:
+        """The sizes of the scopes in which the properties have few instances."""
+        formulas = [f.formula for f in self.plan.invariants]
+        return {n for n, check in self.checks.items() if sum(instances(f, check.scope) for f in formulas) <= _CHEAP}
 
     def decide(
         self, phase: Phase, session: QuerySession, work: ObligationWork, model: FiniteModel | None
@@ -244,14 +245,16 @@ class _Schedule:
         self.record(Discharged(o, "proved", how=o.decided) for o in obligations if o.decided)
         works = [ObligationWork(o, steps(self.options.timeout)) for o in obligations if not o.decided]
         works = self.run_phase(phases.CORE_REUSE, self.run_phase(phases.DIRECT, works))
-        hard: list[ObligationWork] = []
+        hard, screens = list[ObligationWork](), self.options.hasty or self.options.is_abstract
+        if screens and works and 2 in self.discharger.cheap_scopes:
+            works = self.run_phase(phases.SCREENING, works)  # true ones with sums can be slow, as in ewd998_messages
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
-            left = self.run_phase(phases.SCREENING, first) if self.options.hasty or self.options.is_abstract else first
-            if self.gives_up and self.discharger.is_cheap:  # or the search for lemmas would be slower than a proof
+            left = self.run_phase(phases.SCREENING, first) if screens else first
+            if self.gives_up and 2 in self.discharger.cheap_scopes:  # or the search would be slower than a proof
                 self.run_phase(phases.AFTER_FAILURE, left)
             elif left := self.run_phase(phases.SMALL_SCOPE, left):
-                next_ = phases.CORE_MINIMISATION if self.discharger.is_cheap else phases.LONGER_QUERIES
+                next_ = phases.CORE_MINIMISATION if 3 in self.discharger.cheap_scopes else phases.LONGER_QUERIES
                 hard += self.run_phase(next_, left)
             works = self.run_phase(phases.CORE_REUSE, [work for work in works if work not in first])
         for phase in (phases.RELEVANCE_FILTER, *(phases.LARGER_SCOPES, phases.PORTFOLIO) * self.options.portfolio):
