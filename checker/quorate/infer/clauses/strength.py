@@ -5,7 +5,7 @@ The states are sampled ones with random changes. A wrong guess only drops a cand
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language.traverse import subterms
@@ -39,12 +39,10 @@ def strongest(costs: Mapping[Conjecture, int], violations: Violations) -> dict[C
     return dict(sorted(kept.items(), key=lambda pair: pair[1]))
 
 
-def is_among(clause: Conjecture, others: Iterable[Conjecture], violations: Violations) -> bool:
+def is_among(clause: Conjecture, others: Collection[Conjecture], violations: Violations) -> bool:
     """Whether the clause is equivalent to one of the others."""
     own = violations(clause)
-    return any(
-        other == clause or (own.bit_count() >= LEAST_VIOLATIONS and violations(other) == own) for other in others
-    )
+    return clause in others or (own.bit_count() >= LEAST_VIOLATIONS and own in map(violations, others))
 
 
 def _length(clause: Conjecture) -> int:

@@ -21,6 +21,7 @@ from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicSt
 from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.short_runs import ShortRuns
+from quorate.infer.search.supports import GoalInScope, Supports
 from quorate.prove.failures.counterexample import confirmed
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
@@ -57,9 +58,8 @@ class Strengthening:
         self.solvers: list[ScopeSolver] = []
         """One for each scope, the smallest first."""
         self.pools = Pools(source)
-        self.supports: dict[tuple[InductionGoal, ScopeSolver], frozenset[Premise]] = {}
-        """For each goal that is decided in a scope, the premises that it needs there."""
-        self.askers: dict[Premise, tuple[InductionGoal, ScopeSolver]] = {}
+        self.supports = Supports()
+        self.askers: dict[Premise, GoalInScope] = {}
         """For each premise, the goal that has made it needed."""
         self._runs: ShortRuns | None = None
         self.counterexamples = self._effort = 0
@@ -129,7 +129,7 @@ class Strengthening:
         return ""
 
     def support(self, goal: InductionGoal) -> frozenset[Premise]:
-        return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.solvers))
+        return self.supports.of(goal)
 
     def goals_of(self, clauses: Iterable[Conjecture]) -> Iterator[InductionGoal]:
         yield from self.roots
@@ -151,7 +151,7 @@ class Strengthening:
     def is_closed(self) -> bool:
         return not any(self._open(self.needed()))
 
-    def _open(self, needed: Sequence[Conjecture]) -> Iterator[tuple[InductionGoal, ScopeSolver]]:
+    def _open(self, needed: Sequence[Conjecture]) -> Iterator[GoalInScope]:
         """The goals without a support, those of the smallest scope first."""
         pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(needed))
         return (pair for pair in pairs if pair not in self.supports)
@@ -253,7 +253,8 @@ class Strengthening:
         return [*sorted(p for p in support if isinstance(p, str)), *clauses]
 
     def _withdraw(self, clauses: set[Conjecture]) -> None:
-        self.supports = {pair: support for pair, support in self.supports.items() if support.isdisjoint(clauses)}
+        for pair in [pair for pair, support in self.supports.items() if not support.isdisjoint(clauses)]:
+            del self.supports[pair]
 
     def _unpool(self, clauses: set[Conjecture]) -> None:
         self._withdraw(clauses)
@@ -307,7 +308,7 @@ class Strengthening:
                 if not isinstance(found := self._cheapest(goal, solver, rest), frozenset):
                     return False
                 supports[goal, solver] = found
-        self.supports |= supports
+        self.supports.update(supports)
         self.pools.failures[clause] += 1
         return True
 
@@ -324,7 +325,7 @@ class Strengthening:
     def is_supported(self, obligations: Sequence[Obligation]) -> bool:
         """Whether further obligations follow from some needed clauses or properties. They keep these supports."""
         needed = self.pools.by_cost(self.needed())
-        supports: dict[tuple[InductionGoal, ScopeSolver], frozenset[Premise]] = {}
+        supports: dict[GoalInScope, frozenset[Premise]] = {}
         for solver, goal in product(self.solvers, map(self.goals.of_obligation, obligations)):
             self.working(goal)
             if (found := self._cheapest(goal, solver, needed)) == frozenset():
@@ -334,7 +335,7 @@ class Strengthening:
             if not isinstance(found, frozenset) or not found:
                 return False
             supports[goal, solver] = found
-        self.supports |= supports
+        self.supports.update(supports)
         return True
 
     def reduce(self) -> None:
@@ -349,7 +350,7 @@ class Strengthening:
 
         The first user of each clause is tried first, as it most likely needs it.
         """
-        rest, gone, supports = self.pools.by_cost(set(self.needed()) - {clause}), [clause], self.supports.copy()
+        rest, gone, supports = self.pools.by_cost(set(self.needed()) - {clause}), [clause], dict(self.supports)
         usable = self._usable(whole := self.goals.implied(clause), rest)
         implied = {solver: solver.decide(whole, usable, len(usable)) for solver in self.solvers}
         pairs = [(goal, solver) for solver in self.solvers for goal in self.goals_of(rest)]
@@ -367,5 +368,5 @@ class Strengthening:
                 gone.append(goal.origin)
                 rest.remove(goal.origin)
                 pairs = [each for each in pairs if each[0].origin != goal.origin]
-        self.supports = supports
+        self.supports.update(supports)
         return True
