@@ -5,17 +5,15 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from pathlib import Path
-from unittest import mock
 
 import pytest
 from quorate.cli import run
 from quorate.language.load import load
 from quorate.prove.prove import prove
-from quorate.prove.reporting import remarks, size_limits
+from quorate.prove.reporting import size_limits
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
-from quorate.support.budget import Stopped
-from quorate.verdict import Assurance, Status
+from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here, without_cross_check
 
@@ -126,12 +124,3 @@ def test_only_an_unchanged_image_is_a_warning(lines: str, rules: list[str]) -> N
     assert run(["prove", "seats.spec", "--sarif", "found.sarif"]) == 0
     found = [result["ruleId"] for result in json.loads(Path("found.sarif").read_text())["runs"][0]["results"]]
     assert [rule for rule in found if not rule.startswith("Q08")] == rules
-
-
-def test_the_obligations_do_not_wait_for_the_remarks(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A limit that is reached while the remarks are sought leaves the results of the obligations."""
-    monkeypatch.setattr(remarks, "_possible", mock.Mock(side_effect=Stopped("time")))
-    Path("seats.spec").write_text(SEATS % "", encoding="utf-8")
-    verdict = prove(load("seats.spec").spec, ProofOptions(cache=False, jobs=1))
-    assert verdict.assurance is Assurance.INCONCLUSIVE and verdict.cut == "time"
-    assert {o.status for o in verdict.obligations} == {Status.HOLDS}

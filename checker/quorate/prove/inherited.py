@@ -12,6 +12,7 @@ from quorate.language.refinement.names import within_refinement
 from quorate.prove.kernel import Accepted
 from quorate.prove.planning.transitions import Untranslatable
 from quorate.support.frozen import frozen
+from quorate.verdict import Status, Verdict
 
 
 @frozen
@@ -24,7 +25,7 @@ class Inherited:
     notes: tuple[str, ...]
 
 
-def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Accepted]) -> Inherited:
+def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], tuple[Verdict, Accepted]]) -> Inherited:
     """The result of proving the abstract specs. An invariant that fails there needs a proof like any other."""
     proofs: dict[str, Accepted] = {}
     proved: set[str] = set()
@@ -36,14 +37,15 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Accepted]) -> Inherited:
             continue
         abstract = abstract_of(spec, refinement)
         try:
-            proofs[refinement.name] = prove(replace(without_liveness(abstract), instances=()))
+            verdict, accepted = prove(replace(without_liveness(abstract), instances=()))
+            refuted = {o.kind for o in verdict.obligations if o.status is Status.VIOLATED}
         except Untranslatable:
-            proofs[refinement.name] = Accepted()
-        holding = proofs[refinement.name].inheritable
+            accepted, refuted = Accepted(), set()
+        proofs[refinement.name], holding = accepted, accepted.inheritable
         proved |= {within_refinement(refinement.name, name) for name in wanted if name in holding}
         if lacking := [name for name in wanted if name not in holding]:
             file, what = refinement.abstract.name, ", ".join(lacking)
-            if not proofs[refinement.name].safe:
+            if accepted.proved.intersection(lacking) or (not accepted.safe and refuted & {"range", "defined"}):
                 what = "that its steps are defined and within their ranges"
             what += " without its constraints" if any(decl.constraints for decl in abstract.instances) else ""
             notes.append(f"`quorate prove {file}` does not prove {what}, so this proof cannot rely on it")

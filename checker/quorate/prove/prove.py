@@ -35,9 +35,8 @@ from quorate.prove.planning.reach import with_reach
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import as_part, may_select, selected
 from quorate.prove.planning.transitions import Untranslatable
-from quorate.prove.reporting.remarks import Remarks, with_small_states
+from quorate.prove.reporting.remarks import Remarks, remarks_on
 from quorate.prove.reporting.scope import scope_of
-from quorate.prove.reporting.size_limits import size_limit
 from quorate.prove.reporting.verdicts import verdict
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
@@ -128,7 +127,7 @@ def _proof(
     try:
         with options.profile.phase("witness"):
             has_start = starts.exist({})
-            remarks = Remarks(size_limit=size_limit(obligations, starts) if has_start else "")
+            remarks = remarks_on(obligations, tuple(discharger.checks.values()), starts) if has_start else Remarks()
         results = _run(discharger, obligations, progress, partial(_explore, spec, options))
     except _False as false:
         return _violated(spec, false.properties, options, clock.seconds), Accepted()
@@ -138,17 +137,9 @@ def _proof(
     results, rechecks = _for_other_solvers(results, discharger)
     with options.profile.phase("kernel"):
         accepted = accept(obligations, results, known.proofs, _Witnesses(starts, has_start))
-    is_used = accepted.safe if options.is_abstract else options.portfolio or accepted.complete
-    cut = discharger.cut
-    if is_used and has_start and not (options.is_abstract or cut):
-        try:
-            with options.profile.phase("witness"):
-                remarks = with_small_states(remarks, obligations, tuple(discharger.checks.values()))
-        except STOPS as stop:
-            cut = cause_of(stop)
     found = verdict(obligations, remarks, results, accepted)
-    found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), cut)
-    if not is_used:
+    found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), discharger.cut)
+    if (not options.portfolio and not accepted.complete) or (options.is_abstract and not accepted.safe):
         return found, accepted
     if not (accepted.safe or found.cut or found.violations):
         loosely = partial(_loose_proof, spec, options, known, cache, _Witnesses(starts, has_start), progress)
@@ -259,14 +250,16 @@ def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofP
     return inherited(spec, partial(_abstract_proof, replace(options, endless=endless), progress))
 
 
-def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec) -> Accepted:
+def _abstract_proof(
+    options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec
+) -> tuple[Verdict, Accepted]:
     """What is proved about an abstract spec."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
     options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False, left_out=(), hasty=False)
     found, accepted = _proof(abstract, replace(options, is_abstract=True), progress, None)
     if found.cut == "interrupted" or found.cut == "memory":  # the rest of the proof sees if the time is up
         raise stop_for(found.cut)
-    return accepted
+    return found, accepted
 
 
 def planned(

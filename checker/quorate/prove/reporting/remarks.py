@@ -4,7 +4,7 @@ the image of a refinement never changes. Finite scopes suggest them, and they do
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, closing
+from contextlib import closing
 from dataclasses import replace
 from itertools import chain
 
@@ -13,8 +13,9 @@ from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.reporting.size_limits import follows, has_sum
+from quorate.prove.reporting.size_limits import follows, has_sum, size_limit
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, other_scopes, without_slots
+from quorate.prove.witness.start import Starts
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
 
@@ -41,16 +42,11 @@ class Remarks:
         return result
 
 
-def with_small_states(found: Remarks, plan: ProofPlan, used: Sequence[FiniteCheck]) -> Remarks:
-    """Adds the remarks that finite scopes suggest. The checks that the proof has `used` have grounded many formulas."""
-    with ExitStack() as stack:
-        return _in_scopes(found, plan, [stack.enter_context(closing(check.reopened())) for check in used])
-
-
-def _in_scopes(found: Remarks, plan: ProofPlan, checks: Sequence[FiniteCheck]) -> Remarks:
-    """Derived properties are not premises, because they follow from the others."""
+def remarks_on(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: Starts) -> Remarks:
+    """The remarks for a spec that has an initial state. Derived properties follow from the others."""
     derived = {proof.name for proof in plan.spec.proofs}
     premises = (*plan.axioms, *plan.ranges, *(fact for fact in plan.invariants if fact.source not in derived))
+    found = Remarks(size_limit=size_limit(plan, starts))
     if not _seems_possible(plan, checks, premises):
         is_tried = _seems_possible(plan, checks, plan.axioms) and not any(check.too_large for check in checks)
         return replace(found, is_contradictory=is_tried)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterable, Iterator, Sequence
-from copy import copy
 from dataclasses import replace
 from itertools import islice, product
 
@@ -194,12 +193,6 @@ class FiniteCheck:
 
     def close(self) -> None:
         self.child.close()
-
-    def reopened(self) -> FiniteCheck:
-        """A check with a new solver, which shares the formulas that this closed one has grounded."""
-        check = copy(self)
-        check.child, check.given, check.losses = SolverProcess(self.profile), 0, 0
-        return check
 
 
 def _is_implied(fact: Assumption) -> bool:
