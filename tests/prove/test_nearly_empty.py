@@ -9,10 +9,11 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.language.load import load
-from quorate.prove.prove import prove
+from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
+from quorate.support.budget import Stopped
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here, without_cross_check
@@ -105,6 +106,19 @@ def test_the_answer_names_a_refinement_whose_image_never_changes(image: str) -> 
     assert headline("refinement Grows of growing\n    known = seated", cache=True) == PROVED
     found = headline(f"refinement Grows of growing\n    known = {image}", cache=True)
     assert found == f"{PROVED}; Grows: no step changes its image in any small state"
+
+
+@pytest.mark.parametrize("portfolio", [True, False], ids=["cut short", "first proof of infer"])
+def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: bool) -> None:
+    def stop(now: ProofProgress) -> None:
+        if portfolio and now.decided == now.obligations:
+            raise Stopped("time")
+
+    unproved = "lemma Eager\n    seated subset served\n"
+    Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}" + unproved)
+    verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False, portfolio=portfolio), stop)
+    assert bool(verdict.cut) == portfolio
+    assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
 
 
 def test_no_line_says_proved_for_every_size_even_in_a_second_run(capsys: pytest.CaptureFixture[str]) -> None:
