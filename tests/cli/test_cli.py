@@ -723,6 +723,22 @@ def test_sigterm_prints_the_results_so_far(endless: str, place: str, arguments: 
 
 
 @pytest.mark.slow
+def test_the_second_sigterm_of_timeout_keeps_the_results(endless: str) -> None:
+    again = """\
+import quorate.check.portfolio.turns as turns
+verdict = turns._Scheduler.verdict
+turns._Scheduler.verdict = lambda *given: signal.raise_signal(signal.SIGTERM) or verdict(*given)
+import quorate.cli.interrupts
+quorate.cli.interrupts._REPEAT = 600
+main()
+"""
+    script = SENDS_SIGTERM.removesuffix("main()\n") + again
+    command = [sys.executable, "-c", script, "quorate.cli.output.progress:ProgressLine/due", "check", endless]
+    ran = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=600)
+    assert ran.returncode == 130 and re.search(r"^unknown: interrupted; no violation among", ran.stdout, re.MULTILINE)
+
+
+@pytest.mark.slow
 def test_progress_is_printed_in_plain_lines_without_a_terminal(endless: str) -> None:
     with started(endless, "--engine", "interpreter", stderr=subprocess.PIPE) as child:
         assert child.stderr is not None

@@ -4,8 +4,30 @@ from __future__ import annotations
 
 import signal
 import sys
+import time
+from collections.abc import Callable
+from math import inf
 
 _SWITCH_INTERVAL = 1e-5  # seconds
+_REPEAT = 1.0  # seconds
+
+
+def debounced(handle: Callable[[], None]) -> Callable[[int, object], None]:
+    """A signal handler that ignores a quick repeat of SIGTERM, which would discard the partial results.
+
+    `timeout` sends the signal twice: to the command, and then to its process group.
+    """
+    last = -inf
+
+    def handler(number: int, _: object) -> None:
+        nonlocal last
+        if number == signal.SIGTERM:
+            if time.monotonic() - last < _REPEAT:
+                return
+            last = time.monotonic()
+        handle()
+
+    return handler
 
 
 class Interrupts:
@@ -13,7 +35,7 @@ class Interrupts:
 
     def __init__(self) -> None:
         self.is_allowed = self.is_waiting = False
-        signal.signal(signal.SIGTERM, self._handle)
+        signal.signal(signal.SIGTERM, debounced(self._handle))
         if signal.getsignal(signal.SIGINT) is signal.default_int_handler:  # shells disable it for background jobs
             signal.signal(signal.SIGINT, self._handle)
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from quorate.ci.git_changes import changed_since
 from quorate.ci.job_events import Finished, Interrupted
@@ -17,6 +17,7 @@ from quorate.ci.plan import JobPlan, find_specs, in_order, plan
 from quorate.ci.settings import ProjectSettings
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.interrupts import debounced
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import now, report_of
 from quorate.report.formats.cache import VerdictCache, distrusted
@@ -128,13 +129,13 @@ def _interrupts(pool: Pool) -> Iterator[None]:
     command.
     """
 
-    def stop(number: int, _: Any) -> None:
+    def stop() -> None:
         if pool.interrupted:
             pool.stop()
             raise KeyboardInterrupt
         pool.interrupt()
 
-    before = {each: signal.signal(each, stop) for each in (signal.SIGINT, signal.SIGTERM)}
+    before = {each: signal.signal(each, debounced(stop)) for each in (signal.SIGINT, signal.SIGTERM)}
     try:
         yield
     finally:
