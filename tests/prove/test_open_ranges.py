@@ -89,6 +89,53 @@ instance three
     assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
 
 
+CONSTANTS = """
+spec Constants
+sort Node
+constant n: Int
+constant other: Int
+type Count = 0..
+type Whole = ..
+record Pair(left: 0..1, right: Count)
+{}
+invariant Some
+    exists a in Node: true
+"""
+
+
+@pytest.mark.parametrize(
+    ("lines", "assumption"),
+    [
+        ("state x: Count = n", "n >= 0"),
+        ("state x: 1..3 = n", "n >= 1 and n <= 3"),
+        ("state x: 0..n = 1", "n >= 1"),
+        ("state x: Count? = n - 1", "n - 1 >= 0"),
+        ("state x: Map[Node, Pair] = [a in Node -> Pair(0, 2 * n)]", "2 * n >= 0"),
+        ("state x: Whole = 0\naction add\n    x := x + n\nstep Grows\n    old(x) <= x", "n >= 0"),
+        ("state x: Whole = 0\ninvariant Low\n    x <= n", "n >= 0"),
+    ],
+)
+def test_the_advised_assumption_about_a_constant_completes_the_proof(lines, assumption):
+    text = CONSTANTS.format(lines)
+    (line,) = (note.split("`")[1] for note in verdict(text).notes if note.startswith("the spec needs"))
+    assert line == f"assume {assumption}"
+    assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "state x: 0..n = n + 1",
+        "assume n < 0\nstate x: Count = n",
+        "state x: Whole = 0\naction add\n    x := x + n - 1\nstep Grows\n    old(x) <= x",
+    ],
+)
+def test_no_assumption_is_advised_that_is_contradictory_or_does_not_help(lines):
+    found = verdict(CONSTANTS.format(lines))
+    assert found.assurance is not Assurance.PROVED
+    assert not any(note.startswith("the spec needs") for note in found.notes)
+
+
 def test_a_spec_with_only_liveness_keeps_its_report():
     text = """
 spec Endless

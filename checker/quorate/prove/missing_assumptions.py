@@ -1,0 +1,123 @@
+"""The `assume` that a spec lacks about its constants, such as `N >= 0`. It is only advice."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from quorate.interpret.replay import text
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.unbounded import bounds_in
+from quorate.language.traverse import subterms
+from quorate.prove.logic import terms as t
+from quorate.prove.planning.assumptions import Assumption
+from quorate.prove.planning.obligations import Obligation, ProofPlan
+from quorate.prove.planning.transitions import range_of
+from quorate.prove.reporting.size_limits import follows
+from quorate.support.frozen import frozen
+from quorate.verdict import Verdict
+
+
+@frozen
+class Inequality:
+    """A claim about constants, as a formula and as users write it, and what can happen without it."""
+
+    formula: t.Term
+    text: str
+    risk: str
+
+
+def missing_assumptions(plan: ProofPlan, failed: Sequence[Obligation]) -> list[Inequality]:
+    """Inequalities that prove failed obligations: those about the start, and the first other one."""
+    found = list[Inequality]()
+    for o in (*(o for o in failed if o.initial), *[o for o in failed if not o.initial][:1]):
+        more = [x for x in _candidates(plan, o) if x not in found and not follows(plan, plan.axioms, x.formula)]
+        if more and _proves(plan, o, [*found, *more]):
+            for each in [*more]:
+                if _proves(plan, o, [*found, *(x for x in more if x is not each)]):
+                    more.remove(each)
+            found += more if _is_possible(plan, [*found, *more]) else []
+    return found
+
+
+def with_advice(
+    found: Verdict, plan: ProofPlan, failed: Sequence[Obligation], missing: Sequence[Inequality]
+) -> Verdict:
+    """The verdict with a note about the `assume`, which is also the advice for each obligation that it proves."""
+    line = "assume " + " and ".join(dict.fromkeys(x.text for x in missing))
+    advice = f"`{line}`, because {', and '.join(dict.fromkeys(x.risk for x in missing))}"
+    undecided = {o.name for o in found.obligations if o.diagnosis}
+    helped = {o.name for o in failed if o.name in undecided and _proves(plan, o, missing)}
+    obligations = (
+        replace(o, diagnosis=replace(o.diagnosis, advice=advice)) if o.diagnosis and o.name in helped else o
+        for o in found.obligations
+    )
+    return replace(found, obligations=tuple(obligations), notes=(*found.notes, f"the spec needs {advice}"))
+
+
+def ranges_in(plan: ProofPlan, type_: ty.Type) -> Iterator[ty.Range]:
+    """The ranges that a value can leave."""
+    if isinstance(type_, ty.Range):
+        yield type_
+    for part in (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, plan.spec):
+        yield from ranges_in(plan, part)
+
+
+def _proves(plan: ProofPlan, o: Obligation, claims: Sequence[Inequality]) -> bool:
+    return follows(plan, [*o.facts, *_assumed(claims)], o.goal)
+
+
+def _is_possible(plan: ProofPlan, claims: Sequence[Inequality]) -> bool:
+    """False if the claims evidently contradict the assumptions of the spec, and so would prove anything."""
+    return not follows(plan, [*plan.axioms, *_assumed(claims)], t.FALSE)
+
+
+def _assumed(claims: Sequence[Inequality]) -> Iterator[Assumption]:
+    return (Assumption("missing assumption", each.formula) for each in claims)
+
+
+def _candidates(plan: ProofPlan, o: Obligation) -> Iterator[Inequality]:
+    """The claims that may prove an obligation. Of equivalent ones, the last has the best reason."""
+    bound = plan.evaluator.signature.bound
+
+    def at_least(high: ir.Expr, low: ir.Expr, risk: str) -> Iterator[Inequality]:
+        if not bounds_in(high) and not bounds_in(low):
+            large, small = text(high.span), text(low.span)
+            line = f"{small} <= {large}" if isinstance(high, ir.Const) else f"{large} >= {small}"
+            yield Inequality(t.le(bound(low), bound(high)), line, risk)
+
+    for c in plan.spec.constants:
+        value = plan.evaluator.constants[c.name]
+        if isinstance(c.type, ty.Int) and c.origin is not ir.Origin.BOUND and isinstance(value, t.Term):
+            yield Inequality(t.le(t.integer(0), value), f"{c.name} >= 0", f"`{c.name}` can be negative")
+    for v in (v for v in plan.spec.variables if o.initial and o.about == range_of(v.name)):
+        for range_, start in _starts(plan, v.type, v.initial):
+            risk = f"`{v.name}` can start outside `{ty.show(range_)}`"
+            yield from (*at_least(start, range_.low, risk), *at_least(range_.high, start, risk))
+        for range_ in ranges_in(plan, v.type):
+            yield from at_least(range_.high, range_.low, f"`{ty.show(range_)}` can be empty")
+
+
+def _starts(plan: ProofPlan, type_: ty.Type, initial: ir.Expr | None) -> Iterator[tuple[ty.Range, ir.Expr]]:
+    """The parts of an initial value that are arithmetic over constants, each with its range."""
+    match type_, initial:
+        case ty.Map(value=inner), ir.MapOf(body=body):
+            yield from _starts(plan, inner, body)
+        case ty.Option(), ir.Lift(operand=operand):
+            yield from _starts(plan, *ty.component_types(type_, plan.spec), operand)
+        case ty.Record(), ir.Construct(fields=fields):
+            for inner, field in zip(ty.component_types(type_, plan.spec), fields, strict=True):
+                yield from _starts(plan, inner, field)
+        case ty.Range() as range_, ir.Node() as start if all(_is_arithmetic(plan, x) for x in subterms(start)):
+            yield range_, start
+
+
+def _is_arithmetic(plan: ProofPlan, part: ir.Expr) -> bool:
+    match part:
+        case ir.Const() | ir.SizeOf() | ir.Binary("+" | "-" | "*"):
+            return True
+        case ir.Read(name):
+            return name in plan.evaluator.constants
+        case _:
+            return False
