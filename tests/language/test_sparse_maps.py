@@ -99,7 +99,7 @@ def test_errors_say_why_a_map_is_not_sparse() -> None:
         checked(text)
     ((note, place),) = raised.value.diagnostics[0].notes
     assert why in note and place.line == 4
-    with pytest.raises(SpecError, match=rf"{why} \(line 4\)"):
+    with pytest.raises(SpecError, match=rf"{why} \(text.spec:4\)"):
         checked(replaced(text, ("0..80", "0..1")), engine="native")
 
 

@@ -379,6 +379,22 @@ def test_the_replay_notices_a_false_counterexample(right, wrong, tmp_path, monke
         verdict_of(written(tmp_path, _COUNTER))
 
 
+def test_the_advice_for_a_deadlock_is_a_line_of_the_configuration(quorate):
+    config = replaced(CONFIG, ("CHECK_DEADLOCK FALSE", "INVARIANT Bounded"))
+    status, output = quorate("check Lock.tla", config=config)
+    assert status == 1 and "`CHECK_DEADLOCK FALSE`" in output and "`terminal`" not in output
+    assert quorate("check Lock.tla", config=f"{config}CHECK_DEADLOCK FALSE")[0] == 0
+
+
+def test_the_settings_have_the_names_of_the_module(tmp_path):
+    text = """CONSTANTS Server, s1, s2, First
+VARIABLE x
+Init == x = First
+Next == x # s1 /\\ x' \\in Server
+-- CONSTANTS s1 = s1 s2 = s2 Server = {s1, s2} First = s2"""
+    assert dict(verdict_of(written(tmp_path, text)).sizes) == {"Server": "2", "First": "s2"}
+
+
 @pytest.mark.parametrize(
     ("fairness", "note"),
     [("", "but not fair"), (r"/\ WF_x(Flip) /\ WF_x(Finish)", "again and again, but not always")],

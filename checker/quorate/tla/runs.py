@@ -23,6 +23,8 @@ from quorate.verdict.check import ERROR_NAMES
 from quorate.verdict.trace import ReadPart, Watched
 
 _SPEC_ADVICE = re.compile(r"; (only if the real system|`strongly fair` would claim|if any candidate will do,) .*")
+_TERMINAL_ADVICE = "add a line `terminal`"
+_DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
 
 
 class Runs:
@@ -146,8 +148,15 @@ class Runs:
         """The place in the module from which a line of the spec comes."""
         return self._written.origins[line - 1] if line <= len(self._written.origins) else None
 
-    def renamed(self, part: Any) -> Any:
-        """A verdict, or a part of one."""
+    def renamed(self, verdict: Verdict) -> Verdict:
+        """The verdict in the words of the module. A model value that stands for itself is no setting."""
+        settings = ((self._written.constants.get(name, name), self._text(value)) for name, value in verdict.sizes)
+        notes = (_DEADLOCK_ADVICE if _TERMINAL_ADVICE in note else note for note in verdict.notes)
+        sizes = tuple((name, value) for name, value in settings if name != value)
+        renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=tuple(notes)))
+        return renamed
+
+    def _part(self, part: Any) -> Any:
         match part:
             case Place() if part.file == self._source.name:
                 return place(span) if (span := self.origin(part.line)) else None
@@ -156,14 +165,14 @@ class Runs:
             case Clause():
                 return self._clause(part, is_whole=True)
             case PropertyResult() if part.message:
-                inner = self.renamed(replace(part, message=""))
+                inner = self._part(replace(part, message=""))
                 return replace(inner, message=self._text(_SPEC_ADVICE.sub("", part.message)))
             case str() if self._source.name in part:
                 return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._line, _SPEC_ADVICE.sub("", part))
             case tuple():
-                return tuple(map(self.renamed, part))
+                return tuple(map(self._part, part))
             case _ if is_dataclass(part) and not isinstance(part, type):
-                return replace(part, **{each.name: self.renamed(getattr(part, each.name)) for each in fields(part)})
+                return replace(part, **{each.name: self._part(getattr(part, each.name)) for each in fields(part)})
         return part
 
     def _line(self, found: re.Match[str]) -> str:
@@ -192,7 +201,7 @@ class Runs:
         pairs = zip(case.parameters, step.arguments, strict=False)
         order, decode = self._translation.model.order, self._decoder.value
         arguments = tuple((name.word, shown(decode(value, name.type), order)) for (name, _), (_, value) in pairs)
-        return replace(step, action=case.word, arguments=arguments, place=self.renamed(step.place))
+        return replace(step, action=case.word, arguments=arguments, place=self._part(step.place))
 
     def _clause(self, clause: Clause, *, is_whole: bool) -> Clause:
         """Its parts keep the notation of the spec."""
@@ -201,7 +210,7 @@ class Runs:
         return Clause(
             self._translation.model.modules.code(span) if span and is_whole else self._text(clause.text),
             tuple((name, self._value(value)) for name, value in clause.witnesses),
-            self.renamed(clause.place),
+            self._part(clause.place),
             tuple(self._clause(each, is_whole=False) for each in clause.because),
             tuple(
                 ReadPart(names[each.variable], tuple(map(self._value, each.keys)), each.old)

@@ -47,6 +47,7 @@ class Written:
     elements: Mapping[str, Value]
     actions: Mapping[str, Case]
     properties: Mapping[str, Property]
+    constants: Mapping[str, str]
 
 
 def write(translation: Translation, ranges: Ranges, style: Style) -> Written:
@@ -90,7 +91,8 @@ class _Writer:
         found = [line for line, before in zip(found, [("", None), *found], strict=False) if line[0] or before[0]]
         text = "".join(f"{line}\n" for line, _ in found)
         by_name = {name: item for item, name in self._elements.items()}
-        return Written(text, [span for _, span in found], self._types, variables, by_name, actions, properties)
+        words = {self._names.value(each, each.word): each.word for each in self._expressions.constants}
+        return Written(text, [span for _, span in found], self._types, variables, by_name, actions, properties, words)
 
     def _section(self, fill: Callable[[], None]) -> list[_Line]:
         self._lines = []

@@ -149,7 +149,7 @@ def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, 
     for part in everything(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
             why = why_not_sparse(instance.spec, part.key)
-            cause = f"{why[0]} (line {why[1].line})" if why else f"`{ty.show(part)}` is not sparse"
+            cause = f"{why[0]} ({why[1].source.name}:{why[1].line})" if why else f"`{ty.show(part)}` is not sparse"
             raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.without_default(part)):
             raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
