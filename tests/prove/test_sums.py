@@ -42,6 +42,7 @@ MISTAKES = {
     "stake": ("OneWinner by cast", ") > sum n in Node: weight[n]", ") >= max(1, sum n in Node: weight[n])"),
     "settlement": ("Conserved by settle", "paid[b] + due[b]", "due[b]"),
     "grants": ("Few by Office.grant", "left - 1", "if late then left else left - 1"),
+    "partition_of_a_range": ("Few initially", "(1..N) minus", "(0..N) minus"),
     "majority_of_messages": ("OneWinner by cast", "> size(Voter)", ">= size(Voter)"),
 }
 

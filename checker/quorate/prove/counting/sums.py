@@ -77,7 +77,7 @@ class _Sum:
 
     @property
     def reads(self) -> set[t.Name]:
-        return {x.name for x in t.subterms(self.term) if x.free and isinstance(x.name, Uninterpreted)}
+        return _reads(self.term)
 
 
 def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, reach: Reach) -> Iterator[Term]:
@@ -86,16 +86,23 @@ def laws(goal: Term, facts: Sequence[Term], vocabulary: Vocabulary, reach: Reach
     for x in totals([goal, *facts]):
         if is_finite(x, vocabulary):
             by_sorts.setdefault(tuple(v.sort for v in x.bound), []).append(x)
-    products = [x for f in (goal, *facts) for x in t.subterms(f) if x.op == "mul" and not x.free]
+    parts = [x for f in (goal, *facts) for x in t.subterms(f)]
+    products = [x for x in parts if x.op == "mul" and not x.free]
+    about_integers = [x for x in parts if x.op == "forall" and [v.sort for v in x.bound] == [t.INT]]
+    about_integers.reverse()  # the declared ranges come first, and are the widest
     for sorts, alike in by_sorts.items():
-        yield from _Laws(sorts, vocabulary).about(alike[:_MOST_SUMS], goal, products, reach)
+        yield from _Laws(sorts, vocabulary, about_integers).about(alike[:_MOST_SUMS], goal, products, reach)
 
 
 class _Laws:
-    """The laws about sums whose variables have the same sorts. Each of them gets the variables of `element`."""
+    """The laws about sums whose variables have the same sorts. Each of them gets the variables of `element`.
 
-    def __init__(self, sorts: Sequence[Sort], vocabulary: Vocabulary) -> None:
-        self.vocabulary, self.numbers = vocabulary, count()
+    The formulas `about_integers` each quantify over one integer. The first that fits gives a range to a sum without
+    one, as for the faulty nodes of the imported bcastByz.
+    """
+
+    def __init__(self, sorts: Sequence[Sort], vocabulary: Vocabulary, about_integers: Sequence[Term]) -> None:
+        self.vocabulary, self.about_integers, self.numbers = vocabulary, about_integers, count()
         self.element = tuple(map(self.fresh, sorts))
 
     def about(self, found: Sequence[Term], goal: Term, products: Sequence[Term], reach: Reach) -> Iterator[Term]:
@@ -171,11 +178,10 @@ class _Laws:
             if v.sort != t.INT:
                 sizes.append(size_of(v.sort, self.vocabulary))
                 continue
-            sides = [x.args for x in t.subterms(like.term) if x.op == "le" and x.free == v.free]
-            low = next((a for a, b in sides if b == v and not a.free), None)
-            high = next((b for a, b in sides if a == v and not b.free), None)
-            if low is None or high is None:
+            related = (_interval(f, *f.bound) for f in self.about_integers if not like.reads.isdisjoint(_reads(f)))
+            if (interval := _interval(like.term, v) or next(filter(None, related), None)) is None:
                 return
+            low, high = interval
             inside += [t.le(low, v), t.le(v, high)]
             sizes.append(interval_size(low, high))
         size = reduce(partial(t.arithmetic, "mul"), sizes)
@@ -216,6 +222,18 @@ class _Laws:
         for x in t.subterms(goal):
             if isinstance(x.name, Uninterpreted) and not x.free and not x.quantified:
                 yield from (p for p in (x.args, *zip(x.args)) if [y.sort for y in p] == sorts)
+
+
+def _reads(term: Term) -> set[t.Name]:
+    return {x.name for x in t.subterms(term) if x.free and isinstance(x.name, Uninterpreted)}
+
+
+def _interval(term: Term, variable: Term) -> tuple[Term, Term] | None:
+    """The first closed terms with which the term compares the variable, from below and from above."""
+    sides = [x.args for x in t.subterms(term) if x.op == "le" and x.free == variable.free]
+    low = next((a for a, b in sides if b == variable and not a.free), None)
+    high = next((b for a, b in sides if a == variable and not b.free), None)
+    return None if low is None or high is None else (low, high)
 
 
 def _default(term: Term) -> Iterator[Term]:
