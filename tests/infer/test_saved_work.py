@@ -108,12 +108,12 @@ def test_a_hasty_proof_finds_a_failure_of_a_later_step_before_it_proves_hard_obl
     assert (found["Counted by use"].status, found["Counted by bill"].status) == (Status.UNKNOWN, Status.VIOLATED)
 
 
-def test_a_failed_query_with_sums_is_not_repeated_but_a_proof_is():
+def test_a_failed_query_is_not_repeated_but_a_proof_is():
     options = {"only": ("Counted by use",), "in_vain": {}}
     obligations(WITH_COUNTER, **options)
     with mock.patch.object(QuerySession, "ask", autospec=True, side_effect=QuerySession.ask) as ask:
         obligations(WITH_COUNTER, **options)
-    assert {call.args[2].encoding for call in ask.call_args_list} & {"sums", "termwise sums"} == {"sums"}
+    assert {call.args[2].encoding for call in ask.call_args_list if not call.args[2].incremental} == {"sums"}
 
 
 def test_an_undecided_invariant_is_derived_only_from_properties_that_imply_it():
