@@ -104,8 +104,8 @@ def _starts(plan: ProofPlan, type_: ty.Type, initial: ir.Expr | None) -> Iterato
     match type_, initial:
         case ty.Map(value=inner), ir.MapOf(body=body):
             yield from _starts(plan, inner, body)
-        case ty.Option(), ir.Lift(operand=operand):
-            yield from _starts(plan, *ty.component_types(type_, plan.spec), operand)
+        case ty.Option(inner), ir.Lift(operand=operand):
+            yield from _starts(plan, inner, operand)
         case ty.Record(), ir.Construct(fields=fields):
             for inner, field in zip(ty.component_types(type_, plan.spec), fields, strict=True):
                 yield from _starts(plan, inner, field)

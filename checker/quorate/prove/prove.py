@@ -253,7 +253,7 @@ def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofP
 def _abstract_proof(
     options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec
 ) -> tuple[Verdict, Accepted]:
-    """What is proved about an abstract spec."""
+    """The verdict about an abstract spec, and the properties that the kernel accepts."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
     options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False, left_out=(), hasty=False)
     found, accepted = _proof(abstract, replace(options, is_abstract=True), progress, None)

@@ -60,7 +60,7 @@ class ProofOptions:
     `left_out`: the liveness properties that the proof is not about. No other proof may use them.
     `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
     `is_abstract`: the proof is only for a refinement, which inherits nothing if a step can fail. So it ends there.
-    `in_vain`: recalls and keeps the slow queries that fail, for a series of proofs.
+    `in_vain`: recalls and keeps the queries that fail, for a series of proofs.
     """
 
     timeout: float = 20.0
@@ -234,8 +234,6 @@ class _Schedule:
     ) -> None:
         self.discharger, self.options, self.report, self.waiting = discharger, discharger.options, report, waiting
         self.results: dict[Obligation, Discharged] = {}
-        self.refuted = set[str]()
-        """The subjects of the obligations that have a counterexample."""
         self.idle: LifoQueue[SolverProcess] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
@@ -261,8 +259,13 @@ class _Schedule:
             hard = self.run_phase(phase, [] if self.gives_up else hard)
 
     @property
+    def refuted(self) -> set[str]:
+        """The subjects of the obligations that have a counterexample."""
+        return {o.about for o, result in self.results.items() if result.status == "refuted"}
+
+    @property
     def gives_up(self) -> bool:
-        return self.options.hasty and any(p.name in self.refuted for p in self.discharger.plan.spec.properties)
+        return self.options.hasty and not self.refuted.isdisjoint(p.name for p in self.discharger.plan.spec.properties)
 
     @property
     def is_useless(self) -> bool:
@@ -290,8 +293,6 @@ class _Schedule:
     def record(self, results: Iterable[Discharged]) -> None:
         for result in results:
             self.results[result.obligation] = result
-            if result.status == "refuted":
-                self.refuted.add(result.obligation.about)
             self.report(result)
 
     def run_batch(
