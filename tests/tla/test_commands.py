@@ -7,9 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.check.instance import check_instance
 from quorate.cli import run
-from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.tla import importer
 from quorate.tla.comparison import Difference
@@ -102,14 +100,6 @@ def test_a_setting_is_fixed_if_another_value_would_lose_initial_states(init, unb
     path = written(tmp_path, text + "\n-- CONSTANTS N = 2 S = {a, b} a = a b = b")
     source = importer.Import(importer.Request(path, is_kept=True, unbounded=unbounded)).loaded.spec.source
     assert [line.removeprefix("assume ") for line in source.lines if line.startswith("assume")] == fixed
-
-
-def test_a_large_counter_does_not_widen_the_initial_choices_of_an_unbounded_spec(tmp_path):
-    text = """VARIABLES s, n
-Init == s \\in UNION {[1..k -> 0..2] : k \\in 0..2} /\\ n = 40
-Next == UNCHANGED <<s, n>>"""
-    spec = importer.Import(importer.Request(written(tmp_path, text), is_kept=True, unbounded=True)).loaded.spec
-    assert check_instance(spec, spec.instances[0], Options(), None).census.states == 1 + 3 + 9
 
 
 def test_a_definition_stays_a_formula_of_its_constants(tmp_path):

@@ -35,7 +35,6 @@ class Declarations:
     """Writes types. `interval` writes a range of keys.
 
     With `unbounded`, stored numbers and lengths have no end, and `limits` has their bounds for the instance.
-    They share one type, except that a tight range keeps its own bound.
     """
 
     def __init__(self, ty: Types, names: Names, ranges: Ranges, interval: Callable[[Interval], str], unbounded: bool):
@@ -153,8 +152,7 @@ class Declarations:
         part = slot[0] if isinstance(slot, tuple) and isinstance(slot[0], Part) else None
         if self._unbounded and part is not Part.KEYS and not self._is_in_keys(slot):
             text, label = ("..", "Integer") if low < 0 else ("0..", "Natural")
-            owner, label = (slot, hint or label) if self._ranges.is_tight(slot) else (None, label)
-            name = self._declare((text, owner), label, lambda name: f"type {name} = {text}")
+            name = self._declare(text, label, lambda name: f"type {name} = {text}")
             self.limits[name] = max(self.limits.get(name, 0), high, -low)
             return name
         self.has_guesses = True

@@ -40,15 +40,11 @@ class Ranges:
     def of(self, slot: Hashable) -> tuple[int, int]:
         is_length = isinstance(slot, tuple) and slot[0] is Part.LENGTH
         low, high = self._seen.get(slot) or ((0, min(self._any[1], 4)) if is_length else self._any)
-        if self.is_tight(slot):
+        if slot in self._tight and not self._slack and slot not in self._growth:
             return 0 if is_length else low, high
         factor, is_negative = 2**self._slack, low < 0 or (self._slack > 1 and not is_length)
         high = max(high, 0)
         return (min(low, 0) * 3 // 2 - 1) * factor if is_negative else 0, (high + 1 + high // 2) * factor
-
-    def is_tight(self, slot: Hashable) -> bool:
-        """Whether the range has no margin. Each further value would multiply the initial states that are tried."""
-        return slot in self._tight and not self._slack and slot not in self._growth
 
     def cover(self, states: Iterable[State]) -> None:
         """Widens the ranges for these states, or parts of states."""
