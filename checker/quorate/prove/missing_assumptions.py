@@ -9,7 +9,6 @@ from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import bounds_in
-from quorate.language.traverse import subterms
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -37,7 +36,7 @@ def missing_assumptions(plan: ProofPlan, failed: Sequence[Obligation]) -> list[I
             for each in [*more]:
                 if _proves(plan, o, [*found, *(x for x in more if x is not each)]):
                     more.remove(each)
-            found += more if _is_possible(plan, [*found, *more]) else []
+            found += more if more and _are_possible(plan, o, [*found, *more]) else []
     return found
 
 
@@ -68,9 +67,19 @@ def _proves(plan: ProofPlan, o: Obligation, claims: Sequence[Inequality]) -> boo
     return follows(plan, [*o.facts, *_assumed(claims)], o.goal)
 
 
-def _is_possible(plan: ProofPlan, claims: Sequence[Inequality]) -> bool:
-    """False if the claims evidently contradict the assumptions of the spec, and so would prove anything."""
-    return not follows(plan, [*plan.axioms, *_assumed(claims)], t.FALSE)
+def _are_possible(plan: ProofPlan, o: Obligation, claims: Sequence[Inequality]) -> bool:
+    """False if the claims evidently exclude the start or the step of the obligation, or a declared instance."""
+    own = [*o.facts, *(plan.initial if o.initial else ())]
+    cases = (own, *([*plan.axioms, *_settings(plan, decl)] for decl in plan.spec.instances))
+    return not any(follows(plan, [*facts, *_assumed(claims)], t.FALSE) for facts in cases)
+
+
+def _settings(plan: ProofPlan, decl: ir.InstanceDecl) -> Iterator[Assumption]:
+    """The numbers that an instance gives to constants."""
+    for name, value in decl.constants:
+        own = plan.evaluator.constants.get(name)
+        if isinstance(own, t.Term) and own.sort == t.INT and _is_arithmetic(plan, value):
+            yield Assumption(name, t.eq(own, plan.evaluator.signature.bound(value)))
 
 
 def _assumed(claims: Sequence[Inequality]) -> Iterator[Assumption]:
@@ -109,14 +118,16 @@ def _starts(plan: ProofPlan, type_: ty.Type, initial: ir.Expr | None) -> Iterato
         case ty.Record(), ir.Construct(fields=fields):
             for inner, field in zip(ty.component_types(type_, plan.spec), fields, strict=True):
                 yield from _starts(plan, inner, field)
-        case ty.Range() as range_, ir.Node() as start if all(_is_arithmetic(plan, x) for x in subterms(start)):
+        case ty.Range() as range_, ir.Node() as start if _is_arithmetic(plan, start):
             yield range_, start
 
 
-def _is_arithmetic(plan: ProofPlan, part: ir.Expr) -> bool:
-    match part:
-        case ir.Const() | ir.SizeOf() | ir.Binary("+" | "-" | "*"):
+def _is_arithmetic(plan: ProofPlan, value: object) -> bool:
+    match value:
+        case ir.Const() | ir.SizeOf():
             return True
+        case ir.Binary("+" | "-" | "*", left, right):
+            return _is_arithmetic(plan, left) and _is_arithmetic(plan, right)
         case ir.Read(name):
             return name in plan.evaluator.constants
         case _:
