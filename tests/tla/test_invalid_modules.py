@@ -21,7 +21,18 @@ def test_a_precedence_conflict_is_refused(formula: str, tmp_path: Path) -> None:
         Modules(written(tmp_path, f"F(a, b, c, d) == {formula}"))
 
 
-@pytest.mark.parametrize("formula", [r"~(a) \in b", "~(a)' = b", "DOMAIN (a)[1]", "SUBSET (a).f", "UNCHANGED (a)[1]"])
+@pytest.mark.parametrize(
+    "formula",
+    [
+        r"~(a) \in b",
+        "~(a)' = b",
+        "DOMAIN (a)[1]",
+        "SUBSET (a).f",
+        "UNCHANGED (a)[1]",
+        "a :> ~(b) = a",
+        r"a @@ b :> ~(b) \in a",
+    ],
+)
 def test_a_prefix_operator_that_looks_like_a_call_is_refused(formula: str, tmp_path: Path) -> None:
     with pytest.raises(Unsupported, match="applies to more than the parentheses"):
         Modules(written(tmp_path, f"F(a, b) == {formula}"))
