@@ -283,9 +283,7 @@ class Expressions:
                 return Code(self.types.text(item))
             case Form.SET:
                 items = [self.code(each, item) for each in args]
-                return Code(
-                    listed((each.at(P.SUM) for each in items), "{", "}"), P.ATOM, not items or items[0].needs_type
-                )
+                return self._display(items, wanted, "{}", needs_type=not items or items[0].needs_type)
             case Form.RANGE:
                 return Code(Group("(", self.domain(term), ")"))
             case Form.UNION | Form.MINUS | Form.INTERSECT:
@@ -323,6 +321,11 @@ class Expressions:
                 with self.scope.block():
                     return self._image(term, item)
         return None
+
+    def _display(self, items: Sequence[Code], type_: Type, brackets: str, *, needs_type: bool) -> Code:
+        """A set or sequence. One with `none` gets its type at once, since its neighbour can suggest one without it."""
+        code = Code(listed((each.at(P.SUM) for each in items), brackets[0], brackets[1]), P.ATOM, needs_type)
+        return self.definitions.typed(code, type_) if needs_type and any(x.doc == "none" for x in items) else code
 
     def _image(self, term: Term, item: Type) -> Code:
         bindings = listed([self.binding(*pair) for pair in zip(term.binds, term.args, strict=False)])
@@ -389,7 +392,8 @@ class Expressions:
         if isinstance(member, Tuple) and len(member.items) == len(term.args):
             return _call(self.types.text((member,)), *map(self.code, term.args, member.items))
         if isinstance(member, Seq):
-            return Code(listed((self.code(each, member.item).at(P.SUM) for each in term.args), "[", "]"), P.ATOM, True)
+            items = [self.code(each, member.item) for each in term.args]
+            return self._display(items, (member,), "[]", needs_type=True)
         if not isinstance(member, Map) or self.ty.is_total(member):
             sequence = Term(Form.AS, (Seq(self.ty.values(term.type[0])),), (term,))  # type: ignore[arg-type]
             is_fit = isinstance(member, Map) and term.args
@@ -419,6 +423,8 @@ class Expressions:
         if is_total:
             domain_ = self.types.keys(member)
             binding = f"{self.scope.bind(wide)} in {domain_}"
+        elif keys.form is Form.ALL_FUNCTIONS:  # as a type, it would become the type of the keys
+            binding = self.binding(wide, logic.as_type(keys.args[1], (SetOf(member.key),)))
         else:
             binding = self.binding(wide, logic.as_type(keys, (SetOf(member.key),)))
         if wide.type == key.type:
