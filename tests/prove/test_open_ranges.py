@@ -130,7 +130,8 @@ def test_the_advised_assumption_about_a_constant_completes_the_proof(lines, assu
         "state x: Count = n\ninitially\n    n < 0",
         "state x: Whole = 0\naction back\n    require n < 0\n    x := x - 1\nstep Grows\n    old(x) <= x",
         "state x: Whole = 0\nstate y: Whole = 0\naction add\n    x := x + (if n < 0 then y else 0)\n"
-        "invariant Zero\n    x == 0\ninstance down\n    Node = 1\n    n = -1\n    other = 0\n    Whole <= 1\n    Count <= 1",
+        "invariant Zero\n    x == 0\n"
+        "instance down\n    Node = 1\n    n = -1\n    other = 0\n    Whole <= 1\n    Count <= 1",
         "state x: Whole = 0\naction add\n    x := x + n - 1\nstep Grows\n    old(x) <= x",
     ],
 )

@@ -128,6 +128,11 @@ def members_in(type_: Type) -> Iterator[Member]:
             yield from members_in(component)
 
 
+def has_union(type_: Type) -> bool:
+    """Whether some part outside of records has several members."""
+    return len(type_) > 1 or any(has_union(each) for member in type_ for each in components(member))
+
+
 def is_inhabited(type_: Type) -> bool:
     """Whether no part of the type is EMPTY."""
     return bool(type_) and all(is_inhabited(each) for member in type_ for each in components(member))

@@ -10,7 +10,21 @@ from quorate.support.frozen import frozen
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import TRUE, Choice, Constant, Form, Local, Term, number
-from quorate.tla.translate.types import BOOL, INT, Elements, Interval, Map, Member, Seq, SetOf, Sort, Tuple, Type, Types
+from quorate.tla.translate.types import (
+    BOOL,
+    INT,
+    Elements,
+    Interval,
+    Map,
+    Member,
+    Seq,
+    SetOf,
+    Sort,
+    Tuple,
+    Type,
+    Types,
+    has_union,
+)
 from quorate.tla.write import conversions, ordering
 from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.definitions import Definitions
@@ -23,6 +37,8 @@ from quorate.tla.write.scope import Precedence as P
 _GENERIC = frozenset({Form.SET, Form.IMAGE, Form.UNION, Form.TUPLE, Form.FUNCTION})
 """Forms that can be written at any member of their kind."""
 _OF_SEQUENCES = frozenset({Form.APPEND, Form.CONCAT, Form.TAIL, Form.SELECT})
+_JOINING = frozenset({Form.IF, Form.SET, Form.TUPLE, Form.UNION, Form.MINUS, Form.INTERSECT, Form.CONCAT, Form.MERGE})
+"""Forms whose operands must agree in their type."""
 _OPPOSITES = {"==": "!=", "in": "not in", "is": "is not", "!=": "=="}
 _SET_OPERATORS = {Form.UNION: ("union", P.SUM), Form.MINUS: ("minus", P.SUM), Form.INTERSECT: ("intersect", P.PRODUCT)}
 
@@ -70,6 +86,11 @@ class Expressions:
         """The text for a place that does not give it a type."""
         code = self.code(term, wanted := wanted or term.type)
         return self.definitions.typed(code, wanted) if code.needs_type else code
+
+    def item(self, term: Term, wanted: Type) -> Code:
+        """The text for a place that is first typed without its context. Different members of a union would clash."""
+        joins = term.unnamed.form in _JOINING and term.unnamed.args
+        return self.closed(term, wanted) if joins and has_union(wanted) else self.code(term, wanted)
 
     def formula(self, term: Term, precedence: P = P.BINDER) -> Doc:
         return self.code(term, BOOL).at(precedence)
@@ -247,7 +268,7 @@ class Expressions:
             left = (
                 self.closed(first, both)
                 if first.type == both or sets.item_type(among) != both
-                else self.code(first, both)
+                else self.item(first, both)
             )
             is_range = among.form is Form.RANGE and both == INT
             right = self.domain(among) if is_range else self.closed(among, (SetOf(both),)).at(P.SUM)
@@ -282,8 +303,10 @@ class Expressions:
             case Form.WHOLE:
                 return Code(self.types.text(item))
             case Form.SET:
-                items = [self.code(each, item) for each in args]
-                return self._display(items, wanted, "{}", needs_type=not items or items[0].needs_type)
+                items = [self.item(each, item) for each in args]
+                return Code(
+                    listed((each.at(P.SUM) for each in items), "{", "}"), P.ATOM, not items or items[0].needs_type
+                )
             case Form.RANGE:
                 return Code(Group("(", self.domain(term), ")"))
             case Form.UNION | Form.MINUS | Form.INTERSECT:
@@ -321,11 +344,6 @@ class Expressions:
                 with self.scope.block():
                     return self._image(term, item)
         return None
-
-    def _display(self, items: Sequence[Code], type_: Type, brackets: str, *, needs_type: bool) -> Code:
-        """A set or sequence. One with `none` gets its type at once, since its neighbour can suggest one without it."""
-        code = Code(listed((each.at(P.SUM) for each in items), brackets[0], brackets[1]), P.ATOM, needs_type)
-        return self.definitions.typed(code, type_) if needs_type and any(x.doc == "none" for x in items) else code
 
     def _image(self, term: Term, item: Type) -> Code:
         bindings = listed([self.binding(*pair) for pair in zip(term.binds, term.args, strict=False)])
@@ -365,9 +383,8 @@ class Expressions:
                 with self.scope.block():
                     return self._function(term, member)
             case Form.UPDATED:
-                return _call(
-                    "updated", *map(self.code, args, (wanted, ty.keys(member) or INT, ty.values(member))), first=True
-                )
+                entry = map(self.item, args[1:], (ty.keys(member) or INT, ty.values(member)))
+                return _call("updated", self.code(args[0], wanted), *entry, first=True)
             case Form.MERGE:
                 return _call("merge", *(self.code(each, wanted) for each in args), first=True)
             case Form.LENGTH:
@@ -392,8 +409,7 @@ class Expressions:
         if isinstance(member, Tuple) and len(member.items) == len(term.args):
             return _call(self.types.text((member,)), *map(self.code, term.args, member.items))
         if isinstance(member, Seq):
-            items = [self.code(each, member.item) for each in term.args]
-            return self._display(items, (member,), "[]", needs_type=True)
+            return Code(listed((self.item(each, member.item).at(P.SUM) for each in term.args), "[", "]"), P.ATOM, True)
         if not isinstance(member, Map) or self.ty.is_total(member):
             sequence = Term(Form.AS, (Seq(self.ty.values(term.type[0])),), (term,))  # type: ignore[arg-type]
             is_fit = isinstance(member, Map) and term.args
@@ -405,7 +421,7 @@ class Expressions:
         code = Code("[]", P.ATOM, True)
         for position, item in enumerate(term.args, 1):
             code = _call(
-                "updated", code, self.code(number(position), member.key), self.code(item, member.value), first=True
+                "updated", code, self.code(number(position), member.key), self.item(item, member.value), first=True
             )
         return code
 
@@ -423,10 +439,9 @@ class Expressions:
         if is_total:
             domain_ = self.types.keys(member)
             binding = f"{self.scope.bind(wide)} in {domain_}"
-        elif keys.form is Form.ALL_FUNCTIONS:  # as a type, it would become the type of the keys
-            binding = self.binding(wide, logic.as_type(keys.args[1], (SetOf(member.key),)))
         else:
-            binding = self.binding(wide, logic.as_type(keys, (SetOf(member.key),)))
+            listed_keys = keys.args[1] if keys.form is Form.ALL_FUNCTIONS else keys  # not a type narrower than the keys
+            binding = self.binding(wide, logic.as_type(listed_keys, (SetOf(member.key),)))
         if wide.type == key.type:
             self.scope.bound[key] = self.scope.bound[wide]
         body = body if wide.type == key.type else Substitution({key: wide.term})(body)
