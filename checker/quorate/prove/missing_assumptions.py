@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import TypeGuard
 
 from quorate.interpret.replay import text
 from quorate.language import ir
@@ -118,11 +119,11 @@ def _starts(plan: ProofPlan, type_: ty.Type, initial: ir.Expr | None) -> Iterato
         case ty.Record(), ir.Construct(fields=fields):
             for inner, field in zip(ty.component_types(type_, plan.spec), fields, strict=True):
                 yield from _starts(plan, inner, field)
-        case ty.Range() as range_, ir.Node() as start if _is_arithmetic(plan, start):
+        case ty.Range() as range_, start if _is_arithmetic(plan, start):
             yield range_, start
 
 
-def _is_arithmetic(plan: ProofPlan, value: object) -> bool:
+def _is_arithmetic(plan: ProofPlan, value: object) -> TypeGuard[ir.Expr]:
     match value:
         case ir.Const() | ir.SizeOf():
             return True

@@ -52,7 +52,6 @@ class Facts(NamedTuple):
     """What an expression depends on, also through calls. `primes` is also true for `ENABLED`.
 
     It `primes_names` if a primed part can have a free name, as in `x[n]'` but not in `x'[n]`.
-    It `asserts` if it has an `Assert`, and `asserts_in_choice` if that may be below a `\\/` or an `\\E`.
     """
 
     level: Level = Level.CONSTANT
@@ -61,8 +60,6 @@ class Facts(NamedTuple):
     recursions: frozenset[Definition] = frozenset()
     settings: frozenset[Definition] = frozenset()
     primes_names: bool = False
-    asserts: bool = False
-    asserts_in_choice: bool = False
 
 
 @dataclass(eq=False)
@@ -181,10 +178,7 @@ def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[D
         level, primes, free = max(level, facts.level), primes or facts.primes, free | facts.free
         recursions, settings, missing = recursions | facts.recursions, settings | facts.settings, missing | waiting
     level = Level.STATE if expr.op is Op.ENABLED else level
-    asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in parts)
-    choices = parts[: len(expr.args)] if expr.op in (Op.OR, Op.EXISTS, Op.CALL) else []
-    in_choice = any(facts.asserts_in_choice for facts, _ in parts) or any(facts.asserts for facts, _ in choices)
-    found = Facts(level, primes, free.difference(expr.binds), recursions, settings, primes_names, asserts, in_choice)
+    found = Facts(level, primes, free.difference(expr.binds), recursions, settings, primes_names)
     if not missing:
         expr.known_facts = found
     return found, missing

@@ -99,7 +99,7 @@ class Actions:
         while todo and not block.is_dead:
             closure, depth = todo.pop()
             self._formulas.spend(span := closure.expr.span or span)
-            assigns = closure.level >= (Level.STATE if self._is_initial else Level.ACTION) or self._is_run(closure)
+            assigns = closure.level >= (Level.STATE if self._is_initial else Level.ACTION)
             if (
                 assigns
                 and block.assigned != self._variables
@@ -129,10 +129,6 @@ class Actions:
         if is_last and not self._is_hypothetical and not block.is_dead and block.assigned != self._variables:
             self._test(block, Verb.ASSERT, FALSE, span)
         return block
-
-    def _is_run(self, guard: Closure) -> bool:
-        """Whether a guard must run like an action. TLC follows each of its branches, and meets the assertions there."""
-        return guard.asserts_in_choice and not self._is_initial and not self._is_hypothetical
 
     def _apply(self, rule: Callable[[Closure, _Block], _T], closure: Closure, block: _Block) -> _T:
         """Applies a rule to a formula. If a type would be recursive, it is applied again with `narrowing`."""
@@ -181,8 +177,6 @@ class Actions:
             case Op.FORALL if not closure.variables(formulas.mapped, primed=not self._is_initial) <= block.assigned:
                 if isinstance(values := formulas.parameters.evaluated(parts[0]), frozenset):
                     return [closure.inside(known(each)) for each in formulas.ty.order.sorted(values)]
-                return [_assigned_by_one(closure)]
-            case Op.FORALL if self._is_run(closure):
                 return [_assigned_by_one(closure)]
             case Op.UNCHANGED:
                 items = {each: each.variable(formulas.mapped) for each in parts[0].items(formulas.mapped)}
