@@ -149,7 +149,7 @@ class Runs:
         return self._written.origins[line - 1] if line <= len(self._written.origins) else None
 
     def renamed(self, verdict: Verdict) -> Verdict:
-        """The verdict in the words of the module. A model value that stands for itself is no setting."""
+        """The verdict in the words of the module. It omits settings such as `a = a`."""
         settings = ((self._written.constants.get(name, name), self._text(value)) for name, value in verdict.sizes)
         notes = (_DEADLOCK_ADVICE if _TERMINAL_ADVICE in note else note for note in verdict.notes)
         sizes = tuple((name, value) for name, value in settings if name != value)

@@ -52,6 +52,7 @@ class Facts(NamedTuple):
     """What an expression depends on, also through calls. `primes` is also true for `ENABLED`.
 
     It `primes_names` if a primed part can have a free name, as in `x[n]'` but not in `x'[n]`.
+    It `asserts` if an `Assert` is one of its statements, as in the translation of PlusCal.
     """
 
     level: Level = Level.CONSTANT
@@ -60,6 +61,7 @@ class Facts(NamedTuple):
     recursions: frozenset[Definition] = frozenset()
     settings: frozenset[Definition] = frozenset()
     primes_names: bool = False
+    asserts: bool = False
 
 
 @dataclass(eq=False)
@@ -142,6 +144,8 @@ _LEVELS = {
     **dict.fromkeys((Op.PRIME, Op.UNCHANGED, Op.COMPOSITION), Level.ACTION),
     **dict.fromkeys((Op.ALWAYS, Op.EVENTUALLY, Op.LEADS_TO, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS), Level.TEMPORAL),
 }
+_STATEMENTS = {Op.AND: 0, Op.OR: 0, Op.IF: 1, Op.IMPLIES: 1, Op.EXISTS: -1, Op.CALL: -1}
+"""The parts from this position on are statements of an action, and not values. A call's last part is its body."""
 _NONE: frozenset[Any] = frozenset()
 
 
@@ -153,7 +157,9 @@ def _of_definition(definition: Definition, path: tuple[Definition, ...]) -> tupl
     if definition in path:
         return Facts(recursions=own), own
     found, missing = _facts(definition.body, (*path, definition))
+    is_value = missing or definition.is_entry or not (found.level or definition.parameters or found.free)
     found = found._replace(
+        asserts=found.asserts and not is_value,
         level=max(found.level, Level.STATE) if definition.is_variable else found.level,
         free=found.free.difference(definition.parameters),
         recursions=found.recursions | own if missing else found.recursions,
@@ -178,7 +184,9 @@ def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[D
         level, primes, free = max(level, facts.level), primes or facts.primes, free | facts.free
         recursions, settings, missing = recursions | facts.recursions, settings | facts.settings, missing | waiting
     level = Level.STATE if expr.op is Op.ENABLED else level
-    found = Facts(level, primes, free.difference(expr.binds), recursions, settings, primes_names)
+    statements = parts[_STATEMENTS[expr.op] :] if expr.op in _STATEMENTS and not isinstance(expr.data, Binder) else []
+    asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in statements)
+    found = Facts(level, primes, free.difference(expr.binds), recursions, settings, primes_names, asserts)
     if not missing:
         expr.known_facts = found
     return found, missing

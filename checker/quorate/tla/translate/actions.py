@@ -99,7 +99,7 @@ class Actions:
         while todo and not block.is_dead:
             closure, depth = todo.pop()
             self._formulas.spend(span := closure.expr.span or span)
-            assigns = closure.level >= (Level.STATE if self._is_initial else Level.ACTION)
+            assigns = closure.level >= (Level.STATE if self._is_initial else Level.ACTION) or self._is_run(closure)
             if (
                 assigns
                 and block.assigned != self._variables
@@ -129,6 +129,10 @@ class Actions:
         if is_last and not self._is_hypothetical and not block.is_dead and block.assigned != self._variables:
             self._test(block, Verb.ASSERT, FALSE, span)
         return block
+
+    def _is_run(self, guard: Closure) -> bool:
+        """Whether a guard must run like an action. TLC follows each of its branches, and meets the assertions there."""
+        return guard.expr.facts.asserts and not self._is_initial and not self._is_hypothetical
 
     def _apply(self, rule: Callable[[Closure, _Block], _T], closure: Closure, block: _Block) -> _T:
         """Applies a rule to a formula. If a type would be recursive, it is applied again with `narrowing`."""
