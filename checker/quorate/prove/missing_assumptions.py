@@ -79,7 +79,7 @@ def _settings(plan: ProofPlan, decl: ir.InstanceDecl) -> Iterator[Assumption]:
     """The numbers that an instance gives to constants."""
     for name, value in decl.constants:
         own = plan.evaluator.constants.get(name)
-        if isinstance(own, t.Term) and own.sort == t.INT and _is_arithmetic(plan, value):
+        if isinstance(own, t.Term) and own.sort == t.INT and _is_arithmetic(value, plan):
             yield Assumption(name, t.eq(own, plan.evaluator.signature.bound(value)))
 
 
@@ -119,16 +119,16 @@ def _starts(plan: ProofPlan, type_: ty.Type, initial: ir.Expr | None) -> Iterato
         case ty.Record(), ir.Construct(fields=fields):
             for inner, field in zip(ty.component_types(type_, plan.spec), fields, strict=True):
                 yield from _starts(plan, inner, field)
-        case ty.Range() as range_, start if _is_arithmetic(plan, start):
+        case ty.Range() as range_, start if _is_arithmetic(start, plan):
             yield range_, start
 
 
-def _is_arithmetic(plan: ProofPlan, value: object) -> TypeGuard[ir.Expr]:
+def _is_arithmetic(value: object, plan: ProofPlan) -> TypeGuard[ir.Expr]:
     match value:
         case ir.Const() | ir.SizeOf():
             return True
         case ir.Binary("+" | "-" | "*", left, right):
-            return _is_arithmetic(plan, left) and _is_arithmetic(plan, right)
+            return _is_arithmetic(left, plan) and _is_arithmetic(right, plan)
         case ir.Read(name):
             return name in plan.evaluator.constants
         case _:
