@@ -34,12 +34,12 @@ class Evaluator:
     """Its methods raise only a Refusal. Deep recursions need a high recursion limit in Python."""
 
     def __init__(self, modules: Modules, config: Configuration, order: Order) -> None:
-        self._config, self._machine = config, Machine(order, _RULES)
         self._root = Names(modules, config.settings).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
         self._conjuncts: dict[tuple[Value, ...], list[tuple[bool, Term, Frame]]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
+        self._config, self._machine = config, Machine(order, _RULES, len(self.variables))
 
     @property
     def ambiguous(self) -> list[Span]:

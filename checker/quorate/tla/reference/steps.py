@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache
 from typing import Any, TypeAlias
 
 from quorate.tla.errors import Refusal, Unsupported
@@ -27,8 +28,20 @@ def step(m: Machine, t: Term) -> Step:
     found: Step | None = m.steps.get(t)
     if found is None:
         is_complete = len(t.parts) == _OPERANDS.get(t.kind, len(t.parts))
-        found = m.steps[t] = (_STEPS.get(t.kind, _guard) if is_complete else _guard)(m, t)
+        found = (_STEPS.get(t.kind, _guard) if is_complete else _guard)(m, t)
+        found = m.steps[t] = _while_open(m, t, found) if t.kind in ("\\lor", "exists") else found
     return found
+
+
+def _while_open(m: Machine, t: Term, branches: Step) -> Step:
+    """TLC follows all branches only while a variable lacks its value. Then it stops at the first true one."""
+    guard = cache(lambda: _guard(m, t))
+
+    def run(frame: Frame, known: State) -> Iterable[State]:
+        is_open = len(known) < m.variable_count or _OWED in known
+        return (branches if is_open else guard())(frame, known)
+
+    return run
 
 
 def all_of(goals: Sequence[Goal], known: State) -> Iterator[State]:
