@@ -17,6 +17,7 @@ OPEN_ON_PURPOSE = {
     "overrides.py: _wanted",  # words the refusal
     "members.py: joined",  # None leads to a type error
     "candidates.py: of_value",  # only suggests rankings
+    "missing_assumptions.py: _starts",  # only suggests an assumption
     "grouping.py: _elements",  # only suggests an order of steps
     "failures.py: fits",  # any other form fits only if it reads a place of the same type
     "coercions.py: conversion",  # not recursive: only words a hint

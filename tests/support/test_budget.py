@@ -64,6 +64,8 @@ def modules_with(pattern):
 def test_all_other_modules_leave_the_clock_to_a_budget_or_a_stopwatch():
     assert modules_with(r"from time import|\.monotonic\b|perf_counter|(process|thread)_time|\btime\.time\b") == {
         "support/budget.py",
+        # This installs the signal handlers before any slow import, such as that of the budget.
+        "cli/interrupts.py",
         # These schedule the work of other threads and processes.
         "ci/pool.py",
         "native/disk/levels.py",
