@@ -245,7 +245,7 @@ def _for_other_solvers(
 
 
 def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None]) -> Inherited:
-    """What a spec inherits from the proofs of its abstract specs."""
+    """The properties that a spec inherits from the proofs of its abstract specs."""
     endless = options.endless or bool(spec.rankings and endless_orders(spec))
     return inherited(spec, partial(_abstract_proof, replace(options, endless=endless), progress))
 
