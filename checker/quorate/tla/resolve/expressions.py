@@ -49,10 +49,11 @@ class Level(IntEnum):
 
 
 class Facts(NamedTuple):
-    """What an expression depends on, also through calls. `primes` is also true for `ENABLED`.
+    """The dependencies of an expression, also through calls. `primes` is also true for `ENABLED`.
 
     It `primes_names` if a primed part can have a free name, as in `x[n]'` but not in `x'[n]`.
-    It `asserts` if an `Assert` is one of its statements, as in the translation of PlusCal.
+    It `asserts` if an `Assert` is one of its statements, as in the translation of PlusCal. As a mere formula, it
+    can skip an `Assert` that TLC meets: one `in_choice`, behind a true branch, or one `in_subscripted`, as in `[A]_v`.
     """
 
     level: Level = Level.CONSTANT
@@ -62,6 +63,8 @@ class Facts(NamedTuple):
     settings: frozenset[Definition] = frozenset()
     primes_names: bool = False
     asserts: bool = False
+    in_choice: bool = False
+    in_subscripted: bool = False
 
 
 @dataclass(eq=False)
@@ -186,7 +189,12 @@ def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[D
     level = Level.STATE if expr.op is Op.ENABLED else level
     statements = parts[_STATEMENTS[expr.op] :] if expr.op in _STATEMENTS and not isinstance(expr.data, Binder) else []
     asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in statements)
-    found = Facts(level, primes, free.difference(expr.binds), recursions, settings, primes_names, asserts)
+    entered = [facts for facts, _ in {Op.CALL: parts, Op.FORALL: parts[-1:]}.get(expr.op, statements)]
+    is_passed = expr.op is Op.CALL and any(facts.asserts for facts, _ in parts[: len(expr.args)])
+    in_choice = is_passed or (asserts and expr.op in (Op.OR, Op.EXISTS)) or any(each.in_choice for each in entered)
+    in_subscripted = (expr.op in (Op.BOX, Op.ANGLE) and parts[0][0].asserts) or any(x.in_subscripted for x in entered)
+    free = free.difference(expr.binds)
+    found = Facts(level, primes, free, recursions, settings, primes_names, asserts, in_choice, in_subscripted)
     if not missing:
         expr.known_facts = found
     return found, missing

@@ -222,6 +222,10 @@ class Actions:
         block.assigned |= {variable}
 
     def _guard(self, closure: Closure, block: _Block) -> None:
+        facts, is_step = closure.expr.facts, not (self._is_initial or self._is_hypothetical)
+        if is_step and (facts.in_subscripted or (facts.in_choice and block.assigned != self._variables)):
+            message = "the translation of this could skip an `Assert` that TLC evaluates"
+            raise Unsupported(message, closure.expr.span, "write the `Assert` as a conjunct of the action")
         verb, formula = (Verb.ASSERT, closure.parts[0]) if closure.op is Op.ASSERT else (Verb.REQUIRE, closure)
         self._test(block, verb, self._formulas.formula(self._read(formula, block)), closure.expr.span)
 
