@@ -10,7 +10,7 @@ from quorate.hunt.rounds import Hunt, search
 from quorate.language import ir
 from quorate.search.answer import Answer, End
 from quorate.search.interpreted.left_out import with_left_out
-from quorate.search.liveness.check import LivenessResults
+from quorate.search.liveness.results import LivenessResults
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS

@@ -22,8 +22,7 @@ from quorate.search.engine import Unavailable
 from quorate.search.interpreted.declared import replay_declared
 from quorate.search.interpreted.history_errors import unchecked_history
 from quorate.search.interpreted.left_out import with_left_out
-from quorate.search.liveness.check import LivenessResults
-from quorate.search.liveness.results import doubt_reason
+from quorate.search.liveness.results import LivenessResults, doubt_reason
 from quorate.search.problem import Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.terminal_advice import terminal_advice

@@ -35,10 +35,9 @@ from quorate.search.interpreted.greater_choices import deadlock_doubt
 from quorate.search.interpreted.history_errors import interpreter_of
 from quorate.search.interpreted.left_out import as_whole_answer, left_out, with_findings
 from quorate.search.interpreted.reference import INTERPRETER
-from quorate.search.liveness.check import LivenessResults, check_liveness
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.questions import FairRuns
-from quorate.search.liveness.results import of_error, unknown, why_undecided
+from quorate.search.liveness.results import LivenessResults, of_error, unknown, why_undecided
 from quorate.search.liveness.scope import seen_whole
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress
@@ -205,6 +204,7 @@ def _liveness_results(
     elif answer.view is not None and answer.view.doubt is not None:
         why = "the view may hide runs; check it in an instance without `view`"
     else:
+        from quorate.search.liveness.check import check_liveness  # fifty modules, which safety does not need
 
         def runs_of(steps: FairSteps, most: int | None) -> FairRuns:
             if most is None:

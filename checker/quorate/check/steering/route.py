@@ -19,8 +19,7 @@ from quorate.language.passes.pipelines import for_instance
 from quorate.search.check import to_verdict
 from quorate.search.interpreted.history_errors import unchecked_history
 from quorate.search.interpreted.left_out import left_out
-from quorate.search.liveness.check import LivenessResults
-from quorate.search.liveness.results import unknown
+from quorate.search.liveness.results import LivenessResults, unknown
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Source, SpecError

@@ -26,34 +26,11 @@ from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported
 from quorate.search.liveness.questions import FairRuns, FoundRun, Question, RunsOf, Undefined, Unfinished
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.resent import ResentRuns
-from quorate.search.liveness.results import known, of_error, unknown
+from quorate.search.liveness.results import LivenessResults, known, of_error, unknown
 from quorate.search.liveness.vacuity import dead_end_note, vacuity
 from quorate.search.liveness.wider import WiderSystem
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
-from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
-
-
-@frozen
-class LivenessResults:
-    """The results in order of declaration. `vacuous` has clauses whose premise is never true. If a limit was reached,
-    `cut` is the limit, and some results are unknown. `notes` are additional sentences. `states` are those that the
-    searches for fair runs have stored. `unseen` has the properties for which a hunt has found nothing at all.
-    `undecided` has the properties with a clause that is not decided, also if another clause is violated."""
-
-    properties: tuple[PropertyResult, ...]
-    vacuous: tuple[Clause, ...] = ()
-    cut: Cut = ""
-    seconds: float = 0.0
-    notes: tuple[str, ...] = ()
-    states: int = 0
-    unseen: frozenset[str] = frozenset()
-    undecided: frozenset[str] = frozenset()
-
-    @property
-    def is_whole(self) -> bool:
-        """Whether all formulas were evaluated, so that none can hide an undefined operation."""
-        return not self.undecided and all(result.status is not Status.UNKNOWN for result in self.properties)
 
 
 def check_liveness(

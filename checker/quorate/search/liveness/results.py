@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
@@ -17,12 +18,37 @@ from quorate.language.analyses.liveness import originals
 from quorate.language.passes.limits import LIMITED
 from quorate.language.passes.observers import CHOSEN
 from quorate.language.passes.recurrences import is_added
-from quorate.search.liveness.endless.confirm import ROUNDS, EndlessRun
 from quorate.search.liveness.replay import check_steps
-from quorate.verdict import Clause, PropertyResult, Repetition, Status
+from quorate.support.frozen import frozen
+from quorate.verdict import Clause, Cut, PropertyResult, Repetition, Status
 from quorate.verdict.check import ERROR_NAMES
 
+if TYPE_CHECKING:
+    from quorate.search.liveness.endless.confirm import EndlessRun
+
 _MOST_EXPLAINED = 20  # states of a loop
+
+
+@frozen
+class LivenessResults:
+    """The results in order of declaration. `vacuous` has clauses whose premise is never true. If a limit was reached,
+    `cut` is the limit, and some results are unknown. `notes` are additional sentences. `states` are those that the
+    searches for fair runs have stored. `unseen` has the properties for which a hunt has found nothing at all.
+    `undecided` has the properties with a clause that is not decided, also if another clause is violated."""
+
+    properties: tuple[PropertyResult, ...]
+    vacuous: tuple[Clause, ...] = ()
+    cut: Cut = ""
+    seconds: float = 0.0
+    notes: tuple[str, ...] = ()
+    states: int = 0
+    unseen: frozenset[str] = frozenset()
+    undecided: frozenset[str] = frozenset()
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether all formulas were evaluated, so that none can hide an undefined operation."""
+        return not self.undecided and all(result.status is not Status.UNKNOWN for result in self.properties)
 
 
 def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
@@ -96,6 +122,8 @@ def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
 
 def beyond_bounds(run: EndlessRun) -> PropertyResult:
     """The result for a run that the bounds of the instance hide. It is undecided unless the run goes on forever."""
+    from quorate.search.liveness.endless.confirm import ROUNDS
+
     target, exactly = run.target, run.repeats == "exactly"
     loop_from = run.start if exactly else None
     found = violated(run.interpreter, target.property_, target.clause, target.names, run.execution, loop_from)
