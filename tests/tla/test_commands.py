@@ -132,6 +132,14 @@ def test_a_setting_is_fixed_if_only_a_property_makes_an_initial_value_a_key(clai
     assert "assume N == 3" in source.lines
 
 
+def test_large_numbers_do_not_make_the_sequences_of_an_unbounded_spec_long(tmp_path):
+    text = (
+        "VARIABLES s, port\nInit == s \\in {<<>>, <<TRUE>>} /\\ port = 8080\nNext == s' = <<FALSE>> /\\ UNCHANGED port"
+    )
+    spec = importer.Import(importer.Request(written(tmp_path, text), is_kept=True, unbounded=True)).loaded.spec
+    assert {"state s: Seq[Length, Bool] = any", "    Length <= 1"} <= {*spec.source.lines}
+
+
 def test_a_range_that_a_step_needs_is_assumed_to_have_an_element(tmp_path):
     path = written(
         tmp_path, "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == \\E i \\in 1..N : x' = 1\n-- CONSTANT N = 2"

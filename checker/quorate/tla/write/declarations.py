@@ -151,8 +151,8 @@ class Declarations:
         low, high = self._ranges.of(slot)
         part = slot[0] if isinstance(slot, tuple) and isinstance(slot[0], Part) else None
         if self._unbounded and part is not Part.KEYS and not self._is_in_keys(slot):
-            text, label = ("..", "Integer") if low < 0 else ("0..", "Natural")
-            name = self._declare(text, label, lambda name: f"type {name} = {text}")
+            text, label = ("..", "Integer") if low < 0 else ("0..", "Length" if part else "Natural")
+            name = self._declare((text, part), label, lambda name: f"type {name} = {text}")
             self.limits[name] = max(self.limits.get(name, 0), high, -low)
             return name
         self.has_guesses = True
