@@ -49,12 +49,13 @@ def infer(path: Path, limit: float) -> tuple[Result, float]:
         report = Path(cache) / "report.json"
         options = ("--jobs", "1", "--time-limit", f"{limit:g}", "--quiet", f"--json={report}")
         try:
-            cpu = run([*python(ROOT, cache), "-m", "quorate", "infer", str(path), *options], codes=(0, 1, 4)).cpu
+            cpu = run([*python(ROOT, cache), "-m", "quorate", "infer", str(path), *options], codes=(0, 1, 2, 4)).cpu
         except Failed:
             return Result.NO_ANSWER, 0.0
         document = json.loads(report.read_text(encoding="utf-8"))
     if not document["verdicts"]:
-        return Result.NO_ANSWER, cpu
+        is_refused = any(each["code"] in ("Q0417", "Q0902") for each in document["diagnostics"])
+        return Result.REFUSED if is_refused else Result.NO_ANSWER, cpu
     verdict, repair = document["verdicts"][0], document["repairs"][0]
     safety = [p for p in verdict["properties"] if p["kind"] != "liveness"]
     if {p["name"] for p in safety} <= {*repair["proved_properties"]}:
