@@ -387,26 +387,6 @@ def test_the_replay_notices_a_false_counterexample(right, wrong, tmp_path, monke
         verdict_of(written(tmp_path, _COUNTER))
 
 
-@pytest.mark.parametrize(
-    "step",
-    [
-        r"(\A i \in 1..2 : TRUE \/ Near) /\ x' = x + 1",
-        r"Either(TRUE, Near) /\ x' = x + 1",
-        r"f[x] /\ x' = x + 1",
-        r"x' = x /\ (FALSE \/ [Near]_x)",
-    ],
-)
-def test_a_guard_that_could_skip_an_assertion_is_refused(step, tmp_path):
-    text = r"""VARIABLE x
-Near == Assert(x < 140, "far")
-Either(a, b) == a \/ b
-f[n \in 0..200] == x >= 0 \/ Near
-Init == x = 0
-Next == x < 150 /\ """
-    with pytest.raises(SpecError, match="could skip an `Assert`"):
-        verdict_of(written(tmp_path, text + step))
-
-
 def test_the_advice_for_a_deadlock_is_a_line_of_the_configuration(quorate):
     config = replaced(CONFIG, ("CHECK_DEADLOCK FALSE", "INVARIANT Bounded"))
     status, output = quorate("check Lock.tla", config=config)

@@ -67,6 +67,14 @@ class Closure:
         return self.expr.facts.primes_names or any(each.primes_names for each in self.arguments())
 
     @property
+    def asserts(self) -> bool:
+        return self.expr.facts.asserts or any(each.asserts for each in self.arguments())
+
+    @property
+    def branches(self) -> bool:
+        return self.expr.facts.branches or any(each.branches for each in self.arguments())
+
+    @property
     def is_constant(self) -> bool:
         """Whether it depends neither on the state nor on a bound name."""
         meanings = (self.env.get(name) for name in self.expr.facts.free)

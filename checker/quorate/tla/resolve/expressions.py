@@ -52,8 +52,7 @@ class Facts(NamedTuple):
     """The dependencies of an expression, also through calls. `primes` is also true for `ENABLED`.
 
     It `primes_names` if a primed part can have a free name, as in `x[n]'` but not in `x'[n]`.
-    It `asserts` if an `Assert` is one of its statements, as in the translation of PlusCal. As a mere formula, it
-    can skip an `Assert` that TLC meets: one `in_choice`, behind a true branch, or one `in_subscripted`, as in `[A]_v`.
+    It `asserts` if it has an `Assert`, and `branches` if it has alternatives that an action may follow one by one.
     """
 
     level: Level = Level.CONSTANT
@@ -63,8 +62,7 @@ class Facts(NamedTuple):
     settings: frozenset[Definition] = frozenset()
     primes_names: bool = False
     asserts: bool = False
-    in_choice: bool = False
-    in_subscripted: bool = False
+    branches: bool = False
 
 
 @dataclass(eq=False)
@@ -147,8 +145,9 @@ _LEVELS = {
     **dict.fromkeys((Op.PRIME, Op.UNCHANGED, Op.COMPOSITION), Level.ACTION),
     **dict.fromkeys((Op.ALWAYS, Op.EVENTUALLY, Op.LEADS_TO, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS), Level.TEMPORAL),
 }
-_STATEMENTS = {Op.AND: 0, Op.OR: 0, Op.IF: 1, Op.IMPLIES: 1, Op.EXISTS: -1, Op.CALL: -1}
-"""The parts from this position on are statements of an action, and not values. A call's last part is its body."""
+_CHOICES = Op.OR, Op.EXISTS, Op.BOX
+_TESTS = Op.ASSERT, Op.NOT, Op.IFF, Op.EQUAL, Op.COMPARE, Op.IN, Op.SUBSET_EQ
+"""Even in an action, the operands of these are only values."""
 _NONE: frozenset[Any] = frozenset()
 
 
@@ -160,9 +159,7 @@ def _of_definition(definition: Definition, path: tuple[Definition, ...]) -> tupl
     if definition in path:
         return Facts(recursions=own), own
     found, missing = _facts(definition.body, (*path, definition))
-    is_value = missing or definition.is_entry or not (found.level or definition.parameters or found.free)
     found = found._replace(
-        asserts=found.asserts and not is_value,
         level=max(found.level, Level.STATE) if definition.is_variable else found.level,
         free=found.free.difference(definition.parameters),
         recursions=found.recursions | own if missing else found.recursions,
@@ -187,14 +184,10 @@ def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[D
         level, primes, free = max(level, facts.level), primes or facts.primes, free | facts.free
         recursions, settings, missing = recursions | facts.recursions, settings | facts.settings, missing | waiting
     level = Level.STATE if expr.op is Op.ENABLED else level
-    statements = parts[_STATEMENTS[expr.op] :] if expr.op in _STATEMENTS and not isinstance(expr.data, Binder) else []
-    asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in statements)
-    entered = [facts for facts, _ in {Op.CALL: parts, Op.FORALL: parts[-1:]}.get(expr.op, statements)]
-    is_passed = expr.op is Op.CALL and any(facts.asserts for facts, _ in parts[: len(expr.args)])
-    in_choice = is_passed or (asserts and expr.op in (Op.OR, Op.EXISTS)) or any(each.in_choice for each in entered)
-    in_subscripted = (expr.op in (Op.BOX, Op.ANGLE) and parts[0][0].asserts) or any(x.in_subscripted for x in entered)
+    asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in parts)
+    branches = expr.op in _CHOICES or (expr.op not in _TESTS and any(facts.branches for facts, _ in parts))
     free = free.difference(expr.binds)
-    found = Facts(level, primes, free, recursions, settings, primes_names, asserts, in_choice, in_subscripted)
+    found = Facts(level, primes, free, recursions, settings, primes_names, asserts, branches)
     if not missing:
         expr.known_facts = found
     return found, missing

@@ -12,6 +12,7 @@ from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Expr, Level, Op
 from quorate.tla.translate import logic, narrowing, sets
 from quorate.tla.translate.context import Context
+from quorate.tla.translate.definedness import is_defined
 from quorate.tla.translate.statements import Statement, Verb, nested, primed, writes
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Term
@@ -113,7 +114,8 @@ class Actions:
                 continue
             if closure.op is Op.CALL and assigns and closure.operator()[0].is_recursive:
                 depth += 1
-                assigns = not (self._is_initial and closure.variables({}, primed=False) <= block.assigned)
+                is_known = self._is_initial and closure.variables({}, primed=False) <= block.assigned
+                assigns = not is_known and (self._is_initial or closure.level >= Level.ACTION)
             if self._is_initial and assigns and depth > _DEEPEST_INITIAL:
                 message = f"this recursion gives initial values, and may be more than {_DEEPEST_INITIAL} calls deep"
                 raise Unsupported(message, span, "choose the values with `\\in` before it")
@@ -132,7 +134,7 @@ class Actions:
 
     def _is_run(self, guard: Closure) -> bool:
         """Whether a guard must run like an action. TLC follows each of its branches, and meets the assertions there."""
-        return guard.expr.facts.asserts and not self._is_initial and not self._is_hypothetical
+        return not (self._is_initial or self._is_hypothetical) and guard.asserts and guard.branches
 
     def _apply(self, rule: Callable[[Closure, _Block], _T], closure: Closure, block: _Block) -> _T:
         """Applies a rule to a formula. If a type would be recursive, it is applied again with `narrowing`."""
@@ -217,22 +219,23 @@ class Actions:
             concerned = "" if f"`{variable}`" in error.message else f", in the value of `{variable}`"
             error.restate(error.message + concerned, error.span or span)
             raise
+        if source.asserts and closure.op is Op.EQUAL:  # the assignment can move behind a guard
+            self._test(block, Verb.ASSERT, is_defined(formulas.ty, value), span)
         if not (block.is_dead or (value.form is Form.VARIABLE and value.data == variable)):
             self._add(block, Statement(Verb.ASSIGN, span, (value,), variable=variable))
         block.assigned |= {variable}
 
     def _guard(self, closure: Closure, block: _Block) -> None:
-        facts, is_step = closure.expr.facts, not (self._is_initial or self._is_hypothetical)
-        if is_step and (facts.in_subscripted or (facts.in_choice and block.assigned != self._variables)):
+        if self._is_run(closure) and block.assigned != self._variables:
             message = "the translation of this could skip an `Assert` that TLC evaluates"
-            raise Unsupported(message, closure.expr.span, "write the `Assert` as a conjunct of the action")
+            raise Unsupported(message, closure.expr.span, "write `(…) = TRUE`, for which TLC skips it too")
         verb, formula = (Verb.ASSERT, closure.parts[0]) if closure.op is Op.ASSERT else (Verb.REQUIRE, closure)
         self._test(block, verb, self._formulas.formula(self._read(formula, block)), closure.expr.span)
 
     def _test(self, block: _Block, verb: Verb, condition: Term, span: Span | None) -> None:
         for part in logic.conjuncts(condition):
             self._add(block, Statement(verb, span, (part,)))
-        block.is_dead |= condition is FALSE
+        block.is_dead |= FALSE in logic.conjuncts(condition)
 
     def _add(self, block: _Block, statement: Statement) -> None:
         if not all(each.type for each in statement.terms):
@@ -311,4 +314,6 @@ def _assigned_by_one(forall: Closure) -> Closure:
 
 def _is_disabled(statements: Sequence[Statement]) -> bool:
     is_false = bool(statements) and statements[-1].verb is Verb.REQUIRE and statements[-1].terms == (FALSE,)
-    return is_false and not any(each.verb is Verb.ASSERT for each in nested(statements))
+    return is_false and not any(
+        x.verb is Verb.ASSERT or any(each.can_fail for each in x.terms) for x in nested(statements)
+    )

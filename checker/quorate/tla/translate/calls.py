@@ -129,6 +129,10 @@ class Calls:
         assert routine.body is not None
         if routine.body.open or routine.body.next or not is_inhabited(routine.body.type):
             return None
+        if any(
+            each.can_fail and x not in routine.body.free for x, each in zip(routine.parameters, arguments, strict=True)
+        ):
+            return None  # folding has dropped the parameter
         if self._ty.cautious:
             strict = {each.data for each in subterms(routine.body, strict=True) if each.form is Form.LOCAL}
             pairs = zip(routine.parameters, arguments, strict=True)

@@ -105,5 +105,7 @@ def _name(action: Closure) -> bool:
 
 
 def _is_parameter(among: Closure, case: Case) -> bool:
-    """A step evaluates the sets of its parameters before all guards."""
-    return among.level is Level.CONSTANT or (among.level is Level.STATE and not case.conjuncts)
+    """A step evaluates the sets of its parameters before all guards, and no guard if a set is empty."""
+    if among.level is Level.CONSTANT:
+        return not any(each.asserts for each in case.conjuncts)
+    return among.level is Level.STATE and not case.conjuncts

@@ -13,6 +13,7 @@ from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.actions import Actions
 from quorate.tla.translate.calls import Calls
 from quorate.tla.translate.context import Context, placed, primed
+from quorate.tla.translate.definedness import strict_operands, with_operands
 from quorate.tla.translate.membership import member
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.substitution import Substitution
@@ -55,12 +56,13 @@ class Formulas(Context):
         self._deepest_action = deepest_action
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
+        self._operands: dict[Expr, Term] = {}  # of the expression that is being translated
 
     def term(self, closure: Closure) -> Term:
         self.spend(closure.expr.span)
         earlier = len(self.ty.refusals)
         try:
-            found = self._translated(closure)
+            found = self._with_operands(closure)
         except Unsupported:
             with placed(closure.expr.span):
                 if folded := self.calls.folded(closure):
@@ -71,6 +73,16 @@ class Formulas(Context):
             self.calls.forget()
             return folded
         return found
+
+    def _with_operands(self, closure: Closure) -> Term:
+        outer, self._operands = self._operands, {}
+        try:
+            found = self._translated(closure)
+            operands = (self._operands[each] for each in strict_operands(closure.expr) if each in self._operands)
+            outer[closure.expr] = found = with_operands(self.ty, operands, found)
+            return found
+        finally:
+            self._operands = outer
 
     def _translated(self, closure: Closure) -> Term:
         ty, parts, data = self.ty, closure.parts, closure.expr.data
@@ -109,10 +121,10 @@ class Formulas(Context):
             case Op.OR:
                 return logic.disjunction(map(self.formula, parts))
             case Op.BOX:  # the action can be undefined in a step that keeps the subscript
-                return logic.disjunction(map(self.formula, parts[::-1] if ty.cautious else parts))
+                return logic.disjunction(map(self.formula, parts[:: -1 if ty.cautious and not closure.asserts else 1]))
             case Op.ANGLE:
                 both = [self.formula(parts[0]), logic.negation(self.formula(parts[1]))]
-                return logic.conjunction(both[::-1] if ty.cautious else both)
+                return logic.conjunction(both[::-1] if ty.cautious and not closure.asserts else both)
             case Op.IMPLIES:
                 premise = self.formula(parts[0])
                 return TRUE if premise is FALSE else logic.implication(premise, self.formula(parts[1]))
@@ -262,6 +274,7 @@ class Formulas(Context):
                 return functions.tuple_of([*map(self.term, parts)])
             case Op.DOMAIN if not self.mapped and (whole := self.parameters.unfolded(parts[0])).op is Op.FUNCTION:
                 table = self.term(parts[0])  # without values, its type has no keys either
+                self._operands.clear()  # TLC does not evaluate the values
                 return functions.keys(ty, table) if is_inhabited(table.type) else self.set(whole.parts[0])
             case Op.HEAD:
                 return functions.applied(ty, self.term(parts[0]), number(1))

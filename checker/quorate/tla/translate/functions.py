@@ -157,8 +157,16 @@ def _entry(ty: Types, whole: Term, key: Term) -> Term:
         case Record() | Tuple() as member if ty.overlap(ty.keys(member), key.type):
             return helper(ty, "entry", {"r": whole, "key": key}, lambda it, k: _cases(ty, it, k, _field))
         case Seq() | Map() as member if ty.overlap(ty.keys(member), key.type) and ty.values(member):
-            return Term(Form.INDEX, ty.values(member), (whole, key))
+            return Term(Form.INDEX, ty.values(member), (whole, key), has_key=_has_key(ty, member, key))
     return UNDEFINED
+
+
+def _has_key(ty: Types, member: Seq | Map, key: Term) -> bool:
+    """Whether the key is in the domain in every instance and state."""
+    if not isinstance(member, Map) or member.domain is None:
+        return False
+    among = key.data.among if key.form is Form.LOCAL else None
+    return ty.covers(member.domain, key.type) or (among is not None and sets.domain(among) == member.domain)
 
 
 def _cases(

@@ -86,6 +86,7 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
     if any(ty.has_ranges(ty.variable(name)) for name in {*variables} - {*start.values, *start.extremes}):
         formulas.parameters.fix(setting for each in conjuncts for setting in each.settings)
         start.is_plain = False
+    start.is_plain &= not any(each.asserts for each in conjuncts)
     return start
 
 

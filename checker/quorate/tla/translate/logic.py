@@ -1,4 +1,7 @@
-"""Terms of logic, equality and arithmetic, and those for the members of a union. What is evident is folded."""
+"""Terms of logic, equality and arithmetic, and those for the members of a union. What is evident is folded.
+
+That can drop operands, which `definedness` puts back.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +40,7 @@ def _junction(form: Form, unit: Term, parts: Iterable[Term]) -> Term:
     kept: list[Term] = []
     for part in parts:
         if part is negation(unit):
-            return part
+            return Term(form, BOOL, (*kept, part)) if any(each.can_fail for each in kept) else part
         kept += part.args if part.form is form else [part] * (part is not unit)
     return Term(form, BOOL, tuple(kept)) if len(kept) > 1 else as_type(kept[0], BOOL) if kept else unit
 
@@ -126,7 +129,7 @@ def holds_for(ty: Types, term: Term, test: Callable[[Term], Term]) -> Term:
     if not tests or all(each is TRUE for each in tests):
         return TRUE if tests else UNDEFINED
     pairs = zip(term.type, tests, strict=True)
-    return disjunction([conjunction([is_member(term, member), each]) for member, each in pairs])
+    return disjunction([conjunction([is_member(term, member), each]) for member, each in pairs if each is not FALSE])
 
 
 def by_member(ty: Types, term: Term, make: Callable[[Term], Term]) -> Term:

@@ -33,7 +33,7 @@ def item_type(term: Term) -> Type:
 
 
 def each_of(word: str, among: Term) -> Local:
-    return Local(word, item_type(among))
+    return Local(word, item_type(among), among)
 
 
 def enumeration(ty: Types, items: Sequence[Term]) -> Term:

@@ -66,7 +66,7 @@ class Substitution:
                 return (conjunction if term.form is Form.AND else disjunction)(args)
             case Form.NOT:
                 return negation(*args)
-            case Form.EQUAL if same(args[0], args[1]):
+            case Form.EQUAL if same(args[0], args[1]) and not args[0].can_fail:
                 return TRUE
         return replace(term, args=args)
 

@@ -9,7 +9,7 @@ from enum import Enum, auto
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.translate.types import BOOL, EMPTY, INT, Type
+from quorate.tla.translate.types import BOOL, EMPTY, INT, Record, Seq, Type
 from quorate.tla.values import Value
 
 
@@ -53,10 +53,11 @@ class Choice(Enum):
 
 @dataclass(eq=False)
 class Local:
-    """A bound name."""
+    """A bound name. It can be known to be `among` the elements of a set."""
 
     word: str
     type: Type
+    among: Term | None = None
     serial: int = field(default_factory=itertools.count().__next__)
 
     @property
@@ -96,6 +97,7 @@ class Routine:
 
 _NONE: frozenset[Any] = frozenset()
 _ROUNDS, _MUCH = 4, 200
+_PARTIAL = frozenset({Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTREME, Form.TAIL, Form.SLICE})
 
 
 @dataclass(eq=False, slots=True)
@@ -104,7 +106,8 @@ class Term:
 
     It `reads` variables before the step, and `next` ones after it. `open` has the routines of which it is a part, and
     that it calls. `cost` estimates the work of an evaluation, and `costly` counts the uses of named terms with much.
-    It `is_typed` if no part has the empty type, including the parts of the routines that it calls.
+    It `is_typed` if no part has the empty type, and `can_fail` if one `is_partial`. These include the parts of the
+    routines that it calls. An INDEX `has_key` if that is evident.
     """
 
     form: Form
@@ -112,7 +115,9 @@ class Term:
     args: tuple[Term, ...] = ()
     data: Any = None
     binds: tuple[Local, ...] = ()
+    has_key: bool = False
     is_typed: bool = field(init=False, default=True)
+    can_fail: bool = field(init=False, default=False)
     size: int = field(init=False, default=1)
     free: frozenset[Local] = field(init=False, default=_NONE)
     reads: frozenset[str] = field(init=False, default=_NONE)
@@ -122,7 +127,7 @@ class Term:
     costly: Mapping[Term, int] = field(init=False, default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.is_typed = bool(self.type)
+        self.is_typed, self.can_fail = bool(self.type), self.is_partial
         for position, each in enumerate(self.args):
             self.size += each.size
             self._depend_on(each, self.binds, _ROUNDS if position and self.binds and self.form is not Form.LET else 1)
@@ -148,6 +153,18 @@ class Term:
                 self.open = own[1] | (called.open - {self.data})
 
     @property
+    def is_partial(self) -> bool:
+        """Whether TLC may fail here although the operands have values."""
+        if self.form is Form.AS:
+            return not {*self.args[0].type} <= {*self.type} and self.args[0].type != (Seq(EMPTY),)
+        if self.form is Form.FIELD:
+            whole = self.args[0].type
+            return len(whole) > 1 and not all(isinstance(each, Record) and self.data in each.fields for each in whole)
+        if self.form is Form.ARITHMETIC:
+            return self.data in "/%" and (self.args[1].literal or 0) <= 0
+        return self.form in _PARTIAL and not self.has_key
+
+    @property
     def may_read_state(self) -> bool:
         """Whether it can depend on a state. The reads of an `open` routine are not known yet."""
         return bool(self.reads or self.next or self.open)
@@ -155,6 +172,7 @@ class Term:
     def _depend_on(self, other: Term, bound: tuple[Local, ...], times: int) -> None:
         self.cost += times * other.cost
         self.is_typed &= other.is_typed
+        self.can_fail |= other.can_fail
         if other.costly:
             inner = {part: times * count for part, count in other.costly.items() if part.free.isdisjoint(bound)}
             self.costly = {**self.costly, **{part: count + self.costly.get(part, 0) for part, count in inner.items()}}

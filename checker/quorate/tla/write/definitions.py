@@ -8,6 +8,7 @@ from typing import Protocol
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate import logic, sets
+from quorate.tla.translate.definedness import after
 from quorate.tla.translate.sharing import with_lets
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import TRUE, Form, Local, Routine, Term, subterms
@@ -112,7 +113,8 @@ class Definitions:
         """A definition cannot read two states."""
         routine = term.data
         if not routine.is_recursive:
-            return Substitution(dict(zip(routine.parameters, term.args, strict=True)))(routine.body)
+            inlined = Substitution(dict(zip(routine.parameters, term.args, strict=True)))(routine.body)
+            return after(self._expressions.ty, term.args, inlined)
         if routine.body.next:
             message = f"the recursion of `{routine.word}` reads primed variables"
             raise Unsupported(message, routine.span, "pass the primed values as arguments")

@@ -1,0 +1,98 @@
+"""What TLC cannot evaluate is not folded away. Each model fails only beyond the states that the import compares."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from quorate.source import SpecError
+from quorate.tla.importer import Import, Request
+
+from tests.tla.importing import result_of, verdict_of, written
+
+LATE = r"""VARIABLES x, st, q, r, s, table
+Init == /\ x = 0 /\ st = [n \in {"p", "q"} |-> "a"] /\ q = <<TRUE>> /\ r = [a |-> 1] /\ s = {1}
+        /\ table = [i \in 0..139 |-> [n \in {"p"} |-> 0]]
+Move == /\ x < 150 /\ x' = x + 1 /\ UNCHANGED table
+        /\ IF x < 139 THEN UNCHANGED <<st, q, r, s>>
+           ELSE st' = [n \in {"p"} |-> "b"] /\ q' = <<>> /\ r' = [b |-> 1] /\ s' = {}
+IsNumber(v) == v \in Int
+Near == Assert(x < 140, "far")
+Known == IF x < 140 THEN 0 ELSE Assert(FALSE, "far")
+Either(a, b) == a \/ b
+Skip(i) == x' = i /\ UNCHANGED <<st, q, r, s, table>>
+f[n \in 0..200] == x >= 0 \/ Near
+RECURSIVE Down(_)
+Down(n) == n = 0 \/ (Near /\ Down(n - 1))
+"""
+
+
+def outcome(directory: Path, more: str, config: str = "") -> str:
+    return result_of(verdict_of(written(directory, f"{LATE}{more}\n-- CHECK_DEADLOCK FALSE {config}")))
+
+
+@pytest.mark.parametrize(
+    "claim",
+    [
+        r'\A n \in {"p", "q"} : st[n] \in {"a", "b"}',
+        r"Head(q) \in BOOLEAN",
+        r"r.a \in Int",
+        r"(CHOOSE v \in s : TRUE) \in Int",
+        r"IsNumber(r.a)",
+        r'st["q"] # "c"',
+        r'{st["q"]} \subseteq {"a", "b"}',
+        r'DOMAIN table[x] = {"p"}',
+        r'table[x] \in [{"p"} -> Int]',
+        r"[a |-> r.a, b |-> 1].b = 1",
+        r"Len(<<r.a>>) = 1",
+        r"Known \in Int",
+        r"Near \/ TRUE",
+        r"Near => TRUE",
+        r"IF Near THEN TRUE ELSE TRUE",
+    ],
+)
+def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == "error"
+
+
+def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None:
+    more = "Next == Move\nFits(v) == v \\in Int /\\ (x > 200 => v > 0)\nP == [][Fits(r.a) /\\ x' > x]_x"
+    assert outcome(tmp_path, more, "PROPERTY P") == "error"
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        r"Either(TRUE, Near) /\ Move",
+        r"(x >= 0 \/ \A i \in 1..2 : Near) /\ Move",
+        r"(x >= 0 \/ Known = 0) /\ Move",
+        r"Move /\ (FALSE \/ [Near]_x)",
+        r"Move \/ (Near /\ \E i \in {} : Skip(i))",
+        r"Move \/ (x' = Known /\ x > 200 /\ UNCHANGED <<st, q, r, s, table>>)",
+        r"x >= 0 /\ (Move \/ (Known = 0 /\ 1 = 2 /\ Skip(0)))",
+    ],
+)
+def test_a_step_meets_each_assertion_that_tlc_does(step: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"Next == {step}") == "error"
+
+
+@pytest.mark.parametrize("guard", [r"\A i \in 1..2 : TRUE \/ Near", r"[n \in Nat |-> TRUE \/ Near][x]", "Down(x % 2)"])
+def test_a_guard_that_could_skip_an_assertion_is_refused(guard: str, tmp_path: Path) -> None:
+    with pytest.raises(SpecError, match="could skip an `Assert`"):
+        outcome(tmp_path, f"Next == x % 2 = 0 /\\ ({guard}) /\\ Move")
+    assert outcome(tmp_path, f"Next == x < 139 /\\ ({guard}) = TRUE /\\ Move") == "140"
+
+
+def test_an_assertion_in_a_branch_of_a_function_is_not_skipped(tmp_path: Path) -> None:
+    with pytest.raises(SpecError):
+        outcome(tmp_path, r"Next == f[x] /\ Move")
+
+
+def test_an_entry_that_evidently_exists_is_not_evaluated(tmp_path: Path) -> None:
+    text = r"""CONSTANTS N, S
+VARIABLES a, b, c
+Init == a = [i \in 1..N |-> TRUE] /\ b = [e \in S |-> 0] /\ c = 1 :> 0
+Next == UNCHANGED <<a, b>> /\ c' = (1 :> c[1]) @@ c
+Inv == (\A i \in 1..N : a[i] \in BOOLEAN) /\ (\A e \in S : b[e] \in Int)
+-- CONSTANTS N = 2 S = {p, q} INVARIANT Inv"""
+    assert "isDefined" not in Import(Request(written(tmp_path, text), is_kept=True)).loaded.spec.source.text
