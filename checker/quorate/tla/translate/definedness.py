@@ -5,14 +5,15 @@ No rule that folds needs to know this: `with_operands` finds what it has dropped
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
+from functools import cache
 
 from quorate.tla.resolve.expressions import Expr, Op
 from quorate.tla.translate import logic
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Routine, Term
 from quorate.tla.translate.types import BOOL, Types
 
-_LAZY = frozenset({Op.CALL, Op.AND, Op.OR, Op.BOX, Op.ANGLE, Op.ENABLED})
+_LAZY = frozenset({Op.CALL, Op.AND, Op.OR, Op.BOX, Op.ANGLE, Op.ENABLED, Op.FLATTEN})
 """Operators whose translation sees to its operands itself."""
 
 
@@ -43,37 +44,37 @@ def after(ty: Types, earlier: Iterable[Term], result: Term) -> Term:
 
 def with_operands(ty: Types, operands: Iterable[Term], result: Term) -> Term:
     """The result of an operation, which is undefined if one of these operands is."""
-    doubtful = [each for each in operands if each.can_fail and (result.form is Form.KEYS or each not in result.args)]
+    doubtful = [each for each in operands if each.can_fail]
     if not doubtful:
         return result
-    kept = _written(ty, result, set(doubtful))
+    evaluated = _evaluated(ty, result, set(doubtful))
 
     def is_kept(term: Term) -> bool:
-        return not term.can_fail or term in kept or (not term.is_partial and all(map(is_kept, _parts(term))))
+        is_spliced = term.form is result.form in (Form.AND, Form.OR) and term.args == result.args[: len(term.args)]
+        if not term.can_fail or term in evaluated or is_spliced:
+            return True
+        return not term.is_partial and term.form is not Form.CALL and all(map(is_kept, term.args))
 
     return after(ty, (each for each in doubtful if not is_kept(each)), result)
 
 
-def _parts(term: Term) -> Iterator[Term]:
-    yield from term.args
-    if term.form is Form.CALL:
-        yield term.data.body
+def _evaluated(ty: Types, whole: Term, leaves: set[Term]) -> set[Term | Local]:
+    """The parts and names that the text of a term always evaluates, without those within the `leaves`."""
 
+    @cache
+    def of(term: Term) -> set[Term | Local]:
+        match term.form, term.args:
+            case Form.LOCAL, _:
+                return {term.data}
+            case Form.KEYS, (table,) if term not in leaves and ty.is_total(table.type[0]):  # type: ignore[arg-type]
+                return set()
+            case _ if term in leaves:
+                return {term}
+            case Form.LET, (value, body):
+                return {term, *of(body), *(of(value) if term.binds[0] in of(body) else ())}
+            case Form.IF, (test, yes, no):
+                return {term, *of(test), *(of(yes) & of(no) if no.type else of(yes))}
+        is_lazy = term.binds or term.form in (Form.AND, Form.OR, Form.IMPLIES)
+        return {term, *(part for each in term.args[: 1 if is_lazy else None] for part in of(each))}
 
-def _written(ty: Types, term: Term, leaves: set[Term]) -> set[Term | Local]:
-    """The parts and names that the text of a term has, without those within the `leaves`."""
-    found = set[Term | Local]()
-
-    def visit(part: Term) -> None:
-        if part in found:
-            return
-        found.add(part.data if part.form is Form.LOCAL else part)
-        if part in leaves or (part.form is Form.KEYS and ty.is_total(part.args[0].type[0])):  # type: ignore[arg-type]
-            return
-        if part.form is Form.LET:
-            visit(part.args[1])
-        for each in part.args if part.form is not Form.LET or part.binds[0] in found else ():
-            visit(each)
-
-    visit(term)
-    return found
+    return of(whole)

@@ -8,6 +8,7 @@ from typing import Any
 
 from quorate.support.frozen import frozen
 from quorate.tla.translate import functions, logic, sets
+from quorate.tla.translate.definedness import after
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import TRUE, Choice, Constant, Form, Local, Term, number
 from quorate.tla.translate.types import (
@@ -161,8 +162,9 @@ class Expressions:
         )
 
     def _into_union(self, term: Term, member: Member, union: Type) -> Code:
-        if member == self.ty.sentinel(union):
-            return Code("none", P.ATOM, True)
+        if member == (sentinel := self.ty.sentinel(union)) and sentinel is not None:
+            known = after(self.ty, [term], logic.atom(self.ty, sentinel.atom))
+            return self.code(known, union) if term.can_fail else Code("none", P.ATOM, True)
         if self.types.is_boxed(member, union):
             names = [self.types.atom(each) for each in (True, False)]
             return Code(Group("if ", self.formula(term, P.IMPLIES), " then {} else {}".format(*names)), P.BINDER, True)
