@@ -24,6 +24,14 @@ Skip(i) == x' = i /\ UNCHANGED <<st, q, r, s, table>>
 f[n \in 0..200] == x >= 0 \/ Near
 RECURSIVE Down(_)
 Down(n) == n = 0 \/ (Near /\ Down(n - 1))
+RECURSIVE Fits(_, _)
+Fits(v, n) == v \in Int \/ Fits(v, n - 1)
+Late == IF x < 140 THEN 0 ELSE 1
+fact[n \in 0..3] == IF n = 0 THEN 1 ELSE n * fact[n - 1]
+next[n \in Nat] == n + 1
+rows[n \in 0..3] == [i \in 0..1 |-> IF n = 0 THEN x ELSE rows[n - 1][i]]
+sum[S \in SUBSET (1..2)] == IF S = {} THEN 0 ELSE LET e == CHOOSE e \in S : TRUE IN e + sum[S \ {e}]
+none == [i \in 0..139 |-> {}]
 """
 
 
@@ -49,6 +57,18 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
         r'table[x] \in [{"p"} -> Int]',
         r"[a |-> r.a, b |-> 1].b = 1",
         r"Len(<<r.a>>) = 1",
+        r"fact[3 + Late] > 0",
+        r"next[-Late] >= 0",
+        r"rows[3 + Late][0] >= 0",
+        r"rows[3][1 + Late] >= 0",
+        r"sum[{1, 2 + Late}] > 0",
+        r"[i \in 0..139 |-> i][x] >= 0",
+        r"Fits(r.a, 1)",
+        r"s \cup none[x] = s",
+        r'[b |-> "a"] \in [b : {st["q"]}]',
+        r"(1 - Late) ^ (1 - Late) = 1",
+        r"SubSeq(<<>>, 1, Late) = <<>>",
+        r"ENABLED (x' = r.a /\ x' \in Int /\ UNCHANGED <<st, q, r, s, table>>)",
         r"Known \in Int",
         r"Near \/ TRUE",
         r"Near => TRUE",
@@ -60,7 +80,7 @@ def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_pa
 
 
 def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None:
-    more = "Next == Move\nFits(v) == v \\in Int /\\ (x > 200 => v > 0)\nP == [][Fits(r.a) /\\ x' > x]_x"
+    more = "Next == Move\nOk(v) == v \\in Int /\\ (x > 200 => v > 0)\nP == [][Ok(r.a) /\\ x' > x]_x"
     assert outcome(tmp_path, more, "PROPERTY P") == "error"
 
 
@@ -68,6 +88,8 @@ def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None
     "step",
     [
         r"Either(TRUE, Near) /\ Move",
+        r"(\A i \in 1..2 : TRUE \/ Near) /\ Move",
+        r"Move \/ \E i \in {Known} : \E k \in {} : Skip(i + k)",
         r"(x >= 0 \/ \A i \in 1..2 : Near) /\ Move",
         r"(x >= 0 \/ Known = 0) /\ Move",
         r"Move /\ (FALSE \/ [Near]_x)",
@@ -80,11 +102,16 @@ def test_a_step_meets_each_assertion_that_tlc_does(step: str, tmp_path: Path) ->
     assert outcome(tmp_path, f"Next == {step}") == "error"
 
 
-@pytest.mark.parametrize("guard", [r"\A i \in 1..2 : TRUE \/ Near", r"[n \in Nat |-> TRUE \/ Near][x]", "Down(x % 2)"])
+@pytest.mark.parametrize("guard", [r"[n \in Nat |-> TRUE \/ Near][x]", "Down(x % 2)"])
 def test_a_guard_that_could_skip_an_assertion_is_refused(guard: str, tmp_path: Path) -> None:
     with pytest.raises(SpecError, match="could skip an `Assert`"):
         outcome(tmp_path, f"Next == x % 2 = 0 /\\ ({guard}) /\\ Move")
     assert outcome(tmp_path, f"Next == x < 139 /\\ ({guard}) = TRUE /\\ Move") == "140"
+
+
+@pytest.mark.parametrize("guard", [r"\A i \in 1..2 : i = 1 \/ Known = 0", r"ENABLED (Either(Near, TRUE) /\ Move)"])
+def test_a_guard_with_branches_and_an_assertion_that_is_true_is_accepted(guard: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"Next == x < 139 /\\ ({guard}) /\\ Move") == "140"
 
 
 def test_an_assertion_in_a_branch_of_a_function_is_not_skipped(tmp_path: Path) -> None:

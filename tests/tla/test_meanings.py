@@ -584,7 +584,7 @@ Next == n < 300 /\ n' = n + 1 /\ UNCHANGED <<a, b, q, msgs>>
         (r"n = 300 => ~ENABLED \E m \in msgs : ~([to |-> m] \in msgs \/ m \in [id : Int]) /\ n' = n", "refused"),
         (r"~ENABLED (Add(IF n = 300 THEN 6 ELSE 0, n) /\ n' # n)", "refused"),
         ('(IF n = 300 THEN Find(n - 298, Head(q)) ELSE "ok") = "ok"', "violated"),
-        (r'(IF n = 300 THEN DOMAIN [i \in {"c"} |-> Head(q)] ELSE {"d"}) \subseteq {"d"}', "violated"),
+        (r'(IF n = 300 THEN DOMAIN [i \in {"c"} |-> Head(q)] ELSE {"d"}) \subseteq {"d"}', "refused"),
     ],
 )
 def test_a_part_without_a_translation_is_not_folded_away(formula: str, result: str, tmp_path: Path) -> None:

@@ -97,7 +97,8 @@ class Definition:
     """An operator, whose body is read when it is first needed.
 
     A `setting` has its value from the configuration. For `f[x \\in S] == e`, `at` is the operator that gives e for x,
-    which `is_entry`: it gets the value of its argument. In one that `is_list`, `Name!2` is an operand of the body.
+    which `is_entry`: it gets the value of its argument, and its body is `IF x \\in S THEN e ELSE` undefined.
+    In one that `is_list`, `Name!2` is an operand of the body.
     One that `is_variable` is a variable of an instance. It is never constant, because `ENABLED` can change it.
     """
 
@@ -146,7 +147,7 @@ _LEVELS = {
     **dict.fromkeys((Op.ALWAYS, Op.EVENTUALLY, Op.LEADS_TO, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS), Level.TEMPORAL),
 }
 _CHOICES = Op.OR, Op.EXISTS, Op.BOX
-_TESTS = Op.ASSERT, Op.NOT, Op.IFF, Op.EQUAL, Op.COMPARE, Op.IN, Op.SUBSET_EQ
+_TESTS = Op.ASSERT, Op.NOT, Op.IFF, Op.EQUAL, Op.COMPARE, Op.IN, Op.SUBSET_EQ, Op.ENABLED
 """Even in an action, the operands of these are only values."""
 _NONE: frozenset[Any] = frozenset()
 

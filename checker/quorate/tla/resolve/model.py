@@ -281,18 +281,20 @@ class Model(Reader):
         return self._function(name, node, scope)
 
     def _function(self, name: str, node: Node, scope: Scope) -> Definition:
-        """`f[x \\in S] == e` is an operator for e, and the function of its values. So it can be recursive."""
+        """`f[x \\in S] == e` is a function, and an operator for one of its entries, which can be recursive."""
         bounds = [each for each in children(node) if each.type == "quantifier_bound"]
         span, local = scope.span(node), scope.parent is not None
         parameter = key_of(bounds)
 
         def value() -> Expr:
-            return self.expr(child(node, "definition"), self.parameter(parameter, bounds, scope)[1])
+            domain, inner = self.parameter(parameter, bounds, scope)
+            entry = self.expr(child(node, "definition"), inner)
+            is_key = entry.derived(Op.IN, Expr(Op.BOUND, (), span, parameter), domain)
+            return entry.derived(Op.IF, is_key, entry, entry.derived(Op.UNDEFINED))
 
         def whole() -> Expr:
-            domain, _ = self.parameter(key := key_of(bounds), bounds, scope)
-            entry = Expr(Op.CALL, (Expr(Op.BOUND, (), span, key),), span, at)
-            return Expr(Op.FUNCTION, (domain, entry), span, binds=(key,))
+            domain, inner = self.parameter(key := key_of(bounds), bounds, scope)
+            return Expr(Op.FUNCTION, (domain, self.expr(child(node, "definition"), inner)), span, binds=(key,))
 
         at = Definition(name, (parameter,), value, span, local, is_entry=True)
         return Definition(name, (), whole, span, local, at=at)

@@ -184,6 +184,8 @@ class Actions:
                 if isinstance(values := formulas.parameters.evaluated(parts[0]), frozenset):
                     return [closure.inside(known(each)) for each in formulas.ty.order.sorted(values)]
                 return [_assigned_by_one(closure)]
+            case Op.FORALL if self._is_run(closure):
+                return [_assigned_by_one(closure)]
             case Op.UNCHANGED:
                 items = {each: each.variable(formulas.mapped) for each in parts[0].items(formulas.mapped)}
                 kept = {name for name in items.values() if name} - block.assigned

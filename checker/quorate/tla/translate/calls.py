@@ -77,17 +77,16 @@ class Calls:
         """One entry of a function that a recursion computes. Like TLC, it does not compute the others."""
         call, key = application.expr.args
         definition = call.data if call.op is Op.CALL else None
-        if (
-            not isinstance(definition, Definition)
-            or not definition.is_recursive
-            or definition.body.op is not Op.FUNCTION
-        ):
+        if not isinstance(definition, Definition) or not definition.is_recursive:
+            return None
+        if (whole := definition.body.args[1] if definition.is_entry else definition.body).op is not Op.FUNCTION:
             return None
         if application.is_constant or not self._calls_itself(definition):
             return None
         if definition not in self._entries:
-            at, whole = Binder("key"), definition.body
-            body = whole.derived(Op.APPLY, whole, Expr(Op.BOUND, (), whole.span, at))
+            body = whole.derived(Op.APPLY, whole, Expr(Op.BOUND, (), whole.span, at := Binder("key")))
+            if definition.is_entry:
+                body = whole.derived(Op.IF, definition.body.args[0], body, whole.derived(Op.UNDEFINED))
             parameters = (*definition.parameters, at)
             self._entries[definition] = replace(definition, parameters=parameters, read=lambda: body, known_facts=None)
         pointwise = Closure(Expr(Op.CALL, (*call.args, key), call.span, self._entries[definition]), application.env)
@@ -129,10 +128,6 @@ class Calls:
         assert routine.body is not None
         if routine.body.open or routine.body.next or not is_inhabited(routine.body.type):
             return None
-        if any(
-            each.can_fail and x not in routine.body.free for x, each in zip(routine.parameters, arguments, strict=True)
-        ):
-            return None  # folding has dropped the parameter
         if self._ty.cautious:
             strict = {each.data for each in subterms(routine.body, strict=True) if each.form is Form.LOCAL}
             pairs = zip(routine.parameters, arguments, strict=True)

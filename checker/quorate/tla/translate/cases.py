@@ -64,7 +64,7 @@ class _Splitter:
             if name.type:
                 case = replace(case, parameters=(*case.parameters, (name, among)))
                 yield from self.split(body, case, after, may_rename=may_rename)
-            elif logic.if_empty(among, FALSE) is not FALSE:
+            elif logic.if_empty(among, FALSE) is not FALSE or any(each.can_fail for _, each in case.parameters):
                 yield replace(case, conjuncts=(*case.conjuncts, action, *after))
         elif action.op is Op.AND and (position := self._main(parts, case)) is not None:
             case = replace(case, conjuncts=(*case.conjuncts, *parts[:position]))

@@ -12,6 +12,7 @@ from quorate.tla.errors import BadModule, Refusal, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.translate import logic, sets
+from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term
 from quorate.tla.translate.types import Boolean, Integer, SetOf, Types
@@ -66,7 +67,8 @@ class Context(ABC):
 
     def unchanged(self, closure: Closure) -> Term:
         terms = [self.term(each) for each in closure.items(self.mapped)]
-        return logic.conjunction(logic.equality(self.ty, primed(each, closure), each) for each in terms)
+        tests = (with_operands(self.ty, [x], logic.equality(self.ty, primed(x, closure), x)) for x in terms)
+        return logic.conjunction(tests)
 
 
 def primed(term: Term, closure: Closure) -> Term:

@@ -162,10 +162,13 @@ class Formulas(Context):
         def product(base: Term, exponent: Term) -> Term:
             steps, one = sets.interval(number(1), exponent), number(1)
             power = sets.fold(self.ty, steps, one, ("i", "p"), lambda _, so_far: logic.arithmetic("*", so_far, base))
-            return logic.conditional(self.ty, logic.comparison(">=", exponent, number(0)), power, UNDEFINED)
+            has_base = logic.negation(logic.equality(self.ty, base, number(0)))
+            is_first = logic.conjunction([logic.equality(self.ty, exponent, number(0)), has_base])
+            is_defined = logic.disjunction([logic.comparison(">", exponent, number(0)), is_first])
+            return logic.conditional(self.ty, is_defined, power, UNDEFINED)
 
         base, exponent = map(self.integer, parts)
-        if base.literal is not None and exponent.literal in range(62):
+        if base.literal and exponent.literal in range(62):
             return number(base.literal**exponent.literal)
         return logic.helper(self.ty, "power", {"base": base, "exponent": exponent}, product)
 
@@ -248,8 +251,12 @@ class Formulas(Context):
         whole = function.unfolded() if function.is_constant and not function.expr.facts.recursions else function
         if is_written or (whole.op is Op.FUNCTION and whole.parts[0].is_unlisted()):
             self.parameters.fix_others(function)
-            return logic.shared(self.term(key), lambda it: self.inside(whole, it), "key")
+            return logic.shared(self.term(key), partial(self._entry, whole), "key")
         return functions.applied(self.ty, self.term(function), self.term(key))
+
+    def _entry(self, function: Closure, key: Term) -> Term:
+        is_key = member(self, key, function.parts[0])
+        return logic.conditional(self.ty, is_key, self.inside(function, key), UNDEFINED)
 
     def _of_functions(self, closure: Closure, parts: list[Closure]) -> Term | None:
         ty = self.ty
@@ -274,7 +281,6 @@ class Formulas(Context):
                 return functions.tuple_of([*map(self.term, parts)])
             case Op.DOMAIN if not self.mapped and (whole := self.parameters.unfolded(parts[0])).op is Op.FUNCTION:
                 table = self.term(parts[0])  # without values, its type has no keys either
-                self._operands.clear()  # TLC does not evaluate the values
                 return functions.keys(ty, table) if is_inhabited(table.type) else self.set(whole.parts[0])
             case Op.HEAD:
                 return functions.applied(ty, self.term(parts[0]), number(1))

@@ -315,7 +315,7 @@ def subsequence(ty: Types, sequence: Term, first: Term, last: Term) -> Term:
     if not first.type or not last.type:
         return UNDEFINED
     if not item_type(sequence := as_sequence(ty, sequence)):
-        return sequence
+        return conditional(ty, logic.comparison(">", first, last), sequence, UNDEFINED)
     return helper(ty, "SubSeq", {"s": sequence, "first": as_type(first, INT), "last": as_type(last, INT)}, sliced)
 
 

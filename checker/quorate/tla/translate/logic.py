@@ -66,10 +66,12 @@ def conditional(ty: Types, test: Term, yes: Term, no: Term) -> Term:
 
 def if_empty(whole: Term, result: Term) -> Term:
     """The result for a set or a sequence whose items have no type: it is empty, or else its items are undefined."""
-    if whole.is_typed and not whole.open and all(is_inhabited(name.type) for name in whole.free):
+    is_empty = whole.is_typed and not whole.open and all(is_inhabited(name.type) for name in whole.free)
+    if is_empty and not whole.can_fail:
         return result
     count = Term(Form.SIZE if find(whole.type, SetOf) else Form.LENGTH, INT, (whole,))
-    return Term(Form.IF, result.type, (comparison("<=", count, number(0)), result, UNDEFINED)) if whole.type else whole
+    test = comparison(">=" if is_empty else "<=", count, number(0))  # the first only evaluates it
+    return Term(Form.IF, result.type, (test, result, UNDEFINED)) if whole.type else whole
 
 
 def quantified(form: Form, name: Local, among: Term, body: Term) -> Term:
@@ -164,7 +166,7 @@ def let(name: Local, value: Term, body: Term) -> Term:
 
 def call(routine: Routine, arguments: Sequence[Term]) -> Term:
     assert routine.body is not None
-    if routine.body.form in (Form.LITERAL, Form.UNDEFINED):
+    if routine.body is UNDEFINED or (routine.body.form is Form.LITERAL and not any(x.can_fail for x in arguments)):
         return routine.body
     return Term(Form.CALL, routine.body.type, tuple(arguments), routine)
 

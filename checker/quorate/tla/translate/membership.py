@@ -8,6 +8,7 @@ from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Level, Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.context import Context
+from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.logic import conjunction, disjunction, equality
 from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, number, truth
 from quorate.tla.translate.types import Boolean, Enum, Indexed, Integer, Map, Record, SetOf, Tuple, is_sequence
@@ -17,7 +18,8 @@ def member(formulas: Context, item: Term, among: Closure) -> Term:
     """`item \\in among`"""
     ty, definition = formulas.ty, among.expr.data
     if not among.is_unlisted() or not item.type:
-        return sets.contains(ty, formulas.set(among) if item.type else item, item)
+        listed = formulas.set(among) if item.type else item
+        return with_operands(ty, [listed], sets.contains(ty, listed, item))
     if among.op is Op.CALL and isinstance(definition, Definition):
         if formulas.parameters.term(definition):
             return sets.contains(ty, formulas.set(among), item)
@@ -83,12 +85,13 @@ def _of_one_kind(formulas: Context, item: Term, among: Closure) -> Term:
         case Op.SUBSETS, SetOf() if parts[0].is_unlisted():
             return sets.for_all(item, inside(0))
         case Op.SUBSETS, SetOf():
-            return sets.related(ty, Form.SUBSET, item, formulas.set(parts[0]))
+            whole = formulas.set(parts[0])
+            return with_operands(ty, [whole], sets.related(ty, Form.SUBSET, item, whole))
         case Op.SEQUENCES, _ if isinstance(kind, Indexed):
             fits = TRUE if is_sequence(kind) else has_keys(sets.interval(number(1), functions.length(ty, item)))
             return conjunction([fits, all_values(inside(0))])
         case Op.FUNCTIONS, _ if isinstance(kind, Indexed | Record):
-            fits = has_keys(formulas.set(parts[0]))
+            fits = with_operands(ty, [domain := formulas.set(parts[0])], has_keys(domain))
             return FALSE if fits is FALSE else conjunction([fits, all_values(inside(1))])
         case Op.PRODUCT, _ if isinstance(kind, Indexed):
             positions = [number(i) for i in range(1, len(parts) + 1)]

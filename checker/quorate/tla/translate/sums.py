@@ -5,13 +5,19 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.tla.translate import logic, sets
-from quorate.tla.translate.terms import TRUE, Form, Local, Routine, Term, same
+from quorate.tla.translate.terms import TRUE, UNDEFINED, Form, Local, Routine, Term, same
 from quorate.tla.translate.types import INT, SetOf, Types
 
 
 def as_sum(ty: Types, routine: Routine, body: Term) -> Term | None:
-    """The sum for `IF S = {} THEN 0 ELSE e + F(S \\ {x})`, in which `e` uses `S` only in `x`, any element of `S`."""
+    """The sum for `IF S = {} THEN 0 ELSE e + F(S \\ {x})`, in which `e` uses `S` only in `x`, any element of `S`.
+
+    A function first tests that `S` is a subset of some set, which then holds for each further call too.
+    """
     match body:
+        case Term(Form.IF, args=(Term(Form.SUBSET, args=(part, domain)) as is_key, entry, Term(Form.UNDEFINED))):
+            found = as_sum(ty, routine, entry) if domain.free.isdisjoint(routine.parameters) else None
+            return replace(body, args=(is_key, found, UNDEFINED)) if found and same(found.args[0], part) else None
         case Term(Form.IF, args=(test, Term(Form.LITERAL, data=0), Term(Form.ARITHMETIC, args=operands, data="+"))):
             sets_ = (each for each in routine.parameters if [*map(type, each.type)] == [SetOf])
             whole = next((s for s in sets_ if same(test, logic.equality(ty, s.term, sets.NO_ELEMENTS))), None)

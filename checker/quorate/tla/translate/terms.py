@@ -97,7 +97,8 @@ class Routine:
 
 _NONE: frozenset[Any] = frozenset()
 _ROUNDS, _MUCH = 4, 200
-_PARTIAL = frozenset({Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTREME, Form.TAIL, Form.SLICE})
+_PARTIAL = {Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTREME, Form.TAIL, Form.SLICE, Form.NEXT}
+"""NEXT stands for an assignment, which can wait until its value is needed."""
 
 
 @dataclass(eq=False, slots=True)
