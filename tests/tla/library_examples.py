@@ -221,6 +221,7 @@ _TABLES = {
         CommonPrefixes({{<<4, 5>>, <<4, 6>>}}) ==> {{<<>>, <<4>>}}
         LongestCommonPrefix({{<<4, 5, 6>>, <<4, 5, 7>>}}) ==> <<4, 5>>
         FoldSeq(LAMBDA n, s : Append(s, n), <<>>, <<6, 4, 5>>) ==> <<6, 4, 5>>
+        FoldSeq(+, 0, [i \in 0..2 |-> 2]) ==> 6
         FoldLeft({_DIGITS}, 1, <<6, 4, 5>>) ==> 1645
         FoldRight(LAMBDA n, s : Append(s, n), <<6, 4, 5>>, <<>>) ==> <<5, 4, 6>>
         FoldLeftDomain({_DIGITS}, 9, <<6, 4, 5>>) ==> 9123

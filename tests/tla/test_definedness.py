@@ -79,6 +79,39 @@ def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_pa
     assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == "error"
 
 
+CHANGING = r"""CONSTANTS None, P
+VARIABLES x, v
+Init == x = 0 /\ v = {}
+Next == x < 150 /\ x' = x + 1 /\ v' = IF x < 140 THEN v ELSE {}
+Inv == {}
+-- CONSTANTS None = None P = {{p, q}} INVARIANT Inv CHECK_DEADLOCK FALSE"""
+
+
+@pytest.mark.parametrize(
+    ("first", "later", "claim"),
+    [
+        ("[a |-> 1]", "None", r'"a" \in DOMAIN v'),
+        (r"[e \in P |-> 1]", "None", "DOMAIN v = P"),
+        ("<<1, 2>>", "None", "Len(v) = 2"),
+        ("P", "None", r"v \subseteq P"),
+        ('{"a"}', "None", r'\A e \in v : e = "a"'),
+        ("<<1>>", "None", "[v EXCEPT ![1] = 2] = <<2>>"),
+        ("FALSE", "None", "~(v <=> TRUE)"),
+        ("<<1, 2>>", r"[i \in 2..3 |-> i]", "Len(v) = 2"),
+        ("<<1>>", r"[i \in 0..1 |-> i]", "Head(v) = 1"),
+        ("{<<1, 2>>}", "{<<1, 2, 3>>}", r"\A <<a, b>> \in v : a + b = 3"),
+    ],
+)
+def test_an_operand_of_another_kind_is_an_error(first: str, later: str, claim: str, tmp_path: Path) -> None:
+    assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, first, claim)))) == "151"
+    assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, later, claim)))) == "error"
+
+
+def test_an_empty_function_has_a_length(tmp_path: Path) -> None:
+    text = CHANGING.format(r"[e \in P |-> 1]", "<<>>", "x > 140 => Len(v) = 0")
+    assert result_of(verdict_of(written(tmp_path, text))) == "151"
+
+
 def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None:
     more = "Next == Move\nOk(v) == v \\in Int /\\ (x > 200 => v > 0)\nP == [][Ok(r.a) /\\ x' > x]_x"
     assert outcome(tmp_path, more, "PROPERTY P") == "error"

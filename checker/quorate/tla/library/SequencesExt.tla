@@ -24,7 +24,8 @@ SeqMod(a, b) == ((a - 1) % b) + 1
 SelectInSeq(s, Fits(_)) == Fold(LAMBDA i, first : IF first = 0 /\ Fits(s[i]) THEN i ELSE first, 0, 1..Len(s))
 SelectLastInSeq(s, Fits(_)) == Fold(LAMBDA i, last : IF Fits(s[i]) THEN i ELSE last, 0, 1..Len(s))
 SelectInSubSeq(s, first, last, Fits(_)) ==
-    Fold(LAMBDA i, found : IF found = 0 /\ Fits(s[i]) THEN i ELSE found, 0, first..last)
+    IF SubSeq(s, first, last) = <<>> THEN 0
+    ELSE Fold(LAMBDA i, found : IF found = 0 /\ Fits(s[i]) THEN i ELSE found, 0, first..last)
 SelectLastInSubSeq(s, first, last, Fits(_)) == Fold(LAMBDA i, found : IF Fits(s[i]) THEN i ELSE found, 0, first..last)
 InsertAt(s, i, item) == Append(SubSeq(s, 1, i - 1), item) \o SubSeq(s, i, Len(s))
 ReplaceAt(s, i, item) == [s EXCEPT ![i] = item]
@@ -47,7 +48,7 @@ LOCAL Agreeing(s, seqs) ==
     Fold(LAMBDA i, n : IF n = i - 1 /\ (\A t \in seqs : i <= Len(t) /\ t[i] = s[i]) THEN i ELSE n, 0, 1..Len(s))
 LongestCommonPrefix(seqs) == CHOOSE start \in {SubSeq(s, 1, Agreeing(s, seqs)) : s \in seqs} : TRUE
 
-FoldSeq(Op(_, _), base, s) == Fold(LAMBDA i, result : Op(s[i], result), base, 1..Len(s))
+FoldSeq(Op(_, _), base, s) == Fold(LAMBDA i, result : Op(s[i], result), base, DOMAIN s)
 FoldLeft(Op(_, _), base, s) == Fold(LAMBDA i, result : Op(result, s[i]), base, 1..Len(s))
 FoldRight(Op(_, _), s, base) == Fold(LAMBDA i, result : Op(s[Len(s) + 1 - i], result), base, 1..Len(s))
 FoldLeftDomain(Op(_, _), base, s) == Fold(LAMBDA i, result : Op(result, i), base, 1..Len(s))

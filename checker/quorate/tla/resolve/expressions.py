@@ -67,9 +67,10 @@ class Facts(NamedTuple):
 
 @dataclass(eq=False)
 class Binder:
-    """A parameter or a bound name."""
+    """A parameter or a bound name. One for a pattern such as `<<a, b>>` has so many `items`."""
 
     name: str
+    items: int = 0
 
 
 @dataclass(eq=False)

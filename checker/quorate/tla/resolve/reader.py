@@ -245,7 +245,7 @@ class Reader(ABC):
         binders, sets, names = list[Binder](), list[Expr](), dict[str, Meaning]()
         for node in nodes:
             for pattern in children(node, "intro"):
-                binders.append(binder := Binder("_".join(map(text_of, children(pattern) or [pattern]))))
+                binders.append(binder := _binder(pattern))
                 sets.append(self.expr(child(node, "set"), scope))
                 names |= _names(pattern, Expr(Op.BOUND, (), scope.span(pattern), binder))
         return binders, sets, scope.inner(names)
@@ -260,7 +260,12 @@ class Reader(ABC):
 
 
 def key_of(bounds: Sequence[Node]) -> Binder:
-    return Binder("_".join(text_of(each) for bound in bounds for each in children(bound, "intro")))
+    patterns = [each for bound in bounds for each in children(bound, "intro")]
+    return Binder("_".join(map(text_of, patterns)), len(children(patterns[0])) if len(patterns) == 1 else 0)
+
+
+def _binder(pattern: Node) -> Binder:
+    return Binder("_".join(map(text_of, children(pattern) or [pattern])), len(children(pattern)))
 
 
 def literal(value: Value, span: Span | None) -> Expr:

@@ -10,11 +10,11 @@ from quorate.source import Span
 from quorate.support.waiting import on_wait
 from quorate.tla.errors import BadModule, Refusal, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Definition
-from quorate.tla.translate import logic, sets
+from quorate.tla.resolve.expressions import Binder, Definition, Expr
+from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.parameters import Parameters
-from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term
+from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term, number
 from quorate.tla.translate.types import Boolean, Integer, SetOf, Types
 
 MOST_TERMS = 400_000
@@ -27,6 +27,7 @@ class Context(ABC):
     def __init__(self, ty: Types, parameters: Parameters) -> None:
         self.ty, self.parameters, self._work = ty, parameters, 0
         self.mapped: dict[Definition, str] = {}
+        self._operands: dict[Expr, Term] = {}  # of the expression that is being translated, as it uses them
 
     @abstractmethod
     def term(self, closure: Closure) -> Term:
@@ -41,22 +42,35 @@ class Context(ABC):
             raise TooLarge(message, span, "use nested actions less often; each use is a copy")
 
     def formula(self, closure: Closure) -> Term:
-        return logic.as_kind(self.term(closure), Boolean)
+        return self._of_kind(closure, Boolean)
 
     def integer(self, closure: Closure) -> Term:
-        return logic.as_kind(self.term(closure), Integer)
+        return self._of_kind(closure, Integer)
 
     def set(self, closure: Closure) -> Term:
-        return logic.as_kind(self.term(closure), SetOf)
+        return self._of_kind(closure, SetOf)
+
+    def _of_kind(self, closure: Closure, kind: type) -> Term:
+        self._operands[closure.expr] = found = logic.as_kind(self.term(closure), kind)
+        return found
 
     def variable(self, name: str, form: Form = Form.VARIABLE) -> Term:
         return Term(form, self.ty.variable(name), data=name) if self.ty.variable(name) else UNDEFINED
 
     def bounds(self, closure: Closure) -> tuple[list[tuple[Local, Term]], Closure]:
         """The names that an expression binds, each with its set, and its body."""
-        choices = [self.set(each) for each in closure.parts[:-1]]
+        choices = [self._choices(*each) for each in zip(closure.expr.binds, closure.parts[:-1], strict=True)]
         names = [sets.each_of(each.name, among) for each, among in zip(closure.expr.binds, choices, strict=True)]
         return [*zip(names, choices, strict=True)], closure.inside(*(each.term for each in names))
+
+    def _choices(self, name: Binder, among: Closure) -> Term:
+        """A set, which is undefined if an element does not fit the pattern of the name."""
+        ty, found = self.ty, self.set(among)
+        if not name.items:
+            return found
+        fits = sets.for_all(found, lambda x: logic.equality(ty, functions.sequence_length(ty, x), number(name.items)))
+        self._operands[among.expr] = found = logic.conditional(ty, fits, found, UNDEFINED)
+        return found
 
     def inside(self, binder: Closure, value: Term) -> Term:
         """The body of an expression whose bound name has this value. A prime there must not reach the value."""

@@ -56,7 +56,6 @@ class Formulas(Context):
         self._deepest_action = deepest_action
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
-        self._operands: dict[Expr, Term] = {}  # of the expression that is being translated
 
     def term(self, closure: Closure) -> Term:
         self.spend(closure.expr.span)
@@ -133,7 +132,7 @@ class Formulas(Context):
                     return self.term(parts[1 if test is TRUE else 2])
                 return logic.conditional(ty, test, self.term(parts[1]), self.term(parts[2]))
             case Op.EQUAL | Op.IFF:
-                return logic.equality(ty, *map(self.term, parts))
+                return logic.equality(ty, *map(self.term if closure.op is Op.EQUAL else self.formula, parts))
             case Op.NEGATIVE:
                 return logic.arithmetic("-", number(0), self.integer(parts[0]))
             case Op.ARITHMETIC if data == "^":
@@ -282,8 +281,6 @@ class Formulas(Context):
             case Op.DOMAIN if not self.mapped and (whole := self.parameters.unfolded(parts[0])).op is Op.FUNCTION:
                 table = self.term(parts[0])  # without values, its type has no keys either
                 return functions.keys(ty, table) if is_inhabited(table.type) else self.set(whole.parts[0])
-            case Op.HEAD:
-                return functions.applied(ty, self.term(parts[0]), number(1))
             case op if op in _STRICT:
                 terms = [*map(self.term, parts)]
                 found: Term = _STRICT[op](ty, *terms)  # type: ignore[operator]
@@ -314,7 +311,8 @@ class Formulas(Context):
 
 _STRICT = {
     Op.DOMAIN: functions.keys, Op.SINGLETON: functions.singleton,
-    Op.MERGE: functions.merged, Op.LENGTH: functions.length, Op.APPEND: functions.appended, Op.TAIL: functions.tail,
+    Op.MERGE: functions.merged, Op.LENGTH: functions.sequence_length, Op.APPEND: functions.appended,
+    Op.HEAD: functions.head, Op.TAIL: functions.tail,
     Op.CONCAT: functions.concatenated, Op.SUBSEQUENCE: functions.subsequence,
 }  # fmt: skip
 

@@ -6,12 +6,14 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from quorate.tla.translate import logic, sets
-from quorate.tla.translate.logic import as_type, by_member, conditional, equality, helper, shared
+from quorate.tla.translate.definedness import after, with_operands
+from quorate.tla.translate.logic import as_type, conditional, equality, helper, shared
 from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term, number
 from quorate.tla.translate.types import (
     EMPTY,
     INT,
     Indexed,
+    Interval,
     Map,
     Record,
     Seq,
@@ -27,6 +29,24 @@ NO_ENTRIES = Term(Form.TUPLE, (Seq(EMPTY),))
 
 _TAGS = ("type", "kind", "tag")
 _LONGEST_CHAIN = 16  # of cases, because a spec has a limit on nesting
+
+
+def by_member(ty: Types, term: Term, make: Callable[[Term], Term]) -> Term:
+    """A value that is made for each member of the term's type."""
+    if len(term.type) < 2:
+        return make(term) if term.type else UNDEFINED
+
+    def chain(it: Term) -> Term:
+        made = [(one, make(one)) for one in (as_type(it, (member,)) for member in reversed(it.type))]
+        if not (typed := [(one, value) for one, value in made if value.type]):
+            return UNDEFINED
+        (last, result), *others = typed
+        result = with_operands(ty, [last] * (len(typed) < len(made)), result)  # the members without a value come here
+        for one, value in others:
+            result = conditional(ty, logic.is_member(it, one.type[0]), value, result)
+        return result
+
+    return shared(term, chain)
 
 
 def tuple_of(items: Sequence[Term]) -> Term:
@@ -286,6 +306,24 @@ def length(ty: Types, term: Term) -> Term:
         case (Seq(item),):
             return Term(Form.LENGTH, INT, (term,)) if item else logic.if_empty(term, number(0))
     return sets.size(keys(ty, term))
+
+
+def sequence_length(ty: Types, term: Term) -> Term:
+    """`Len(s)`, which is undefined for any other function."""
+
+    def checked(table: Term) -> Term:
+        count = length(ty, table)
+        return conditional(ty, equality(ty, keys(ty, table), sets.interval(number(1), count)), count, UNDEFINED)
+
+    indexed, member = logic.as_kind(term, Indexed), find(term.type, Map)
+    if member and not (isinstance(member.domain, Interval) and member.domain.low == 1):
+        return helper(ty, "Len", {"f": indexed}, checked)
+    return with_operands(ty, [indexed], length(ty, indexed))
+
+
+def head(ty: Types, term: Term) -> Term:
+    first = applied(ty, term, number(1))
+    return after(ty, [sequence_length(ty, term)], first) if find(term.type, Map) else first
 
 
 def appended(ty: Types, sequence: Term, item: Term) -> Term:

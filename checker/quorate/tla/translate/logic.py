@@ -134,21 +134,6 @@ def holds_for(ty: Types, term: Term, test: Callable[[Term], Term]) -> Term:
     return disjunction([conjunction([is_member(term, member), each]) for member, each in pairs if each is not FALSE])
 
 
-def by_member(ty: Types, term: Term, make: Callable[[Term], Term]) -> Term:
-    """A value that is made for each member of the term's type."""
-    if len(term.type) < 2:
-        return make(term) if term.type else UNDEFINED
-
-    def chain(it: Term) -> Term:
-        result = UNDEFINED
-        for member in reversed(it.type):
-            if (value := make(as_type(it, (member,)))).type:
-                result = conditional(ty, is_member(it, member), value, result) if result.type else value
-        return result
-
-    return shared(term, chain)
-
-
 # --- terms that are used several times --------------------------------------------------------------
 
 
