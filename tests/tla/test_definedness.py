@@ -69,6 +69,13 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
         r"(1 - Late) ^ (1 - Late) = 1",
         r"SubSeq(<<>>, 1, Late) = <<>>",
         r"ENABLED (x' = r.a /\ x' \in Int /\ UNCHANGED <<st, q, r, s, table>>)",
+        r"Late = 0 \/ fact[Len({1, 2})] = 2",
+        r"Late = 0 \/ fact[TRUE + 1] = 2",
+        r"Late = 0 \/ fact[IF 1 THEN 2 ELSE 3] = 2",
+        r"Late = 0 \/ fact[Cardinality(<<1, 2>>)] = 2",
+        r"Late = 0 \/ <<1, 2, x>> \in {<<a, b>> \in Seq(Nat) : a < b}",
+        r"Late = 0 \/ [<<a, b>> \in {<<1, 2, 3>>}, c \in {x} |-> a][<<1, 2, 3>>, x] = 1",
+        r"Late = 0 \/ LET g[<<a, b>> \in Seq(Nat)] == a IN g[<<1, 2, x>>] = 1",
         r"Known \in Int",
         r"Near \/ TRUE",
         r"Near => TRUE",
@@ -121,6 +128,7 @@ def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None
     "step",
     [
         r"Either(TRUE, Near) /\ Move",
+        r"IF Late = 0 THEN Move ELSE \A <<a, b>> \in {<<1, 2, 3>>} : Skip(a)",
         r"(\A i \in 1..2 : TRUE \/ Near) /\ Move",
         r"Move \/ \E i \in {Known} : \E k \in {} : Skip(i + k)",
         r"(x >= 0 \/ \A i \in 1..2 : Near) /\ Move",
@@ -131,7 +139,7 @@ def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None
         r"x >= 0 /\ (Move \/ (Known = 0 /\ 1 = 2 /\ Skip(0)))",
     ],
 )
-def test_a_step_meets_each_assertion_that_tlc_does(step: str, tmp_path: Path) -> None:
+def test_a_step_meets_each_error_that_tlc_does(step: str, tmp_path: Path) -> None:
     assert outcome(tmp_path, f"Next == {step}") == "error"
 
 

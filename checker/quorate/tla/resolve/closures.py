@@ -39,8 +39,15 @@ class Closure:
         return [Closure(each, self.env) for each in self.expr.args]
 
     def inside(self, *meanings: Any) -> Closure:
-        """The last operand, with these meanings for the names that the expression binds."""
-        return Closure(self.expr.args[-1], {**self.env, **dict(zip(self.expr.binds, meanings, strict=True))})
+        """The last operand, with these meanings for the names that the expression binds.
+
+        It is undefined if a known value does not fit its pattern.
+        """
+        bound = dict(zip(self.expr.binds, meanings, strict=True))
+        patterns = ((name.items, x.value) for name, x in bound.items() if name.items and isinstance(x, Closure))
+        if not all(isinstance(value, tuple) and len(value) == items for items, value in patterns):
+            return self.derived(Op.UNDEFINED)
+        return Closure(self.expr.args[-1], {**self.env, **bound})
 
     def derived(self, op: Op, *args: Expr) -> Closure:
         return Closure(self.expr.derived(op, *args), self.env)

@@ -11,13 +11,17 @@ from typing import Any
 
 from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Definition, Op
-from quorate.tla.values import Order, Value, entries, function, has_one_text, is_same, mixes_kinds
+from quorate.tla.values import Function, Order, Value, entries, function, has_one_text, is_same, mixes_kinds
 
 _MUCH_WORK, _MOST_WORK, _WORK_OF_A_CHOICE = 1000, 300_000, 3_000_000
 
+_ANY, _BOOL, _INT, _SET = (), (bool,), (int,), (frozenset,)
+_SEQ, _TEXT, _TABLE = (tuple,), (tuple, str), (tuple, Function)
+
 _SIGNS: dict[str, Callable[[Any, Any], Any]] = {
-    "+": operator.add, "-": operator.sub, "*": operator.mul, "/": operator.floordiv, "%": operator.mod,
-    "^": lambda base, power: base**power if 0 <= power < 64 else _fail(),
+    "+": operator.add, "-": operator.sub, "*": operator.mul, "/": operator.floordiv,
+    "%": lambda number, divisor: number % divisor if divisor > 0 else _fail(),
+    "^": lambda base, power: base**power if 0 <= power < 64 and (base or power) else _fail(),
     "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge,
 }  # fmt: skip
 _STRICT: dict[Op, Callable[..., Any]] = {
@@ -25,7 +29,8 @@ _STRICT: dict[Op, Callable[..., Any]] = {
     Op.EQUAL: is_same,
     Op.SET: lambda *items: frozenset(items), Op.UNION: frozenset.union, Op.INTERSECTION: frozenset.intersection,
     Op.DIFFERENCE: frozenset.difference, Op.SUBSET_EQ: frozenset.issubset, Op.IN: lambda item, among: item in among,
-    Op.FLATTEN: lambda sets: frozenset().union(*sets), Op.CARDINALITY: len, Op.LENGTH: len, Op.CONCAT: operator.add,
+    Op.FLATTEN: lambda sets: frozenset().union(*(_of_kind(each, _SET) for each in sets)),
+    Op.CARDINALITY: len, Op.LENGTH: len, Op.CONCAT: operator.add,
     Op.TUPLE: lambda *items: items, Op.APPEND: lambda items, item: (*items, item), Op.HEAD: lambda items: items[0],
     Op.TAIL: lambda items: items[1:] if items else _fail(),
     Op.SUBSEQUENCE: lambda s, i, j: s[:0] if i > j else s[i - 1 : j] if i > 0 and j <= len(s) else _fail(),
@@ -33,6 +38,16 @@ _STRICT: dict[Op, Callable[..., Any]] = {
     Op.SINGLETON: lambda key, value: function({key: value}),
     Op.MERGE: lambda first, second: function({**entries(second), **entries(first)}),
 }  # fmt: skip
+_KINDS: dict[Op, tuple[tuple[type, ...], ...]] = {
+    **dict.fromkeys((Op.EQUAL, Op.SET, Op.TUPLE, Op.SINGLETON), (_ANY,)),
+    **dict.fromkeys((Op.UNION, Op.INTERSECTION, Op.DIFFERENCE, Op.SUBSET_EQ, Op.FLATTEN, Op.CARDINALITY), (_SET,)),
+    **dict.fromkeys((Op.PRODUCT, Op.SUBSETS, Op.RECORDS, Op.FUNCTIONS), (_SET,)),
+    **dict.fromkeys((Op.NEGATIVE, Op.ARITHMETIC, Op.COMPARE, Op.RANGE), (_INT,)),
+    **dict.fromkeys((Op.LENGTH, Op.CONCAT, Op.TAIL), (_TEXT,)),
+    Op.NOT: (_BOOL,), Op.IFF: (_BOOL,), Op.IN: (_ANY, _SET), Op.HEAD: (_SEQ,), Op.APPEND: (_SEQ, _ANY),
+    Op.SUBSEQUENCE: (_TEXT, _INT), Op.APPLY: (_TABLE, _ANY), Op.DOMAIN: (_TABLE,), Op.MERGE: (_TABLE,),
+}  # fmt: skip
+"""The types that each operand can have. The last entry applies to all further operands."""
 _COMPARED: dict[Op, Callable[..., Iterable[Value]]] = {
     **dict.fromkeys((Op.UNION, Op.INTERSECTION, Op.DIFFERENCE, Op.SUBSET_EQ), itertools.chain),
     Op.SET: lambda *items: items, Op.IN: lambda item, among: (item, *among), Op.FLATTEN: itertools.chain.from_iterable,
@@ -44,6 +59,11 @@ _COMPARED: dict[Op, Callable[..., Iterable[Value]]] = {
 
 def _fail() -> Any:
     raise ValueError
+
+
+def _of_kind(value: Any, kinds: tuple[type, ...]) -> Any:
+    """Python would add truth values, or take the length of a set."""
+    return value if not kinds or type(value) in kinds else _fail()
 
 
 def _distinct(values: Iterable[Value]) -> None:
@@ -83,12 +103,22 @@ class Constants:
             self._spend(len(closure.value) // 4 if isinstance(closure.value, frozenset) else 0)
         return closure.value
 
+    def _truth(self, closure: Closure) -> Any:
+        return _of_kind(self._value(closure), _BOOL)
+
+    def _set(self, closure: Closure) -> Any:
+        return _of_kind(self._value(closure), _SET)
+
+    def _operands(self, op: Op, parts: list[Closure]) -> list[Any]:
+        kinds = _KINDS[op]
+        return [_of_kind(self._value(each), kinds[min(i, len(kinds) - 1)]) for i, each in enumerate(parts)]
+
     def _computed(self, closure: Closure, op: Op, parts: list[Closure]) -> Any:
-        value, data = self._value, closure.expr.data
+        value, truth, data = self._value, self._truth, closure.expr.data
         if op is Op.IN and parts[1].op in (Op.NAT, Op.INT):
             return type(item := value(parts[0])) is int and (item >= 0 or parts[1].op is Op.INT)
         if op in _STRICT:
-            operands = [*map(value, parts)]
+            operands = self._operands(op, parts)
             _distinct(_COMPARED[op](*operands) if op in _COMPARED else ())
             return _STRICT[op](*operands)
         match op:
@@ -101,34 +131,34 @@ class Constants:
             case Op.CALL:
                 return value(closure.entered())
             case Op.ARITHMETIC | Op.COMPARE:
-                return _SIGNS[data](*map(value, parts))
+                return _SIGNS[data](*self._operands(op, parts))
             case Op.AND | Op.OR:
-                return (all if op is Op.AND else any)(map(value, parts))
+                return (all if op is Op.AND else any)(map(truth, parts))
             case Op.IMPLIES:
-                return not value(parts[0]) or value(parts[1])
+                return not truth(parts[0]) or truth(parts[1])
             case Op.IF:
-                return value(parts[1] if value(parts[0]) else parts[2])
+                return value(parts[1] if truth(parts[0]) else parts[2])
             case Op.ASSERT:
-                return value(parts[0]) or _fail()
+                return truth(parts[0]) or _fail()
             case Op.TO_STRING:
                 return self._order.text(shown) if has_one_text(shown := value(parts[0])) else _fail()
             case Op.RECORD:
                 return function(dict(zip(data, map(value, parts), strict=True)))
             case Op.EXCEPT:
-                table, key = entries(value(parts[0])), value(parts[1])
+                table, key = entries(_of_kind(value(parts[0]), _TABLE)), value(parts[1])
                 _distinct([key, *table])
                 return function({**table, key: value(closure.inside(known(table[key])))} if key in table else table)
             case Op.SELECT:
-                return tuple(item for item in value(parts[0]) if value(parts[1].applied(known(item))))
+                return tuple(item for item in _of_kind(value(parts[0]), _SEQ) if truth(parts[1].applied(known(item))))
             case Op.CHOOSE:
-                fitting = (item for item in self._ascending(parts[0]) if value(closure.inside(known(item))))
+                fitting = (item for item in self._ascending(parts[0]) if truth(closure.inside(known(item))))
                 return next(itertools.chain(fitting, iter(_fail, None)))
             case Op.FOLD:
                 result = value(parts[1])
-                for item in self._order.sorted(value(parts[2])):
+                for item in self._order.sorted(self._set(parts[2])):
                     result = value(parts[0].applied(known(item), known(result)))
                 return result
-        return self._bound(closure, parts) if closure.expr.binds else self._listed(op, data, [*map(value, parts)])
+        return self._bound(closure, parts) if closure.expr.binds else self._listed(op, data, self._operands(op, parts))
 
     def _defined(self, call: Closure, definition: Definition) -> tuple[Value, int]:
         """The value of a definition, and its work. A choice gets more work, which a spec would repeat in each state."""
@@ -144,13 +174,14 @@ class Constants:
     def _ascending(self, among: Closure) -> Iterable[Value]:
         """The elements of a set in their order. Functions are made only when they are needed."""
         if among.op is not Op.FUNCTIONS:
-            return (item for (item,) in self._product([self._order.sorted(self._value(among))]))
-        keys, values = (self._order.sorted(self._value(each)) for each in among.parts)
+            return (item for (item,) in self._product([self._order.sorted(self._set(among))]))
+        keys, values = (self._order.sorted(self._set(each)) for each in among.parts)
         return (function(dict(zip(keys, each, strict=True))) for each in self._product([values] * len(keys)))
 
     def _bound(self, closure: Closure, parts: list[Closure]) -> Any:
-        choices = self._product([*map(self._value, parts[:-1])])
-        results = ((choice[0], self._value(closure.inside(*map(known, choice)))) for choice in choices)
+        choices = self._product([*map(self._set, parts[:-1])])
+        body = self._truth if closure.op in (Op.FORALL, Op.EXISTS, Op.FILTER) else self._value
+        results = ((choice[0], body(closure.inside(*map(known, choice)))) for choice in choices)
         match closure.op:
             case Op.FORALL | Op.EXISTS:
                 return (all if closure.op is Op.FORALL else any)(result for _, result in results)

@@ -252,7 +252,8 @@ class Reader(ABC):
 
     def parameter(self, key: Binder, bounds: Sequence[Node], scope: Scope) -> tuple[Expr, Scope]:
         """The domain of a function with this one parameter, and the scope of its body."""
-        patterns, sets = [each for node in bounds for each in children(node, "intro")], self._bounds(bounds, scope)[1]
+        patterns = [each for node in bounds for each in children(node, "intro")]
+        sets = [*map(_fitting, *self._bounds(bounds, scope)[:2])]
         whole, inner = Expr(Op.BOUND, (), sets[0].span, key), scope.inner({})
         for position, pattern in enumerate(patterns, 1):
             inner.names |= _names(pattern, _item(whole, position) if len(sets) > 1 else whole)
@@ -260,8 +261,12 @@ class Reader(ABC):
 
 
 def key_of(bounds: Sequence[Node]) -> Binder:
-    patterns = [each for bound in bounds for each in children(bound, "intro")]
-    return Binder("_".join(map(text_of, patterns)), len(children(patterns[0])) if len(patterns) == 1 else 0)
+    return Binder("_".join(text_of(each) for bound in bounds for each in children(bound, "intro")))
+
+
+def _fitting(name: Binder, among: Expr) -> Expr:
+    """The set, with the test that its elements fit the pattern of the name."""
+    return Expr(Op.FILTER, (among, literal(True, among.span)), among.span, binds=(name,)) if name.items else among
 
 
 def _binder(pattern: Node) -> Binder:

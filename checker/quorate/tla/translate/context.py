@@ -5,6 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import partial
 
 from quorate.source import Span
 from quorate.support.waiting import on_wait
@@ -14,7 +15,7 @@ from quorate.tla.resolve.expressions import Binder, Definition, Expr
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.parameters import Parameters
-from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term, number
+from quorate.tla.translate.terms import TRUE, UNDEFINED, Form, Local, Term, number
 from quorate.tla.translate.types import Boolean, Integer, SetOf, Types
 
 MOST_TERMS = 400_000
@@ -65,19 +66,25 @@ class Context(ABC):
 
     def _choices(self, name: Binder, among: Closure) -> Term:
         """A set, which is undefined if an element does not fit the pattern of the name."""
-        ty, found = self.ty, self.set(among)
-        if not name.items:
-            return found
-        fits = sets.for_all(found, lambda x: logic.equality(ty, functions.sequence_length(ty, x), number(name.items)))
-        self._operands[among.expr] = found = logic.conditional(ty, fits, found, UNDEFINED)
+        found = self.set(among)
+        if name.items:
+            found = logic.conditional(self.ty, sets.for_all(found, partial(self._fits, name)), found, UNDEFINED)
+            self._operands[among.expr] = found
         return found
+
+    def _fits(self, name: Binder, value: Term) -> Term:
+        if not name.items:
+            return TRUE
+        return logic.equality(self.ty, functions.sequence_length(self.ty, value), number(name.items))
 
     def inside(self, binder: Closure, value: Term) -> Term:
         """The body of an expression whose bound name has this value. A prime there must not reach the value."""
-        if not (value.may_read_state and Closure(binder.expr.args[-1], binder.env).primes):
-            return self.term(binder.inside(value))
-        name = Local(binder.expr.binds[0].name, value.type)
-        return logic.let(name, value, self.term(binder.inside(name.term)))
+        if value.may_read_state and Closure(binder.expr.args[-1], binder.env).primes:
+            name = Local(binder.expr.binds[0].name, value.type)
+            body = logic.let(name, value, self.term(binder.inside(name.term)))
+        else:
+            body = self.term(binder.inside(value))
+        return logic.conditional(self.ty, self._fits(binder.expr.binds[0], value), body, UNDEFINED)
 
     def unchanged(self, closure: Closure) -> Term:
         terms = [self.term(each) for each in closure.items(self.mapped)]
