@@ -308,6 +308,12 @@ def length(ty: Types, term: Term) -> Term:
     return sets.size(keys(ty, term))
 
 
+def may_have_other_keys(type_: Type) -> bool:
+    """Whether a function of this type may not be a sequence."""
+    member = find(type_, Map)
+    return member is not None and not (isinstance(member.domain, Interval) and member.domain.low == 1)
+
+
 def sequence_length(ty: Types, term: Term) -> Term:
     """`Len(s)`, which is undefined for any other function."""
 
@@ -315,15 +321,14 @@ def sequence_length(ty: Types, term: Term) -> Term:
         count = length(ty, table)
         return conditional(ty, equality(ty, keys(ty, table), sets.interval(number(1), count)), count, UNDEFINED)
 
-    indexed, member = logic.as_kind(term, Indexed), find(term.type, Map)
-    if member and not (isinstance(member.domain, Interval) and member.domain.low == 1):
+    if may_have_other_keys((indexed := logic.as_kind(term, Indexed)).type):
         return helper(ty, "Len", {"f": indexed}, checked)
     return with_operands(ty, [indexed], length(ty, indexed))
 
 
 def head(ty: Types, term: Term) -> Term:
     first = applied(ty, term, number(1))
-    return after(ty, [sequence_length(ty, term)], first) if find(term.type, Map) else first
+    return after(ty, [sequence_length(ty, term)], first) if may_have_other_keys(term.type) else first
 
 
 def appended(ty: Types, sequence: Term, item: Term) -> Term:

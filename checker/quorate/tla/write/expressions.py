@@ -429,7 +429,7 @@ class Expressions:
 
     def _function(self, term: Term, member: Member) -> Code:
         (keys, body), (key,) = term.args, term.binds
-        if isinstance(member, Seq):
+        if isinstance(member, Seq) and not functions.may_have_other_keys(term.type):
             domain = sets.domain(keys)
             binding = self.binding(key, domain.term if isinstance(domain, Interval) else keys.unnamed)
             return Code(
