@@ -1,6 +1,6 @@
 """Folding by types gives `f[k] \\in Int` a value although `f[k]` may have none. So such an operand is still evaluated.
 
-No rule that folds needs to know this: `with_operands` finds what it has dropped.
+`with_operands` compares a folded result with its operands, and puts back those that are missing.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Terms of logic, equality and arithmetic, and those for the members of a union. What is evident is folded.
+"""Terms of logic, equality and arithmetic, and those for the members of a union.
 
-That can drop operands, which `definedness` puts back.
+Evident results are folded. Folding can drop operands, which `definedness` puts back.
 """
 
 from __future__ import annotations
