@@ -8,7 +8,6 @@ from typing import Any
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate import logic
-from quorate.tla.translate.definedness import after
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Choice, Form, Local, Routine, Term, number, same
 from quorate.tla.translate.types import (
     BOOL,
@@ -109,7 +108,7 @@ def contains(ty: Types, among: Term, item: Term) -> Term:
     if not among.type or not item.type:
         return UNDEFINED
     if not ty.overlap(item_type(among), item.type):
-        return after(ty, [among], FALSE) if item_type(among) else logic.if_empty(among, FALSE)
+        return FALSE if item_type(among) else logic.if_empty(among, FALSE)
     if ty.covers(domain(among), item.type):
         return TRUE
     if among.form is Form.SET and len(among.args) == 1:
