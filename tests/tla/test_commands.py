@@ -156,9 +156,9 @@ def test_a_definition_that_hides_one_of_the_library_gets_a_warning(quorate):
     ("formula", "words"),
     [
         ('\\A n \\in {Len(s) : s \\in {IF x > 0 THEN "ab" ELSE "abcd"}} : n < 2', "a string is computed"),
-        ('Tail(IF x > 0 THEN "ab" ELSE <<1, 2>>) # "b"', "although TLC has a value"),
-        ('Tail(IF x > 0 THEN "ab" ELSE <<1>>) \\in {"ab"} \\cup Seq(Int)', "although TLC has a value"),
-        ('(IF x > 0 THEN "a" ELSE "a") \\o "a" = "a"', "although TLC has a value|a string is computed"),
+        ('Tail(IF x > 0 THEN "ab" ELSE <<1, 2>>) # "b"', "the translation of this is undefined"),
+        ('Tail(IF x > 0 THEN "ab" ELSE <<1>>) \\in {"ab"} \\cup Seq(Int)', "the translation of this is undefined"),
+        ('(IF x > 0 THEN "a" ELSE "a") \\o "a" = "a"', "the translation of this is undefined|a string is computed"),
         ("IsLast(Cons(1, Cons(x, Nil)))", "the field `next`"),
         ("Cardinality([kids |-> {[kids |-> {x}]}].kids) = 0", "the field `kids`"),
     ],
@@ -176,7 +176,7 @@ def test_the_length_of_a_late_string_is_not_that_of_the_sequence(start, tmp_path
     text += (
         "Next == x < 400 /\\ x' = x + 1 /\\ y' = IF x = 390 THEN \"bb\" ELSE y\n-- INVARIANT Inv CHECK_DEADLOCK FALSE"
     )
-    with pytest.raises(SpecError, match=r"although TLC has a value|a string is computed"):
+    with pytest.raises(SpecError, match=r"the translation of this is undefined|a string is computed"):
         verdict_of(written(tmp_path, text))
 
 

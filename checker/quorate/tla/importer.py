@@ -180,9 +180,7 @@ class Import:
             self._slack += 1
             self._choices = replace(self._choices, deepest_action=2 * self._choices.deepest_action)
         else:
-            message = (
-                f"the translation of this is undefined in a reachable state, although TLC has a value: {misfit.message}"
-            )
+            message = f"the translation of this is undefined in a reachable state: {misfit.message}"
             raise Unsupported(message, span, "exclude the undefined case by an earlier conjunct")
         self._translate()
 
