@@ -79,6 +79,10 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
         r"Late = 0 \/ Tail([i \in {2, 3} |-> x]) = <<x>>",
         r"Append([i \in {1, 2 + Late} |-> 1], 7)[3] = 7",
         r"Len(SelectSeq([i \in {k \in 1..3 : k # 3 - Late} |-> 1], LAMBDA e : TRUE)) = 2",
+        r"[g \in [1..2 -> BOOLEAN] |-> x][[i \in 1..2 + Late |-> TRUE]] = x",
+        r"[g \in [1..2 -> BOOLEAN] |-> x][[i \in 1 - Late..2 |-> TRUE]] = x",
+        r"[g \in [1..2 -> BOOLEAN] |-> x][IF Late = 0 THEN <<TRUE, TRUE>> ELSE <<TRUE, TRUE, TRUE>>] = x",
+        r"[e \in {{[i \in 1..2 |-> 0]}} |-> x][{[i \in 1..2 + Late |-> 0]}] = x",
         r"Known \in Int",
         r"Near \/ TRUE",
         r"Near => TRUE",
@@ -109,12 +113,18 @@ Inv == {}
         ("FALSE", "None", "~(v <=> TRUE)"),
         ("<<1, 2>>", r"[i \in 2..3 |-> i]", "Len(v) = 2"),
         ("<<1>>", r"[i \in 0..1 |-> i]", "Head(v) = 1"),
+        (r"[e \in P |-> 1]", r"[e \in P \cup {None} |-> 1]", r"[g \in [P -> {1}] |-> TRUE][v]"),
         ("{<<1, 2>>}", "{<<1, 2, 3>>}", r"\A <<a, b>> \in v : a + b = 3"),
     ],
 )
 def test_an_operand_of_another_kind_is_an_error(first: str, later: str, claim: str, tmp_path: Path) -> None:
     assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, first, claim)))) == "151"
     assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, later, claim)))) == "error"
+
+
+def test_an_error_keeps_model_values_that_look_like_the_elements_of_the_spec(tmp_path: Path) -> None:
+    text = CHANGING.format("{}", "P", "[e \\in {{}} |-> TRUE][v]").replace("{p, q}", "{p1, p2}")
+    assert "`{p1, p2}` is not in the domain" in verdict_of(written(tmp_path, text)).violations[0].message
 
 
 def test_an_empty_function_has_a_length(tmp_path: Path) -> None:

@@ -164,7 +164,7 @@ class Runs:
                 return self._trace(part)
             case Clause():
                 return self._clause(part, is_whole=True)
-            case PropertyResult() if part.message:
+            case PropertyResult() if part.message and part.code != Undefined.code:  # that one has the module's words
                 inner = self._part(replace(part, message=""))
                 return replace(inner, message=self._text(_SPEC_ADVICE.sub("", part.message)))
             case str() if self._source.name in part:

@@ -43,6 +43,13 @@ def between_members(ty: Types, term: Term, wanted: Member) -> Term:
     return logic.shared(term, lambda it: _rebuilt(ty, it, wanted), "converted")
 
 
+def on_domain(ty: Types, function: Term, wanted: Map) -> Term:
+    """A FUNCTION term at a type with a fixed domain, which must be its own."""
+    (keys, body), domain = function.args, functions.keys(ty, as_type(functions.NO_ENTRIES, (wanted,)))
+    same = Term(Form.FUNCTION, (wanted,), (domain, body), binds=function.binds)
+    return logic.conditional(ty, logic.equality(ty, keys, domain), same, UNDEFINED)
+
+
 def _rebuilt(ty: Types, whole: Term, wanted: Member) -> Term:
     have = whole.type[0]
     if isinstance(have, Tuple) or isinstance(wanted, Tuple):

@@ -438,6 +438,8 @@ class Expressions:
         if not isinstance(member, Map):
             return self.code(conversions.between_members(self.ty, term, member), (member,))
         is_total, wide = self.ty.is_total(member), Local(key.word, member.key)
+        if is_total and sets.domain(keys) != member.domain:
+            return self.code(conversions.on_domain(self.ty, term, member), (member,))
         if is_total:
             domain_ = self.types.keys(member)
             binding = f"{self.scope.bind(wide)} in {domain_}"
