@@ -39,6 +39,7 @@ LONG = SetValue(("acceptor0", "acceptor1", "acceptor2"))
          SeqValue((entry(1, "x"), entry(2, "w"), entry(3, "z"))),
          ["[2]: Entry(2, y) → Entry(2, w)"]),
         (MapValue((("n0", 0), ("n1", 0))), MapValue((("n0", 0), ("n1", 1))), ["[n1]: 0 → 1"]),
+        (MapValue((("a", 0), ("b", 0))), MapValue((("a", 0), ("b", 0), ("c", 0))), ["[c]: + 0"]),
         (
             MapValue((("n0", 0), ("n1", 0), ("n2", 5))),
             MapValue((("n0", 1), ("n1", 1), ("n2", 4))),

@@ -26,7 +26,7 @@ def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[C
     match before, after:
         case MapValue(old), MapValue(new) if [k for k, _ in old] == [k for k, _ in new]:
             return _entries(old, new, arrow)
-        case MapValue(old, sparse=True), MapValue(new):
+        case MapValue(old), MapValue(new):
             return _sparse_entries(dict(old), dict(new), arrow)
         case RecordValue(), RecordValue() if _is_long(before, after) and before.name == after.name:
             pairs = zip(before.fields, after.fields, strict=True)
