@@ -15,6 +15,7 @@ from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.metered import first_worlds
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
+from quorate.language.analyses.sizes import all_sizes, resized
 from quorate.language.analyses.unbounded import bound_offsets
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -57,9 +58,9 @@ class ShortSearches:
 
     def grown(self, decl: ir.InstanceDecl, more: Mapping[str, int] | None = None) -> ir.InstanceDecl:
         """The instance with `more` elements where the assumptions allow it. The default is one more of each kind."""
-        for name, _ in sorted(decl.sizes, key=lambda each: each[1]):
+        for name, size in sorted(all_sizes(self.spec, decl).items(), key=lambda each: each[1]):
             added = 1 if more is None else more.get(name, 0)
-            larger = replace(decl, sizes=tuple((each, size + added * (each == name)) for each, size in decl.sizes))
+            larger = resized(decl, {name: size + added})
             decl = larger if added and self._is_allowed(larger) else decl
         return decl
 
@@ -71,7 +72,7 @@ class ShortSearches:
         least = bound_offsets(self.spec)
         counts = ((n, x.value - least[n] + 1) for n, x in decl.constants if isinstance(x, ir.Const) and n in least)
         loose = with_overrides(self.spec, loose, {name: str(least[name] + 4 * count) for name, count in counts})
-        few = {name: int(size < _FEW_NODES) for name, size in decl.sizes}
+        few = {name: int(size < _FEW_NODES) for name, size in all_sizes(self.spec, decl).items()}
         for sorts, orders in ((few, 2), (few, 4), (dict.fromkeys(few, 2), 2)):
             if rounds >= ROUNDS:
                 yield self.grown(loose, sorts | {order.name: orders for order in self.spec.orders}), rounds
@@ -102,7 +103,8 @@ class ShortSearches:
     def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
         """Whether the instance satisfies the assumptions, and has no other error. See also `listing_work`."""
         with suppress(SpecError, TooCostly):
-            if self.listing_work is None or any(decl.sizes == own.sizes for own in self.spec.instances):
+            known = [all_sizes(self.spec, own) for own in self.spec.instances]
+            if self.listing_work is None or all_sizes(self.spec, decl) in known:
                 return bool(instantiate(self.spec, decl))
             return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
         return False

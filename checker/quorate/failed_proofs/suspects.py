@@ -10,6 +10,7 @@ from quorate.failed_proofs.spurious import SpuriousSearch, with_spurious_runs
 from quorate.failed_proofs.unproved_liveness import liveness_refutation
 from quorate.interpret.replay import place, text
 from quorate.language import ir
+from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
@@ -120,7 +121,7 @@ def refutation(
     if found := within(largest, largest):
         return found
     if found := within(first, larger := searches.grown(first)):
-        fewer = (first, *(searches.grown(first, {name: 1}) for name, _ in first.sizes))
+        fewer = (first, *(searches.grown(first, {name: 1}) for name in all_sizes(searches.spec, first)))
         return next(filter(None, (within(first, each) for each in fewer if each != larger)), found)
     further = searches.further(first, at_least_one=has_false_lemma)
     return next(filter(None, (within(first, *each) for each in further)), None)
@@ -151,7 +152,8 @@ def _as_proof(
 
 
 def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> Iterator[str]:
-    grown = [each for each in (*decl.sizes, *decl.limits) if each not in (*declared.sizes, *declared.limits)]
+    old, new = ((*all_sizes(spec, each).items(), *each.limits) for each in (declared, decl))
+    grown = [each for each in new if each not in old]
     settings = [f"--set={name}={size}" for name, size in (grown if spec.instances else decl.sizes)]
     settings += [f"--set={each.name}={each.most}" for each in given_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)

@@ -63,7 +63,7 @@ class Fallbacks:
     def enlarge(self, failing: Sequence[ObligationResult]) -> None:
         """Add the scopes in which the prover has found its counterexamples."""
         for failure in filter(None, (o.failure for o in failing)):
-            self.search.add_scope(self.sizes.named({name: int(size) for name, size in failure.sizes}))
+            self.search.add_scope(self.sizes.of(failure))
 
     def try_larger_scopes(self, _: Sequence[ObligationResult]) -> None:
         """Add larger scopes, where these are cheap. An undecided obligation may be false in one."""

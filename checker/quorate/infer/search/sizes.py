@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 from itertools import combinations, islice, starmap
@@ -11,11 +11,13 @@ from quorate.infer.clauses.instances import stores_integers
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import node_types
+from quorate.language.analyses.sizes import size_constants
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, scope
 from quorate.prove.solver.grounding import FiniteScope, instances
+from quorate.verdict import InductionFailure
 
 _CHEAP = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
 _LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
@@ -44,12 +46,14 @@ class ScopeSizes:
         scopes = starmap(self._scope, sizes)
         return (each for each in scopes if sum(instances(formula, each) for formula in formulas) <= _CHEAP)
 
-    def named(self, sizes: Mapping[str, int]) -> FiniteScope:
-        """The scope with these sizes of the sorts and orders."""
-        two = scope(self.plan, 2)
-        own: dict[Sort, int] = {sort: sizes[sort.name] for sort in instance_sorts(self.plan.spec)}
+    def of(self, failure: InductionFailure) -> FiniteScope:
+        """The scope with the sizes of a counterexample."""
+        spec, two, sizes = self.plan.spec, scope(self.plan, 2), dict(failure.sizes)
+        own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
         found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
-        return replace(found, sizes={**found.sizes, **own})
+        numbers = (x for name, x in failure.trace.constants if name in size_constants(spec) and isinstance(x, int))
+        more = range(1 + max((x for x in numbers if x not in found.integers), default=0))
+        return replace(found, sizes={**found.sizes, **own}, integers=tuple(sorted({*found.integers, *more})))
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
         spec, found = self.plan.spec, scope(self.plan, sorts)

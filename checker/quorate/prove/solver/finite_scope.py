@@ -13,6 +13,7 @@ from itertools import islice, product
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.sizes import size_constants
 from quorate.language.traverse import everything
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
@@ -254,7 +255,7 @@ def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[Finite
 
 
 def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.FALSE) -> Iterator[FiniteScope]:
-    """Growing scopes for the sorts whose sizes are compared, since a threshold may matter only from some size on.
+    """Growing scopes for the sizes that are numbers or are compared, since a threshold may matter only from some on.
 
     All other sorts stay small. The scopes end when the formulas become too large for all of them together.
     """
@@ -262,7 +263,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     parts = [x for formula in formulas for x in t.subterms(with_axioms(formula))]
     counted = [sort for sort in _counted(parts) if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums]
     small, total = scope(plan, 2), 0
-    for size in _COUNTED_SIZES if counted else ():
+    for size in _COUNTED_SIZES if counted or size_constants(plan.spec) else ():
         integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
         larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers, rows=small.rows and size)
         total += sum(instances(formula, larger) for formula in formulas)
