@@ -4,10 +4,12 @@ from contextlib import closing
 from unittest import mock
 
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search import scopes
 from quorate.infer.search.fallbacks import Fallbacks
 from quorate.infer.search.goals import Goals
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.prove.prove import planned
+from quorate.prove.solver.finite_scope import scope
 from quorate.prove.solver.profile import Profile
 
 from tests.prove.proving import spec
@@ -62,3 +64,12 @@ def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
         search.offer(pool)
         assert search.attempt(Attempt(0, 1, 1)) is None and search.needed() == pool
         assert not search._bypass(c) and search._bypass(a) and search.needed() == [c]
+
+
+def test_a_time_limit_can_end_the_grounding_of_a_goal(monkeypatch):
+    monkeypatch.setattr(scopes, "_SLICE", 1e-6)
+    goals, calls = Goals(plan := planned(spec(ALARM))), []
+    (goal,) = (goals.of_obligation(o) for o in plan.obligations if o.action == "ring")
+    with closing(scopes.ScopeSolver(goals, scope(plan, 2), Profile(), calls.append)) as solver:
+        assert solver.follows(goal, []) is False
+    assert set(calls) == {goal}

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -12,22 +13,29 @@ from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, Uninterpreted
-from quorate.prove.logic.terms import subterms
+from quorate.prove.logic.terms import Term, subterms
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.slots import with_slots
 from quorate.source import SpecError
+from quorate.support.work import TooCostly
 
 _SECONDS = 2.0  # of work for one query; the prover decides the goals that need more
+_SLICE = 0.5  # seconds of work for grounding, after which a time limit can end it
 
 
 class ScopeSolver:
-    """A SAT solver for the goals of one plan. It learns from each query. Large sets of messages get slots."""
+    """A SAT solver for the goals of one plan. It learns from each query. Large sets of messages get slots.
 
-    def __init__(self, goals: Goals, scope: FiniteScope, profile: Profile) -> None:
-        self.goals, self.scope = goals, scope
+    While it grounds a large goal, it calls `working`, which may raise.
+    """
+
+    def __init__(
+        self, goals: Goals, scope: FiniteScope, profile: Profile, working: Callable[[InductionGoal], None]
+    ) -> None:
+        self.goals, self.scope, self.working = goals, scope, working
         self.check = FiniteCheck(scope if scope.slots else with_slots(scope, goals.plan.spec), _SECONDS, profile)
         self._grounded: dict[InductionGoal, list[int]] = {}
 
@@ -41,7 +49,7 @@ class ScopeSolver:
 
         The first `free` ones are equally good. The result is None if the solver cannot decide the goal.
         """
-        fixed, optional = self._fixed(goal), self._literals(premises)
+        fixed, optional = self._fixed(goal), self._literals(goal, map(self.goals.formula, premises))
         answer = self.check.solve([*fixed, *optional[:free]], model=free == len(premises))
         low, high = free, free
         if answer["answer"] == "sat" and free < len(premises):
@@ -67,7 +75,8 @@ class ScopeSolver:
 
     def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool | None:
         """Whether the goal follows; None if the solver cannot decide it."""
-        answer = self.check.solve([*self._fixed(goal), *self._literals(premises)], model=False)["answer"]
+        given = [*self._fixed(goal), *self._literals(goal, map(self.goals.formula, premises))]
+        answer = self.check.solve(given, model=False)["answer"]
         return {"unsat": True, "sat": False}.get(answer)
 
     def state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
@@ -86,8 +95,8 @@ class ScopeSolver:
 
     def _fixed(self, goal: InductionGoal) -> list[int]:
         if goal not in self._grounded:
-            literal = self.check.grounder.literal
-            self._grounded[goal] = [*self._symmetry_breaking(goal), *map(literal, goal.facts), -literal(goal.formula)]
+            *given, claim = *self._symmetry_breaking(goal), *self._literals(goal, (*goal.facts, goal.formula))
+            self._grounded[goal] = [*given, -claim]
         return self._grounded[goal]
 
     def _symmetry_breaking(self, goal: InductionGoal) -> Iterator[int]:
@@ -101,5 +110,13 @@ class ScopeSolver:
                 yield from (-literal for element, literal in values.items() if element > earlier[term.sort])
                 earlier[term.sort] += 1
 
-    def _literals(self, premises: Sequence[Premise]) -> list[int]:
-        return [self.check.grounder.literal(self.goals.formula(premise)) for premise in premises]
+    def _literals(self, goal: InductionGoal, formulas: Iterable[Term]) -> list[int]:
+        return [self._literal(goal, formula) for formula in formulas]
+
+    def _literal(self, goal: InductionGoal, formula: Term) -> int:
+        """Each slice keeps the subformulas that it has finished. Slices grow, so that one of them finishes all."""
+        grounder, seconds = self.check.grounder, 0.0
+        while True:
+            with suppress(TooCostly), grounder.limited(seconds := seconds + _SLICE):
+                return grounder.literal(formula)
+            self.working(goal)

@@ -6,7 +6,7 @@ values with which a short run violates a clause. They are only a proposal: the i
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from itertools import pairwise
 
@@ -32,7 +32,7 @@ _State = Mapping[str, SymbolicValue]
 class ShortRuns:
     """The runs of at most a few steps, in all worlds of one scope."""
 
-    def __init__(self, goals: Goals, profile: Profile) -> None:
+    def __init__(self, goals: Goals, profile: Profile, working: Callable[[InductionGoal], None]) -> None:
         self.goals, self.plan = goals, goals.plan
         symbol, variables = self.plan.evaluator.signature.symbol, self.plan.spec.variables
         later = ({v.name: symbol(v.type, Stored(v.name, i + 1)) for v in variables} for i in range(_STEPS))
@@ -40,7 +40,7 @@ class ShortRuns:
         steps = (self._step(i, *pair) for i, pair in enumerate(pairwise(self.states), start=1))
         self.facts = (*(fact.formula for fact in (*self.plan.axioms, *self.plan.initial)), *steps)
         scope = ScopeSizes(self.plan).largest(self.facts)
-        self.solver = None if scope is None else ScopeSolver(goals, scope, profile)
+        self.solver = None if scope is None else ScopeSolver(goals, scope, profile, working)
 
     def close(self) -> None:
         if self.solver is not None:

@@ -77,7 +77,7 @@ class Strengthening:
         """
         plan, left, found = self.goals.plan, list(obligations), list[Obligation]()
         for scope in (solver.scope for solver in self.solvers):
-            with closing(ScopeSolver(self.goals, scope, self.profile)) as solver:
+            with closing(ScopeSolver(self.goals, scope, self.profile, self.working)) as solver:
                 for o in left:
                     goal = self.goals.of_obligation(o)
                     self.working(goal)
@@ -93,7 +93,7 @@ class Strengthening:
 
     def add_scope(self, scope: FiniteScope) -> None:
         if all(solver.scope != scope for solver in self.solvers):
-            self.solvers.append(ScopeSolver(self.goals, scope, self.profile))
+            self.solvers.append(ScopeSolver(self.goals, scope, self.profile, self.working))
 
     def offer(self, clauses: Iterable[Conjecture]) -> None:
         """Add clauses to the pool of the first scope."""
@@ -280,7 +280,7 @@ class Strengthening:
         source.visit(observed.instance)
         is_new = clause not in self.pools.failures
         if isinstance(clause, Conjecture) and is_new and source.is_shallow and source.survives(clause):
-            self._runs = self._runs or ShortRuns(self.goals, self.profile)
+            self._runs = self._runs or ShortRuns(self.goals, self.profile, self.working)
             if (world := self._runs.world_against(clause)) is not None:
                 source.visit(world)
         self._reject_false()
