@@ -170,6 +170,18 @@ def test_a_value_without_a_translation_is_not_folded_away(formula, words, tmp_pa
         verdict_of(written(tmp_path, f"{text}\n-- CONSTANT Nil = Nil INVARIANT Inv"))
 
 
+def test_a_field_with_the_name_of_a_set_beside_it_is_refused(tmp_path):
+    text = "CONSTANT S\nVARIABLE x\nInit == x \\in [S : S]\nNext == x' \\in S\nInv == x \\in S \\/ x.S \\in S\n"
+    with pytest.raises(SpecError, match="cannot tell what this field is"):
+        verdict_of(written(tmp_path, text + "-- CONSTANT S = {a, b} INVARIANT Inv"))
+
+
+def test_a_key_far_beyond_the_stored_ones_is_refused_for_its_range(tmp_path):
+    text = "VARIABLES x, y\nInit == x = 0 /\\ y = (0 :> 0)\nNext == x < 40 /\\ x' = x + 1 /\\ y' = y\n"
+    with pytest.raises(SpecError, match="which is not a key"):
+        verdict_of(written(tmp_path, text + "Inv == (y @@ (x :> 1))[0] = 0\n-- INVARIANT Inv"))
+
+
 @pytest.mark.parametrize("start", ["<<1>>", "<<>>", "[i \\in 1..3 |-> i]"])
 def test_the_length_of_a_late_string_is_not_that_of_the_sequence(start, tmp_path):
     text = f"VARIABLES x, y\nInit == x = 0 /\\ y = {start}\nInv == Len(y) # 2\n"

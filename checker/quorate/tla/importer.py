@@ -181,7 +181,8 @@ class Import:
             self._choices = replace(self._choices, deepest_action=2 * self._choices.deepest_action)
         else:
             message = f"the translation of this is undefined in a reachable state: {misfit.message}"
-            raise Unsupported(message, span, "exclude the undefined case by an earlier conjunct")
+            hint = "exclude this case by an earlier conjunct, or keep a function with such keys in a variable"
+            raise Unsupported(message, span, hint)
         self._translate()
 
     def _origin(self, span: Span | None) -> Span | None:
@@ -199,6 +200,9 @@ class Import:
             if found and found[0].code == "Q0512" and not any(map(self._samples.is_explored, self._samples.initial())):
                 span, message = self._model.behaviour()[0][0].expr.span, "the model has no initial state"
                 raise Undefined(message, span, "check `Init`, the constants and the constraints") from None
+            if found and found[0].code == "Q0322":
+                message = f"the translation cannot tell what this field is: {found[0].message}"
+                raise Unsupported(message, self._origin(found[0].span), "rename the field") from None
             for each in found:
                 if each.code not in _LIMITS and each.span:
                     line = each.span.source.line(each.span.line).strip()
