@@ -7,7 +7,9 @@ from quorate.failed_proofs.growing import ShortSearches
 from quorate.failed_proofs.suspects import refutation
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
+from quorate.infer.search.sizes import ScopeSizes
 from quorate.language.analyses.sizes import all_sizes, resized
+from quorate.prove.prove import planned
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import UNLIMITED
 
@@ -78,3 +80,10 @@ def test_a_run_is_found_with_a_larger_number_than_that_of_the_instance():
     verdict = refutation(ShortSearches(spec(text), seed=0, threads=1), ["Quiet"], UNLIMITED)
     assert [p.name for p in verdict.violations] == ["Quiet"]
     assert verdict.notes[0].endswith("-i small --set=N=3")
+
+
+@pytest.mark.parametrize(("assumed", "last"), [("N > 0", 3), ("N == 10", 10), ("F >= 2 and N > 3 * F", 7)])
+def test_the_first_scope_has_all_integers_up_to_the_least_size(assumed, last):
+    plan = planned(spec(DOORS.format(assumed=assumed, guard="false", n=10)))
+    integers = ScopeSizes(plan).first()[0].integers
+    assert set(range(last + 1)) <= set(integers) and last + 2 not in integers

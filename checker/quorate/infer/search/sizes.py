@@ -12,16 +12,19 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.sizes import size_constants
+from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term
+from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, scope
+from quorate.prove.solver.finite_scope import COUNTED_SIZES, FiniteCheck, contradiction, scope
 from quorate.prove.solver.grounding import FiniteScope, instances
 from quorate.verdict import InductionFailure
 
 _CHEAP = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
 _LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
 _TRIES = 16  # sets of sorts that the assumptions may limit to one element
+_NUMBERS = [size + 1 for size in COUNTED_SIZES]  # the last integers of larger scopes
 
 
 class ScopeSizes:
@@ -29,7 +32,7 @@ class ScopeSizes:
 
     def __init__(self, plan: ProofPlan) -> None:
         self.plan = plan
-        self.single = _single(plan)
+        self.single, self.least_number = _single(plan), _least_number(plan)
 
     def first(self) -> list[FiniteScope]:
         return [self._scope(2, 3), self._scope(3, 2)]
@@ -52,8 +55,7 @@ class ScopeSizes:
         own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
         found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
         numbers = (x for name, x in failure.trace.constants if name in size_constants(spec) and isinstance(x, int))
-        more = range(1 + max((x for x in numbers if x not in found.integers), default=0))
-        return replace(found, sizes={**found.sizes, **own}, integers=tuple(sorted({*found.integers, *more})))
+        return _up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
         spec, found = self.plan.spec, scope(self.plan, sorts)
@@ -63,7 +65,25 @@ class ScopeSizes:
         if not spec.sorts and nodes < ordered.keys():  # ordered nodes then take the place of the sorts
             ordered |= dict.fromkeys(nodes, sorts)
         integers = range(_LONGEST_QUEUE + 1) if _counts_only_in_queues(spec) else found.integers
-        return replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
+        found = replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
+        return _up_to(self.plan, found, self.least_number)
+
+
+def _up_to(plan: ProofPlan, small: FiniteScope, number: int) -> FiniteScope:
+    """The scope with all integers up to a number. One that leaves some out would miscount the sets of `1..N`."""
+    is_missing = number in _NUMBERS and not set(small.integers).issuperset(range(number + 1))
+    return replace(scope(plan, number - 1), sizes=small.sizes) if is_missing else small
+
+
+def _least_number(plan: ProofPlan) -> int:
+    """The least bound on the numbers that are sizes which the assumptions allow; 0 if it is small or unknown."""
+    numbers = [x for name in sorted(size_constants(plan.spec)) if isinstance(x := plan.evaluator.constants[name], Term)]
+    with closing(FiniteCheck(_up_to(plan, scope(plan, 2), _NUMBERS[-1]), 1.0, grounding=1.0)) as check:
+        for bound in (_NUMBERS[0] - 1, *_NUMBERS) if numbers else ():
+            small = Assumption("small", t.and_(*(t.le(x, t.integer(bound)) for x in numbers)))
+            if not contradiction(check, (*plan.axioms, small)):
+                return bound if bound in _NUMBERS else 0
+    return 0
 
 
 def _counts_only_in_queues(spec: ir.Spec) -> bool:

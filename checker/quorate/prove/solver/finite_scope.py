@@ -37,7 +37,7 @@ _MOST_ROWS = 1024  # possible members of a wide set without slots
 _MORE_ROWS = 10  # of a wide set, if a few were not enough; three nodes can each send to all
 _MOST_GUESSES, _MOST_ELEMENTS = 8, 128  # of scopes with named sizes, and of a sort in them
 _MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds
-_COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
+COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
 
 
 @frozen
@@ -263,7 +263,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     parts = [x for formula in formulas for x in t.subterms(with_axioms(formula))]
     counted = [sort for sort in _counted(parts) if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums]
     small, total = scope(plan, 2), 0
-    for size in _COUNTED_SIZES if counted or size_constants(plan.spec) else ():
+    for size in COUNTED_SIZES if counted or size_constants(plan.spec) else ():
         integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
         larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers, rows=small.rows and size)
         total += sum(instances(formula, larger) for formula in formulas)
