@@ -132,6 +132,15 @@ def test_the_hunt_makes_up_no_instance_whose_constants_take_long_to_list():
     assert growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100).declared(["Each"])
 
 
+def test_the_hunt_does_not_try_to_list_more_after_it_has_given_up():
+    text = METERS + "constant rate: Map[Meter, 0..9]\nassume forall m, n in Meter: rate[m] + rate[n] < 15\n"
+    searches = growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100)
+    (decl,) = searches.declared(["Each"])
+    with mock.patch.object(growing, "first_worlds", side_effect=growing.first_worlds) as listing:
+        assert searches.grown(decl) == searches.grown(decl, {"Meter": 2}) == decl
+    assert listing.call_count == 1
+
+
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_violation_beyond_the_sample_is_found_in_a_declared_instance():

@@ -22,11 +22,14 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for
-from quorate.support.work import Meter, TooCostly
+from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Verdict
 
 ROUNDS, _STEPS = 5, 50_000
 """The rounds of the shortest hunt that is worth compiling, and the steps of its first round."""
+
+BRIEF_LISTING = 3 * PER_SECOND
+"""The `listing_work` for a search beside other work."""
 
 _MOST_ROUNDS = 30
 _OBLIGATIONS_PER_ROUND = 20
@@ -46,8 +49,9 @@ class ShortSearches:
     seed: int
     threads: int | None = None
     progress: OnProgress = None
-    listing_work: int | None = None
+    listing_work: int = 10 * PER_SECOND
     """The most work to list the values of the constants for new sizes. No time limit interrupts this list."""
+    _too_large: list[dict[str, int]] = field(default_factory=list)
     _in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
 
     def declared(self, names: Collection[str]) -> list[ir.InstanceDecl]:
@@ -102,11 +106,14 @@ class ShortSearches:
 
     def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
         """Whether the instance satisfies the assumptions, and has no other error. See also `listing_work`."""
-        with suppress(SpecError, TooCostly):
-            known = [all_sizes(self.spec, own) for own in self.spec.instances]
-            if self.listing_work is None or all_sizes(self.spec, decl) in known:
+        sizes = all_sizes(self.spec, decl)
+        with suppress(SpecError):
+            if any(sizes == all_sizes(self.spec, own) for own in self.spec.instances):
                 return bool(instantiate(self.spec, decl))
-            return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
+            if not any(all(sizes.get(name, 0) >= n for name, n in each.items()) for each in self._too_large):
+                with suppress(TooCostly):
+                    return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
+                self._too_large.append(sizes)
         return False
 
 

@@ -80,7 +80,7 @@ class SpuriousSearch:
             return None
         properties = tuple(p for p in spec.properties if not counts_copies(spec, p))
         spec = replace(spec, properties=properties, instances=tuple(_without_transit(spec, d) for d in spec.instances))
-        return ShortSearches(spec, own.seed, own.threads, own.progress)
+        return ShortSearches(spec, own.seed, own.threads, own.progress, own.listing_work)
 
 
 def _without_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:

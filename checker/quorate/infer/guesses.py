@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import count
 from textwrap import dedent, indent
 
-from quorate.failed_proofs.growing import ShortSearches
+from quorate.failed_proofs.growing import BRIEF_LISTING, ShortSearches
 from quorate.infer.text.formulas import INDENT
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -67,7 +67,7 @@ class GuessFile:
         for name, why in planned(whole).refused.items() if self.names else ():
             self._leave_out(name, why)
         whole = self._with(self.entries)
-        searches, entries = ShortSearches(whole, seed, 1, lambda _: tick()), self.entries
+        searches, entries = ShortSearches(whole, seed, 1, lambda _: tick(), BRIEF_LISTING), self.entries
         for decl in [each for first in searches.declared(self.names)[:1] for each in (first, searches.grown(first))]:
             while self.names and (found := searches.violations(replace(decl, only=self.names), budget)):
                 before = self.names

@@ -7,7 +7,7 @@ from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
-from quorate.failed_proofs.growing import ShortSearches
+from quorate.failed_proofs.growing import BRIEF_LISTING, ShortSearches
 from quorate.failed_proofs.spurious import SpuriousSearch
 from quorate.failed_proofs.suspects import lost, on_both_networks, suspects
 from quorate.failed_proofs.unproved_liveness import liveness_refutation
@@ -28,7 +28,6 @@ from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support import budget as limits
 from quorate.support.cache_directory import directory
-from quorate.support.work import PER_SECOND
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
@@ -67,7 +66,7 @@ class Verifier:
         self.hints = HintCache(directory() if options.proof.cache else None)
         self.runs = RunFinder(spec, self.tick)
         self.may_hunt, self.hunted = options.hunt, set[str]()
-        self.searches = ShortSearches(spec, self.options.seed, self.options.jobs, lambda _: self.tick(), 3 * PER_SECOND)
+        self.searches = ShortSearches(spec, self.options.seed, self.options.jobs, lambda _: self.tick(), BRIEF_LISTING)
         self.abstract = SpuriousSearch(self.searches)
         self.hunting: HuntInTurns | None = None
         self.hunted_seconds = 0.0
