@@ -716,6 +716,19 @@ def test_a_name_that_is_both_local_and_public_is_refused(bases: str, tmp_path: P
     assert outcome(tmp_path, text) == "refused: INSTANCE M"
 
 
+@pytest.mark.parametrize(("base", "name"), [("Bitwise", "Not"), ("TLC", "RandomElement"), ("Json", "ToJson")])
+def test_the_name_of_an_operator_that_only_tlc_has_gets_a_warning(base: str, name: str, tmp_path: Path) -> None:
+    path = written(tmp_path, f"EXTENDS Integers, {base}, A\n{COUNTER}++ A\n{name}(a) == a")
+    assert [(each.code, each.span.line) for each in Import(Request(path)).warnings] == [("Q1110", 2)]
+
+
+def test_an_operator_that_only_tlc_has_hides_that_of_a_later_module(tmp_path: Path) -> None:
+    rest = f"{COUNTER}Inv == <<x>> \\notin SimplePath([node |-> {{9}}, edge |-> {{}}])\n-- INVARIANT Inv"
+    assert not verdict_of(written(tmp_path, f"EXTENDS Integers, Graphs, UndirectedGraphs\n{rest}")).violations
+    with pytest.raises(SpecError, match="`SimplePath` is not supported"):
+        verdict_of(written(tmp_path, f"EXTENDS Integers, UndirectedGraphs, Graphs\n{rest}"))
+
+
 @pytest.mark.parametrize("name", ["Functions", "Combinatorics", "Compiled"])
 def test_a_module_that_tlc_can_replace_by_java_code_gets_a_warning(name: str, tmp_path: Path) -> None:
     (tmp_path / "Compiled.class").touch()

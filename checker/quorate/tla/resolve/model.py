@@ -14,6 +14,7 @@ from quorate.tla.errors import BadConfiguration, BadModule, Refusal, Unsupported
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
+from quorate.tla.resolve.omitted import omitted
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
 from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of, origin
 from quorate.tla.values import Order, Value, is_same
@@ -201,9 +202,8 @@ class Model(Reader):
             raise Unsupported(message, span, f"move it to `{module.name}.tla`, and declare there what it uses")
         if module.name in loaded:
             return loaded[module.name]
-        loaded[module.name] = scope = Scope(
-            module, mapped, names={name: name for name in _BUILT_IN_NAMES.get(module.name, ())}
-        )
+        names = (*_BUILT_IN_NAMES.get(module.name, ()), *(omitted(module.name) if module.in_library else ()))
+        loaded[module.name] = scope = Scope(module, mapped, names={name: name for name in names})
         for unit in children(module.node):
             match unit.type:
                 case "extends":

@@ -310,8 +310,9 @@ def _constant(node: Node, span: Span | None) -> Expr:
 
 
 def _unknown(name: str, scope: Scope, span: Span | None) -> Expr:
-    if name in HINTS:
-        return refused(Unsupported(f"`{name}` is not supported", span, HINTS[name]))
+    if name in HINTS or scope.find(name):
+        hint = HINTS.get(name, "define an operator with another name in your module, and use that")
+        return refused(Unsupported(f"`{name}` is not supported", span, hint))
     visible, outer = list[str](), scope
     while outer.parent:
         visible, outer = [*visible, *outer.names], outer.parent

@@ -1,0 +1,40 @@
+"""The operators that TLC's library has, and `library/` lacks. They cannot be used, but can clash with other names."""
+
+_NAMES = {
+    "BagsExt": "MapThenFoldBag",
+    "Bitwise": "Not",
+    "CSV": "CSVWrite CSVWriteRecord CSVRead CSVRecords",
+    "DyadicRationals": "PrettyPrint",
+    "GraphViz": "DotDiGraph",
+    "Graphs": "DirectedSubgraph UndirectedSubgraph Path ConnectionsIn IsBipartiteWithPartitions",
+    "HTML": """HTMLFill HTMLDocument HTMLClass HTMLAttribute HTMLDefaultStyle HTMLStyleSheet HTMLScriptFile HTMLScript
+        HTMLLink HTMLHeader HTMLBody HTMLFrame HTMLGridContainer HTMLBox HTMLCircle HTMLText HTMLSVG HTMLSize
+        HTMLNewLine HTMLFlexCenterAttributes HTMLJSLineElems HTMLJSLine HTMLJSLineDash HTMLJSKeyListener
+        HTMLJSNavigationKey""",
+    "IOUtils": """IOSerialize IODeserialize Serialize Deserialize IOExec IOEnvExec IOExecTemplate IOEnvExecTemplate
+        IOEnv zeroPadN""",
+    "Json": "ToJson ToJsonArray ToJsonObject JsonSerialize JsonDeserialize ndJsonSerialize ndJsonDeserialize",
+    "Randomization": "RandomSubset RandomSetOfSubsets TestRandomSetOfSubsets",
+    "Reals": "Real Infinity",
+    "Relation": """IsReflexiveUnder IsIrreflexiveUnder IsSymmetricUnder IsAntiSymmetricUnder IsAsymmetricUnder
+        IsTransitiveUnder IsStrictlyPartiallyOrdered IsStrictlyPartiallyOrderedUnder IsPartiallyOrdered
+        IsPartiallyOrderedUnder IsStrictlyTotallyOrdered IsStrictlyTotallyOrderedUnder IsTotallyOrdered
+        IsTotallyOrderedUnder""",
+    "SVG": """SVGElem Line Circle Rect Text Image Group Svg SVGDoc SVGElemToString NodeOfRingNetwork
+        NodesOfDirectedMultiGraph PointOnLine SVGSerialize""",
+    "SequencesExt": "Interleave IndexFirstSubSeq ReplaceSubSeqAt ReplaceFirstSubSeq ReplaceAllSubSeqs",
+    "SequencesExtTheorems": """StrictPrefixesDetermineDef StrictSuffixesDetermineDef TailInductiveDefHypothesis
+        TailInductiveDefConclusion FrontInductiveDefHypothesis FrontInductiveDefConclusion""",
+    "ShiViz": "Host Clock",
+    "Statistics": "ChiSquare",
+    "TLC": "JavaTime TLCGet TLCSet RandomElement Any",
+    "TLCExt": """AssertError TLCGetOrDefault TLCGetAndSet Trace CounterExample ToTrace TLCModelValue TLCDefer
+        PickSuccessor TLCFP TLCEvalDefinition""",
+    "Toolbox": "_TETrace _TEPosition",
+    "UndirectedGraphs": "UndirectedSubgraph Path SimplePath",
+    "VectorClocks": "IsCausalOrder CausalOrder",
+}
+
+
+def omitted(module: str) -> list[str]:
+    return _NAMES.get(module, "").split()
