@@ -172,7 +172,7 @@ def test_a_value_without_a_translation_is_not_folded_away(formula, words, tmp_pa
 
 def test_a_field_with_the_name_of_a_set_beside_it_is_refused(tmp_path):
     text = "CONSTANT S\nVARIABLE x\nInit == x \\in [S : S]\nNext == x' \\in S\nInv == x \\in S \\/ x.S \\in S\n"
-    with pytest.raises(SpecError, match="cannot tell what this field is"):
+    with pytest.raises(SpecError, match="this field is ambiguous"):
         verdict_of(written(tmp_path, text + "-- CONSTANT S = {a, b} INVARIANT Inv"))
 
 

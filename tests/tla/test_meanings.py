@@ -722,6 +722,19 @@ def test_the_name_of_an_operator_that_only_tlc_has_gets_a_warning(base: str, nam
     assert [(each.code, each.span.line) for each in Import(Request(path)).warnings] == [("Q1110", 2)]
 
 
+@pytest.mark.parametrize("left", ["a ^ b", r"a \leq b", "a .. b", "-. a"])
+def test_an_own_arithmetic_operator_gets_a_warning(left: str, tmp_path: Path) -> None:
+    path = written(tmp_path, f"EXTENDS Integers, A\nVARIABLE x\nInit == x = 0\nNext == x' = x\n++ A\n{left} == a")
+    assert [each.code for each in Import(Request(path)).warnings] == ["Q1110"]
+
+
+@pytest.mark.parametrize(("declared", "is_exported"), [("RECURSIVE F(_)\n", True), ("", False)])
+def test_a_local_definition_is_exported_if_it_is_recursive(declared: str, is_exported: bool, tmp_path: Path) -> None:
+    others = f"++ A\n{declared}LOCAL F(n) == FALSE\n++ B\nF(n) == TRUE"
+    text = f"EXTENDS Integers, A, B\n{COUNTER}Inv == F(x)\n-- INVARIANT Inv\n{others}"
+    assert bool(verdict_of(written(tmp_path, text)).violations) == is_exported
+
+
 def test_an_operator_that_only_tlc_has_hides_that_of_a_later_module(tmp_path: Path) -> None:
     rest = f"{COUNTER}Inv == <<x>> \\notin SimplePath([node |-> {{9}}, edge |-> {{}}])\n-- INVARIANT Inv"
     assert not verdict_of(written(tmp_path, f"EXTENDS Integers, Graphs, UndirectedGraphs\n{rest}")).violations

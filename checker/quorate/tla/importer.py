@@ -201,7 +201,7 @@ class Import:
                 span, message = self._model.behaviour()[0][0].expr.span, "the model has no initial state"
                 raise Undefined(message, span, "check `Init`, the constants and the constraints") from None
             if found and found[0].code == "Q0322":
-                message = f"the translation cannot tell what this field is: {found[0].message}"
+                message = f"this field is ambiguous in the translation: {found[0].message}"
                 raise Unsupported(message, self._origin(found[0].span), "rename the field") from None
             for each in found:
                 if each.code not in _LIMITS and each.span:

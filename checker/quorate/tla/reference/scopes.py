@@ -86,7 +86,7 @@ Entry: TypeAlias = "Binding | Scope | None"
 class Scope:
     """The names at a place, where frames have `depth` slots. An entry that is a scope says to look there.
 
-    `copies` are the names that come from a `LOCAL INSTANCE`.
+    `copies` are the names that come from a `LOCAL INSTANCE`. TLC exports `recursive` names even if they are local.
     """
 
     module: Module
@@ -96,6 +96,7 @@ class Scope:
     entries: dict[str, Entry] = field(default_factory=dict)
     exported: dict[str, Entry] = field(default_factory=dict)
     copies: set[str] = field(default_factory=set)
+    recursive: set[str] = field(default_factory=set)
 
     def find(self, name: str, *, is_copy: bool = False) -> Binding | None:
         """The meaning of a name, or None if it is built in or unknown. The `Op` of `I!Op` is a copy."""
@@ -148,12 +149,14 @@ class Scope:
                 new[name_of(named)] = kind(self, parameters, parts[-1])
             case "function_definition" if named:
                 new[name_of(named)] = Definition(self, (), unit)
+            case "recursive_declaration":
+                self.recursive.update(map(name_of, parts))
             case "assumption" | "theorem" if named:
                 new[name_of(named)] = Definition(self, (), parts[2])
         if unit.type == "assumption" and unit.children[0].type != "AXIOM":
             self.context.assumptions.append((self, parts[-1]))
         self.entries.update(new)
-        if not is_local:
+        if not is_local or new.keys() <= self.recursive:
             self.exported.update(new)
 
     def _take(self, offered: dict[str, Entry], is_local: bool) -> None:

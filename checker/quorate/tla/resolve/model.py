@@ -24,8 +24,9 @@ _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 
 _USUALLY_REPLACED = frozenset({"Nat", "Int", "Real", "Seq", "TLCGet", "TLCSet", "IOEnv"})
 _REPLACEABLE = (BUILT_IN.keys() - {"STRING", "Fold"}) | _USUALLY_REPLACED
+_ARITHMETIC = "plus minus mul pow div mod negative lt gt leq geq dots_2"
 _BUILT_IN_NAMES = {
-    "Integers": ("Nat", "Int"),
+    "Integers": ("Nat", "Int", *(f"\\{name}" for name in _ARITHMETIC.split())),
     "Sequences": ("Seq", "Len", "Head", "Tail", "Append", "SubSeq", "SelectSeq", "\\circ"),
     "FiniteSets": ("Cardinality",),
     "TLC": ("Assert", "ToString", "\\map_to", "\\compose"),
@@ -204,6 +205,7 @@ class Model(Reader):
             return loaded[module.name]
         names = (*_BUILT_IN_NAMES.get(module.name, ()), *(omitted(module.name) if module.in_library else ()))
         loaded[module.name] = scope = Scope(module, mapped, names={name: name for name in names})
+        recursive = set[str]()
         for unit in children(module.node):
             match unit.type:
                 case "extends":
@@ -214,8 +216,11 @@ class Model(Reader):
                     for item in children(unit):
                         _enter(scope, item, declare(item, scope, unit.type == "variable_declaration"))
                         scope.parameters.add(name_of(item))
+                case "recursive_declaration" if not module.in_library:
+                    recursive.update(map(name_of, children(unit)))
                 case "local_definition":
                     self.define(children(unit)[0], scope, private=True)
+                    scope.private -= recursive  # TLC exports these
                 case "assumption" | "theorem":
                     self._statement(
                         unit,

@@ -2,7 +2,7 @@
 
 _NAMES = {
     "BagsExt": "MapThenFoldBag",
-    "Bitwise": "Not",
+    "Bitwise": "And Or Xor Not NotR",
     "CSV": "CSVWrite CSVWriteRecord CSVRead CSVRecords",
     "DyadicRationals": "PrettyPrint",
     "GraphViz": "DotDiGraph",
@@ -13,9 +13,10 @@ _NAMES = {
         HTMLJSNavigationKey""",
     "IOUtils": """IOSerialize IODeserialize Serialize Deserialize IOExec IOEnvExec IOExecTemplate IOEnvExecTemplate
         IOEnv zeroPadN""",
-    "Json": "ToJson ToJsonArray ToJsonObject JsonSerialize JsonDeserialize ndJsonSerialize ndJsonDeserialize",
+    "Json": """ToJson ToJsonArray ToJsonObject JsonSerialize JsonDeserialize ndJsonSerialize ndJsonDeserialize
+        ToJsonString ToJsonArrayString ToJsonObjectString""",
     "Randomization": "RandomSubset RandomSetOfSubsets TestRandomSetOfSubsets",
-    "Reals": "Real Infinity",
+    "Reals": r"Real Infinity \slash",
     "Relation": """IsReflexiveUnder IsIrreflexiveUnder IsSymmetricUnder IsAntiSymmetricUnder IsAsymmetricUnder
         IsTransitiveUnder IsStrictlyPartiallyOrdered IsStrictlyPartiallyOrderedUnder IsPartiallyOrdered
         IsPartiallyOrderedUnder IsStrictlyTotallyOrdered IsStrictlyTotallyOrderedUnder IsTotallyOrdered

@@ -310,12 +310,12 @@ def _constant(node: Node, span: Span | None) -> Expr:
 
 
 def _unknown(name: str, scope: Scope, span: Span | None) -> Expr:
+    what = "this operator" if name.startswith("\\") else f"`{name}`"
     if name in HINTS or scope.find(name):
         hint = HINTS.get(name, "define an operator with another name in your module, and use that")
-        return refused(Unsupported(f"`{name}` is not supported", span, hint))
+        return refused(Unsupported(f"{what} is not supported", span, hint))
     visible, outer = list[str](), scope
     while outer.parent:
         visible, outer = [*visible, *outer.names], outer.parent
     hint = did_you_mean(name, [*visible, *outer.names]) or "define it in the module"
-    what = "this operator" if name.startswith("\\") else f"`{name}`"
     return refused(Unsupported(f"{what} is not defined, or is an unsupported operator of a library", span, hint))
