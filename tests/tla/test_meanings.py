@@ -735,6 +735,20 @@ def test_a_local_definition_is_exported_if_it_is_recursive(declared: str, is_exp
     assert bool(verdict_of(written(tmp_path, text)).violations) == is_exported
 
 
+@pytest.mark.parametrize(
+    ("setting", "words"),
+    [
+        ("IsStronglyConnected <- T", "both define"),
+        ("IsStronglyConnected <- [UndirectedGraphs] T", "both define"),
+        ("Cardinality <- [Integers] T", "`Integers` has no `Cardinality`"),
+    ],
+)
+def test_a_setting_that_could_replace_another_operator_is_refused(setting: str, words: str, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, Graphs, UndirectedGraphs\n{COUNTER}T(g) == TRUE\n-- CONSTANT {setting}"
+    with pytest.raises(SpecError, match=words):
+        verdict_of(written(tmp_path, text))
+
+
 def test_an_operator_that_only_tlc_has_hides_that_of_a_later_module(tmp_path: Path) -> None:
     rest = f"{COUNTER}Inv == <<x>> \\notin SimplePath([node |-> {{9}}, edge |-> {{}}])\n-- INVARIANT Inv"
     assert not verdict_of(written(tmp_path, f"EXTENDS Integers, Graphs, UndirectedGraphs\n{rest}")).violations

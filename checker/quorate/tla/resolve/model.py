@@ -143,6 +143,11 @@ class Model(Reader):
                 hint = did_you_mean(name, self._constants) or "delete this setting"
                 raise BadConfiguration(f"`{name}` is not a constant or a definition", setting.name.span, hint)
             return  # TLC allows a value for an unknown name, which declares a model value
+        if setting.module and not home.find(name):
+            raise BadConfiguration(f"`{setting.module}` has no `{name}`", setting.name.span, "name its module")
+        if is_of_library(old) and len(owners := self._in_library(name)) > 1:
+            message = f"`{owners[0]}` and `{owners[1]}` both define `{name}`, so it cannot have a setting"
+            raise Unsupported(message, setting.name.span, "use an operator of your own instead")
         if origin(old, name) in self._statements:
             raise BadConfiguration(f"`{name}` is an assumption or a theorem", setting.name.span, "delete this setting")
         if is_of_library(old) and setting.replacement is None:
@@ -182,6 +187,15 @@ class Model(Reader):
         self._everywhere |= {definition} if setting.module else set()
         self.settings.append(definition)
 
+    def _in_library(self, name: str) -> list[str]:
+        """The used modules of the library that define a name. Its settings could not distinguish them."""
+        return [
+            module.name
+            for module in self.modules.by_name.values()
+            for unit in (children(module.node) if module.in_library else ())
+            if unit.type == "operator_definition" and name_of(child(unit, "name")) == name
+        ]
+
     # --- modules ------------------------------------------------------------------------------------
 
     def _declare(self, node: Node, scope: Scope, is_variable: bool) -> Meaning:
@@ -220,7 +234,7 @@ class Model(Reader):
                     recursive.update(map(name_of, children(unit)))
                 case "local_definition":
                     self.define(children(unit)[0], scope, private=True)
-                    scope.private -= recursive  # TLC exports these
+                    scope.private -= recursive & {*map(name_of, children(children(unit)[0], "name"))}  # as in TLC
                 case "assumption" | "theorem":
                     self._statement(
                         unit,

@@ -26,7 +26,7 @@ _NAMES = {
     "SequencesExt": "Interleave IndexFirstSubSeq ReplaceSubSeqAt ReplaceFirstSubSeq ReplaceAllSubSeqs",
     "SequencesExtTheorems": """StrictPrefixesDetermineDef StrictSuffixesDetermineDef TailInductiveDefHypothesis
         TailInductiveDefConclusion FrontInductiveDefHypothesis FrontInductiveDefConclusion""",
-    "ShiViz": "Host Clock",
+    "ShiViz": "Host Clock _TETrace _TEPosition",
     "Statistics": "ChiSquare",
     "TLC": "JavaTime TLCGet TLCSet RandomElement Any",
     "TLCExt": """AssertError TLCGetOrDefault TLCGetAndSet Trace CounterExample ToTrace TLCModelValue TLCDefer
