@@ -738,12 +738,14 @@ def test_a_local_definition_is_exported_if_it_is_recursive(declared: str, is_exp
 @pytest.mark.parametrize(
     ("setting", "words"),
     [
-        ("IsStronglyConnected <- T", "both define"),
-        ("IsStronglyConnected <- [UndirectedGraphs] T", "both define"),
-        ("Cardinality <- [Integers] T", "`Integers` has no `Cardinality`"),
+        ("IsStronglyConnected <- T", "`IsStronglyConnected` of the library is not supported"),
+        ("Roots <- [Graphs] T", "`Roots` of the library is not supported"),
+        ("Cardinality <- T", "`Cardinality` of the library is not supported"),
+        ("Path = 1", "`Path` of the library is not supported"),
+        ("Seq <- [Integers] T", "`Integers` has no `Seq`"),
     ],
 )
-def test_a_setting_that_could_replace_another_operator_is_refused(setting: str, words: str, tmp_path: Path) -> None:
+def test_a_setting_for_most_operators_of_the_library_is_refused(setting: str, words: str, tmp_path: Path) -> None:
     text = f"EXTENDS Integers, Graphs, UndirectedGraphs\n{COUNTER}T(g) == TRUE\n-- CONSTANT {setting}"
     with pytest.raises(SpecError, match=words):
         verdict_of(written(tmp_path, text))

@@ -19,7 +19,7 @@ from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.values import Value
 
 _SETS = {"nat_number_set": "Nat", "int_number_set": "Int", "real_number_set": "Real"}
-_BUILT_IN = {"Naturals": "Nat", "Integers": "Nat Int", "Sequences": "Seq", "FiniteSets": "Cardinality", "TLC": "Assert"}
+_BUILT_IN = {"Naturals": "Nat", "Integers": "Nat Int", "Sequences": "Seq"}
 """Built-in names that a setting may replace, and whose way into a module is therefore followed."""
 
 

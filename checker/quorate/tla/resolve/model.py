@@ -22,8 +22,8 @@ from quorate.tla.values import Order, Value, is_same
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 """Gives a meaning to a constant or, if the last argument is true, to a variable."""
 
-_USUALLY_REPLACED = frozenset({"Nat", "Int", "Real", "Seq", "TLCGet", "TLCSet", "IOEnv"})
-_REPLACEABLE = (BUILT_IN.keys() - {"STRING", "Fold"}) | _USUALLY_REPLACED
+_REPLACEABLE = ("Nat", "Int", "Real", "Seq", "IOEnv", "TLCGet", "TLCSet")
+"""The operators of the library that can have a setting. For others, TLC's result depends on its own Java code."""
 _ARITHMETIC = "plus minus mul pow div mod negative lt gt leq geq dots_2"
 _BUILT_IN_NAMES = {
     "Integers": ("Nat", "Int", *(f"\\{name}" for name in _ARITHMETIC.split())),
@@ -36,7 +36,7 @@ _BUILT_IN_NAMES = {
 class Model(Reader):
     """The variables, the `settings` of constants and of replaced definitions, and the formulas of a model.
 
-    `hiding` has the places of definitions and settings that replace an operator of the library.
+    `hiding` has the places of definitions that replace an operator of the library.
     """
 
     def __init__(self, modules: Modules, config: Configuration, order: Order) -> None:
@@ -137,31 +137,20 @@ class Model(Reader):
                 raise BadConfiguration(f"there is no module `{setting.module}`", setting.name.span, "correct its name")
             home = self._load(self.modules.by_name[setting.module], self._constant, {}, Instantiation(None))
         old = home.find(name) or name
-        if not (isinstance(old, Definition) or name in _REPLACEABLE):
+        if is_of_library(old) and (name in home.names or name in BUILT_IN or name in _REPLACEABLE):
+            self._check_library_setting(setting, home)
+        elif not isinstance(old, Definition):
             is_option = setting.name.span.source is not self.config.source
             if setting.replacement or old != name or "!" in name or is_option:
                 hint = did_you_mean(name, self._constants) or "delete this setting"
                 raise BadConfiguration(f"`{name}` is not a constant or a definition", setting.name.span, hint)
             return  # TLC allows a value for an unknown name, which declares a model value
-        if setting.module and not home.find(name):
-            raise BadConfiguration(f"`{setting.module}` has no `{name}`", setting.name.span, "name its module")
-        if is_of_library(old) and len(owners := self._in_library(name)) > 1:
-            message = f"`{owners[0]}` and `{owners[1]}` both define `{name}`, so it cannot have a setting"
-            raise Unsupported(message, setting.name.span, "use an operator of your own instead")
         if origin(old, name) in self._statements:
             raise BadConfiguration(f"`{name}` is an assumption or a theorem", setting.name.span, "delete this setting")
-        if is_of_library(old) and setting.replacement is None:
-            hint = f"define the value in the module, and write `{name} <- Name`"
-            raise BadConfiguration(f"TLC can ignore a value for `{name}` of the library", setting.name.span, hint)
-        if is_of_library(old) and not setting.module and (instances := self.modules.local_instances):
-            message = f"with this `LOCAL INSTANCE`, TLC may not apply the setting of `{name}` in every module"
-            hint = f"remove `LOCAL`, or name the library module that defines `{name}`: `{name} <- [Module] Other`"
-            raise Unsupported(message, instances[0], hint)
         span = old.span if isinstance(old, Definition) and old.span else setting.name.span
         if setting.module and not is_of_library(old) and home.copies.get(name):
             message = f"`{setting.module}` has `{name}` from an instance, where it cannot be replaced"
             raise BadConfiguration(message, setting.name.span, "name the module that defines it")
-        self.hiding |= {span: None} if is_of_library(old) and name not in _USUALLY_REPLACED else {}
         given = setting.value, setting.replacement.text if setting.replacement else None
         if not is_same(self._given.setdefault(origin(old, name), given), given):
             raise BadConfiguration(f"`{name}` has two settings", setting.name.span, "delete one of them")
@@ -187,14 +176,20 @@ class Model(Reader):
         self._everywhere |= {definition} if setting.module else set()
         self.settings.append(definition)
 
-    def _in_library(self, name: str) -> list[str]:
-        """The used modules of the library that define a name. Its settings could not distinguish them."""
-        return [
-            module.name
-            for module in self.modules.by_name.values()
-            for unit in (children(module.node) if module.in_library else ())
-            if unit.type == "operator_definition" and name_of(child(unit, "name")) == name
-        ]
+    def _check_library_setting(self, setting: Setting, home: Scope) -> None:
+        name, span = setting.name.text, setting.name.span
+        if name not in _REPLACEABLE:
+            hint = f"use an operator of your own in the module; only {', '.join(_REPLACEABLE)} can be replaced"
+            raise Unsupported(f"a setting for `{name}` of the library is not supported", span, hint)
+        if setting.replacement is None:
+            hint = f"define the value in the module, and write `{name} <- Name`"
+            raise BadConfiguration(f"TLC can ignore a value for `{name}` of the library", span, hint)
+        if setting.module and not home.find(name):
+            raise BadConfiguration(f"`{setting.module}` has no `{name}`", span, "name its module")
+        if not setting.module and (instances := self.modules.local_instances):
+            message = f"with this `LOCAL INSTANCE`, TLC may not apply the setting of `{name}` in every module"
+            hint = f"remove `LOCAL`, or name the library module that defines `{name}`: `{name} <- [Module] Other`"
+            raise Unsupported(message, instances[0], hint)
 
     # --- modules ------------------------------------------------------------------------------------
 
