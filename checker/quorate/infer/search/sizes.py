@@ -54,7 +54,8 @@ class ScopeSizes:
         spec, two, sizes = self.plan.spec, scope(self.plan, 2), dict(failure.sizes)
         own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
         found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
-        numbers = (x for name, x in failure.trace.constants if name in size_constants(spec) and isinstance(x, int))
+        names = size_constants(spec)
+        numbers = (x for name, x in failure.trace.constants if name in names and isinstance(x, int))
         return _up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
@@ -78,8 +79,10 @@ def _up_to(plan: ProofPlan, small: FiniteScope, number: int) -> FiniteScope:
 def _least_number(plan: ProofPlan) -> int:
     """The least bound on the numbers that are sizes which the assumptions allow; 0 if it is small or unknown."""
     numbers = [x for name in sorted(size_constants(plan.spec)) if isinstance(x := plan.evaluator.constants[name], Term)]
+    if not numbers:
+        return 0
     with closing(FiniteCheck(_up_to(plan, scope(plan, 2), _NUMBERS[-1]), 1.0, grounding=1.0)) as check:
-        for bound in (_NUMBERS[0] - 1, *_NUMBERS) if numbers else ():
+        for bound in (_NUMBERS[0] - 1, *_NUMBERS):
             small = Assumption("small", t.and_(*(t.le(x, t.integer(bound)) for x in numbers)))
             if not contradiction(check, (*plan.axioms, small)):
                 return bound if bound in _NUMBERS else 0
