@@ -201,6 +201,8 @@ _TABLES = {
         <<SeqMod(6, 3), SeqMod(7, 3)>> ==> <<3, 1>>
         <<SelectInSeq(<<4, 5, 6>>, LAMBDA n : n > 4), SelectInSeq(<<4>>, LAMBDA n : n > 4)>> ==> <<2, 0>>
         SelectInSubSeq(<<5, 4, 5, 5>>, 2, 4, LAMBDA n : n > 4) ==> 3
+        SelectLastInSeq(<<[a |-> 1], [b |-> 1]>>, LAMBDA e : e.b = 1) ==> 2
+        SelectLastInSubSeq(<<[a |-> 1], [b |-> 1], [b |-> 2], [a |-> 1]>>, 1, 3, LAMBDA e : e.b = 1) ==> 2
         SelectLastInSubSeq(<<4, 5, 5, 5>>, 2, 3, LAMBDA n : n > 4) ==> 3
         <<SelectLastInSeq(<<4, 5, 6>>, LAMBDA n : n > 4), SelectLastInSeq(<<4>>, LAMBDA n : n > 4)>> ==> <<3, 0>>
         <<InsertAt(<<4, 5>>, 1, 9), InsertAt(<<4, 5>>, 3, 9)>> ==> <<<<9, 4, 5>>, <<4, 5, 9>>>>

@@ -181,3 +181,26 @@ Next == UNCHANGED <<a, b>> /\ c' = (1 :> c[1]) @@ c
 Inv == (\A i \in 1..N : a[i] \in BOOLEAN) /\ (\A e \in S : b[e] \in Int)
 -- CONSTANTS N = 2 S = {p, q} INVARIANT Inv"""
     assert "isDefined" not in Import(Request(written(tmp_path, text), is_kept=True)).loaded.spec.source.text
+
+
+QUEUES = r"""EXTENDS Integers, Sequences, Functions
+VARIABLES q, seen
+Front == [n \in 1..2 |-> Head(q[n])]
+View == [front |-> [n \in 1..2 |-> Head(q[n])]]
+Init == q = [n \in 1..2 |-> IF n = 1 THEN <<7>> ELSE <<>>] /\ seen = 0
+"""
+
+
+@pytest.mark.parametrize(("entry", "result"), [("Front[n]", "2"), ("Front[3 - n]", "error")])
+def test_only_the_applied_entry_of_a_named_function_is_computed(entry: str, result: str, tmp_path: Path) -> None:
+    text = rf"{QUEUES}Next == \E n \in 1..2 : q[n] # <<>> /\ seen' = {entry} /\ UNCHANGED q"
+    assert result_of(verdict_of(written(tmp_path, text))) == result
+
+
+@pytest.mark.parametrize(
+    "entry", ["View.front[n]", "[Front EXCEPT ![2] = 0][n]", "Restrict(Front, {1, 2})[n]", "<<Front>>[1][n]"]
+)
+def test_an_error_in_an_entry_that_tlc_does_not_compute_is_no_violation(entry: str, tmp_path: Path) -> None:
+    text = rf"{QUEUES}Next == \E n \in 1..2 : q[n] # <<>> /\ seen' = {entry} /\ UNCHANGED q"
+    with pytest.raises(SpecError, match="TLC may not compute"):
+        verdict_of(written(tmp_path, text))

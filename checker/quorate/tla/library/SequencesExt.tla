@@ -22,11 +22,12 @@ Zip(s, t) == [i \in 1..Min({Len(s), Len(t)}) |-> <<s[i], t[i]>>]
 SeqMod(a, b) == ((a - 1) % b) + 1
 
 SelectInSeq(s, Fits(_)) == Fold(LAMBDA i, first : IF first = 0 /\ Fits(s[i]) THEN i ELSE first, 0, 1..Len(s))
-SelectLastInSeq(s, Fits(_)) == Fold(LAMBDA i, last : IF Fits(s[i]) THEN i ELSE last, 0, 1..Len(s))
 SelectInSubSeq(s, first, last, Fits(_)) ==
     IF SubSeq(s, first, last) = <<>> THEN 0
     ELSE Fold(LAMBDA i, found : IF found = 0 /\ Fits(s[i]) THEN i ELSE found, 0, first..last)
-SelectLastInSubSeq(s, first, last, Fits(_)) == Fold(LAMBDA i, found : IF Fits(s[i]) THEN i ELSE found, 0, first..last)
+SelectLastInSubSeq(s, first, last, Fits(_)) ==
+    Fold(LAMBDA i, found : IF found = 0 /\ Fits(s[first + last - i]) THEN first + last - i ELSE found, 0, first..last)
+SelectLastInSeq(s, Fits(_)) == SelectLastInSubSeq(s, 1, Len(s), Fits)
 InsertAt(s, i, item) == Append(SubSeq(s, 1, i - 1), item) \o SubSeq(s, i, Len(s))
 ReplaceAt(s, i, item) == [s EXCEPT ![i] = item]
 RemoveAt(s, i) == SubSeq(s, 1, i - 1) \o SubSeq(s, i + 1, Len(s))

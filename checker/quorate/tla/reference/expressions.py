@@ -15,6 +15,10 @@ from quorate.tla.reference.unlisted import UnlistedFunction, mismatch
 from quorate.tla.values import Function, function
 
 
+class _UndefinedEntry(Undefined):
+    """An entry has no value, in a function that is computed in full."""
+
+
 def _junction(decisive: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
         tests = [m.test(each) for each in t.parts]
@@ -174,7 +178,14 @@ def _function(m: Machine, t: Term, loose: bool) -> Code:
     count = len(domains)
     if not loose or t.scope.module.in_library:
         frames, code = bindings(m, t), m.code(body)
-        return lambda frame: function({each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)})
+
+        def whole(frame: Frame) -> Any:
+            try:
+                return function({each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)})
+            except Undefined as error:
+                raise _UndefinedEntry(error.message, error.span, error.hint) from None
+
+        return whole
     sets = [m.set(each, True) for each in domains]
 
     def unlisted(frame: Frame) -> UnlistedFunction:
@@ -192,6 +203,7 @@ def _function(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _application(m: Machine, t: Term, loose: bool) -> Code:
+    """Anywhere in the `f` of `f[k]`, TLC computes only the entries that it needs."""
     whole, *keys = t.parts
     code, argument = (
         m.code(whole, True),
@@ -199,7 +211,13 @@ def _application(m: Machine, t: Term, loose: bool) -> Code:
     )
 
     def run(frame: Frame) -> Any:
-        table, key = code(frame), argument(frame)
+        try:
+            table = code(frame)
+        except _UndefinedEntry as error:
+            message = f"this is in an entry of a function that TLC may not compute: {error.message}"
+            hint = "guard the entry with `IF`, or write an operator `F(x)` instead of the function"
+            raise placed(Unsupported(message, error.span, hint), t) from None
+        key = argument(frame)
         if type(table) is Function:
             if (value := table.get(key)) is not None:
                 return value

@@ -245,10 +245,11 @@ class Formulas(Context):
         return sets.image([*bounds, (item, inner)], item.term)
 
     def _applied(self, function: Closure, key: Closure) -> Term:
-        """A function that is written here, or whose domain is infinite, is not computed as a whole."""
-        is_written = function.op is Op.FUNCTION
-        whole = function.unfolded() if function.is_constant and not function.expr.facts.recursions else function
-        if is_written or (whole.op is Op.FUNCTION and whole.parts[0].is_unlisted()):
+        """Computes only one entry of a function that is written here, has an infinite domain, or may be partial."""
+        is_lazy = self.ty.cautious and not self.mapped
+        unfolds = (is_lazy or function.is_constant) and not function.expr.facts.recursions
+        whole = function.unfolded() if unfolds else function
+        if whole.op is Op.FUNCTION and (is_lazy or whole is function or whole.parts[0].is_unlisted()):
             self.parameters.fix_others(function)
             return logic.shared(self.term(key), partial(self._entry, whole), "key")
         return functions.applied(self.ty, self.term(function), self.term(key))
