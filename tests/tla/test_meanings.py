@@ -763,3 +763,37 @@ def test_a_module_that_tlc_can_replace_by_java_code_gets_a_warning(name: str, tm
     (tmp_path / "Compiled.class").touch()
     path = written(tmp_path, f"EXTENDS Integers, {name}\n{COUNTER}++ {name}\nIsInjective(f) == TRUE")
     assert [(each.code, each.span.text) for each in Import(Request(path)).warnings] == [("Q1110", name)]
+
+
+@pytest.mark.parametrize(
+    ("fairness", "result"),
+    [("i # j => WF_x(Set(i, j))", "9"), ("i < j => WF_x(Set(i, j))", "violated"), ("j > 5 => WF_x(Next)", "violated")],
+)
+def test_fairness_can_have_a_constant_premise(fairness: str, result: str, tmp_path: Path) -> None:
+    text = rf"""VARIABLE x
+Set(i, j) == x[i] = 0 /\ x' = [x EXCEPT ![i] = j]
+Next == \E i, j \in 1..2 : Set(i, j)
+Spec == x = [i \in 1..2 |-> 0] /\ [][Next]_x /\ \A i, j \in 1..2 : {fairness}
+Done == <>(x[1] # 0 /\ x[2] # 0)
+-- SPECIFICATION Spec PROPERTY Done"""
+    assert outcome(tmp_path, text) == result
+
+
+@pytest.mark.parametrize(
+    ("formula", "result"),
+    [
+        ("<>(x = 1 ~> x = 7)", "3"),
+        ("<>(x = 2 ~> x = 7)", "violated"),
+        ("x = 0 ~> (x = 2 ~> x = 1)", "violated"),
+        ("x = 7 ~> (x = 2 ~> x = 1)", "3"),
+        (r"\A i \in 0..2 : x = i ~> (x = i ~> x = 2)", "3"),
+        ("<>(<<Next>>_x ~> x = 7)", "refused: <>(<<Next>>_x ~> x = 7)"),
+    ],
+)
+def test_leads_to_can_begin_to_hold_later(formula: str, result: str, tmp_path: Path) -> None:
+    text = f"{COUNTER}Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P"
+    assert outcome(tmp_path, text) == result
+
+
+def test_a_built_in_replacement_is_refused_at_its_name(tmp_path: Path) -> None:
+    assert outcome(tmp_path, f"CONSTANT C\n{COUNTER}-- CONSTANT C <- Nat") == "refused: Nat"

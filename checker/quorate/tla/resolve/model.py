@@ -163,6 +163,9 @@ class Model(Reader):
                 raise BadConfiguration(message, setting.replacement.span, "name another definition")
             parameters = tuple(Binder(each.name) for each in new.parameters)
             body = Expr(Op.CALL, tuple(Expr(Op.BOUND, (), span, each) for each in parameters), span, new)
+        elif new is not None:
+            hint = f"define `Other == {setting.replacement.text}` in the module, and write `Other` here"
+            raise Unsupported("only a definition of a module can replace a name", setting.replacement.span, hint)
         else:
             hint = did_you_mean(setting.replacement.text, self.root.names) or "define it in the module"
             raise BadConfiguration(f"`{setting.replacement.text}` is not defined", setting.replacement.span, hint)

@@ -65,7 +65,7 @@ class Conjunct:
             for part in formula.parts:
                 yield from replace(self, formula=part).parts(formulas)
         elif formula.op is Op.FORALL and formula.parts[0].level is Level.CONSTANT:
-            [bound], body = formulas.bounds(formula)
+            [bound], body = formulas.bounds(_with_premise_in_set(formula))
             inner = [*Conjunct(body, (*self.bounds, bound), self.names).parts(formulas)] if bound[0].type else []
             yield from inner if all(each.is_fairness for each in inner) else [self]
         elif self.is_fairness and isinstance(action := formula.expr.args[0].args[0].data, Definition):
@@ -76,6 +76,15 @@ class Conjunct:
     @property
     def is_fairness(self) -> bool:
         return self.formula.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS)
+
+
+def _with_premise_in_set(forall: Closure) -> Closure:
+    """`\\A x \\in S : P => F` as `\\A x \\in {x \\in S : P} : F`, if P is constant."""
+    among, body = forall.expr.args
+    if body.op is not Op.IMPLIES or Closure(body.args[0], forall.env).level > Level.CONSTANT:
+        return forall
+    chosen = Expr(Op.FILTER, (among, body.args[0]), among.span, binds=forall.expr.binds)
+    return Closure(Expr(Op.FORALL, (chosen, body.args[1]), forall.expr.span, binds=forall.expr.binds), forall.env)
 
 
 def is_liveness(formula: Closure) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum
 
@@ -185,15 +185,20 @@ def _eventually(clauses: list[Clause], span: Span | None) -> list[Clause]:
         len(each.having(*lasting)) == len(each.literals) for each in clauses
     ):
         raise _nested(span)
-    return [replace(each, literals=_merged(_later(one, span) for one in each.literals), span=span) for each in clauses]
+    return [replace(each, literals=_merged(_later(each.literals, span)), span=span) for each in clauses]
 
 
-def _later(literal: Literal, span: Span | None) -> Literal:
-    if literal.mode is Mode.LEADS_TO:
-        raise _nested(span)
-    if literal.mode is Mode.NOW and literal.needs_step is False:
-        raise _action_alone(span)
-    return replace(literal, mode={Mode.NOW: Mode.EVENTUALLY, Mode.ALWAYS: Mode.STABLE}.get(literal.mode, literal.mode))
+def _later(literals: Iterable[Literal], span: Span | None) -> Iterator[Literal]:
+    """A disjunction that is true if the given one is true at some time."""
+    for each in literals:
+        if each.premise is not None:
+            if each.premise.next or each.formula.next:
+                raise _nested(span)
+            yield from (Literal(Mode.STABLE, logic.negation(each.premise)), Literal(Mode.RECURRING, each.formula))
+        elif each.mode is Mode.NOW and each.needs_step is False:
+            raise _action_alone(span)
+        else:
+            yield replace(each, mode={Mode.NOW: Mode.EVENTUALLY, Mode.ALWAYS: Mode.STABLE}.get(each.mode, each.mode))
 
 
 def negated(literal: Literal) -> Literal:
