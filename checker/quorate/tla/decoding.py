@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, partial
@@ -20,6 +21,7 @@ from quorate.tla.translate.types import (
     Integer,
     Interval,
     Map,
+    Product,
     Record,
     Seq,
     SetOf,
@@ -126,6 +128,8 @@ class Decoder:
         assert total.domain is not None
         if isinstance(total.domain, Interval):
             return sets.numbers(total.domain)
+        if isinstance(total.domain, Product):
+            return itertools.product(*(elements(self._sorts[name]) for name in total.domain.sorts))
         return total.domain.values.union(*(elements(self._sorts[name]) for name in total.domain.sorts))
 
 

@@ -17,6 +17,7 @@ from quorate.tla.translate.types import (
     Elements,
     Integer,
     Interval,
+    Product,
     SetOf,
     Type,
     Types,
@@ -135,6 +136,10 @@ def domain(term: Term) -> Domain | None:
         case Form.RANGE:
             (low, first), (high, last) = map(_bound, plain.args)
             return Interval(low, high, term) if first is not None and last is not None and first <= last else None
+        case Form.IMAGE if plain.args[-2] is TRUE and (item := plain.args[-1]).form is Form.TUPLE:
+            factors = [each.unnamed for each in plain.args[:-2]]
+            if all(each.form is Form.WHOLE for each in factors) and tuple(x.data for x in item.args) == plain.binds:
+                return Product(tuple(each.data.word for each in factors))
         case Form.UNION:
             left, right = map(domain, plain.args)
             if isinstance(left, Elements) and isinstance(right, Elements):
@@ -161,7 +166,7 @@ def surely_contains(ty: Types, among: Term, item: Term) -> bool:
     if isinstance(known, Interval):
         low, high = known.low, known.high
         return type(low) is int and type(high) is int and type(value) is int and low <= value <= high
-    return known is not None and (ty.covers(known, item.type) or (item.type != INT and value in known.values))
+    return ty.covers(known, item.type) or (isinstance(known, Elements) and item.type != INT and value in known.values)
 
 
 def _literals(term: Term) -> set[Any]:

@@ -78,7 +78,14 @@ class Elements:
     values: frozenset[Atom | bool] = frozenset()
 
 
-Domain: TypeAlias = Interval | Elements
+@frozen
+class Product:
+    """All tuples with an element of each of these sorts."""
+
+    sorts: tuple[str, ...]
+
+
+Domain: TypeAlias = Interval | Elements | Product
 
 
 @frozen
@@ -269,6 +276,8 @@ class Types:
 
     def covers(self, domain: Domain | None, type_: Type) -> bool:
         """Whether all values of the type are in the domain."""
+        if isinstance(domain, Product):
+            return type_ == (Tuple(tuple((Sort(name),) for name in domain.sorts)),)
         return isinstance(domain, Elements) and all(
             (isinstance(member, Sort) and member.name in domain.sorts)
             or (isinstance(member, Enum) and domain.values.issuperset(self._enums[member.atom]))

@@ -18,6 +18,7 @@ from quorate.tla.translate.types import (
     Interval,
     Map,
     Member,
+    Product,
     Seq,
     SetOf,
     Sort,
@@ -100,7 +101,7 @@ class Expressions:
         """A set after the `in` of a bound name."""
         if among.form is Form.RANGE:
             return Group(self.code(among.args[0], INT).at(P.SUM), "..", self.code(among.args[1], INT).at(P.SUM))
-        if among.form is Form.KEYS and isinstance(domain := sets.domain(among), Interval):
+        if among.form is Form.KEYS and isinstance(domain := sets.domain(among), Interval | Product):
             return self.types.keys(among.args[0].type[0])  # type: ignore[arg-type]
         if among.form is Form.SET and sets.domain(among) == Elements(values=frozenset({False, True})):
             return "Bool"
@@ -337,6 +338,9 @@ class Expressions:
                 return Code(self.types.keys(term.data))
             case Form.HAS_KEY:
                 return Code(Group(self.place(Term(Form.INDEX, BOOL, args)), " != none"), P.COMPARE)
+            case Form.KEYS if isinstance(sets.domain(term), Product):  # a record is a set only after a bound name
+                key = sets.each_of("k", term)
+                return self.code(Term(Form.IMAGE, term.type, (term, TRUE, key.term), binds=(key,)), (SetOf(item),))
             case Form.KEYS if self.ty.is_total(member := args[0].type[0]):  # type: ignore[arg-type]
                 keys = self.types.keys(member)  # type: ignore[arg-type]
                 return Code(f"({keys})" if ".." in keys else keys if keys.isidentifier() else self.types.name(item))
