@@ -40,6 +40,13 @@ def test_a_property_that_needs_more_elements_to_be_false_is_violated() -> None:
     assert "a run with Node 2 violates the property" in words(found)
 
 
+def test_a_property_that_is_false_for_other_constants_is_violated_in_the_same_size() -> None:
+    text = replaced(POKED, ("GUARD", "a in rude"), ("sort Node\n", "sort Node\nconstant rude: Set[Node]\n"))
+    found = verdict(text)
+    assert found.assurance is Assurance.VIOLATED
+    assert "(Node 1)" in words(found) and "a run violates the property" in words(found)
+
+
 def test_a_missing_lemma_is_not_stated_as_a_fact() -> None:
     found = verdict(replaced(POKED, ("GUARD", "a in poked")))
     assert found.assurance is Assurance.INCONCLUSIVE

@@ -322,7 +322,8 @@ def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: flo
 def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[_Real | None, Sizes]:
     """A run with more elements that violates the property, and its sizes; or the largest sizes that have no such run.
 
-    The smallest counterexample to induction often has too few elements for a run that leads to it.
+    The smallest counterexample to induction often has too few elements for a run that leads to it, or constants that
+    disable a step. So the constants other than numbers take all values, at first in the same sizes.
     """
     spec, complete = plan.spec, Sizes()
     numbers = tuple(
@@ -330,7 +331,8 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
         for c in spec.constants
         if isinstance(c.type, ty.Int)
     )
-    for more in range(1, _MORE_ELEMENTS + 1) if small.decl.sizes else ():
+    least = 0 if len(numbers) < len(spec.constants) else 1
+    for more in range(least, _MORE_ELEMENTS + 1) if small.decl.sizes else ():
         sizes = {name: n + more for name, n in small.decl.sizes} | spec.fixed_sizes
         decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
         try:
@@ -339,7 +341,7 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
             continue  # majorities may not satisfy the assumptions at this size, for example
         if violated is None:
             break
-        complete = tuple((name, str(n)) for name, n in decl.sizes)
+        complete = tuple((name, str(n)) for name, n in decl.sizes if more)
         if violated:
             return run, complete
     return None, complete

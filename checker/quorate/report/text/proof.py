@@ -270,7 +270,8 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable is False:
         larger = f", nor one with {sizes_text(failure.larger)}" if failure.larger else ""
         return (
-            f"no run of this size violates the property{larger}: "
+            f"no run of this size{' with these constants' * bool(failure.trace.constants)} "
+            f"violates the property{larger}: "
             "a lemma must exclude the state above, or the property is false in another instance"
         )
     what = "this state" if failure.relevant else "this failure"
