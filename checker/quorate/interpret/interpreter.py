@@ -127,8 +127,8 @@ class Interpreter:
         return self._machines[world].given(world)
 
     def some_initial(self, count: int, chance: random.Random) -> list[State]:
-        """Random initial states, of which some can be equal."""
-        chosen = chance.choices(self.some_patterns(count, chance), k=count)
+        """Random initial states, of which some can be equal. There are none if the instance has none."""
+        chosen = chance.choices(patterns, k=count) if (patterns := self.some_patterns(count, chance)) else []
         return [(*map(chance.choice, self.machine(each).pools(each)), each[-1]) for each in chosen]
 
     def expand(self, state: State) -> Expansion:
