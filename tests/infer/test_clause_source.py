@@ -174,7 +174,7 @@ def test_clauses_about_the_cause_of_a_failure_come_before_cheaper_ones():
 
 
 def test_variables_that_clauses_cannot_mention_are_named():
-    text = LOCK + "record Pair(a: Node, b: Node)\nstate linked: Map[Pair, Bool] = [p in Pair -> false]\n"
+    text = LOCK + "record Pair(a: Node, b: 0..9)\nstate linked: Map[Pair, Bool] = [p in Pair -> false]\n"
     assert circuit_of(text).tables.left_out == ["linked"]
 
 
@@ -285,6 +285,41 @@ def test_sparse_maps_are_sampled_and_those_with_a_union_of_keys_are_read():
     clauses = [clause for p in source.spec.properties for clause in p.clauses]
     assert [source.survives(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, True, False, False]
     assert "candidates cannot mention `asked`" in source.notes
+
+
+LINKS = """
+spec Links
+sort Node
+enum Lane = fast, slow
+record Link(source: Node, lane: Lane, target: Node)
+constant Chiefs: Set[Node]
+state chief: Node = any
+state is_up: Map[Link, Bool] = [k in Link -> false]
+initially
+    chief in Chiefs
+action connect(n in Node)
+    require n != chief
+    is_up[Link(chief, slow, n)] := true
+invariant Right
+    forall k in Link: is_up[k] => k.source == chief and k.lane == slow and k.target != chief
+invariant Wrong
+    forall n in Node: not is_up[Link(chief, slow, n)]
+instance two
+    Node = 2
+    Chiefs = {n0}
+"""
+
+
+@pytest.mark.slow
+def test_a_map_with_records_as_keys_is_read():
+    source = ClauseSource(as_written(spec_of(LINKS)))
+    clauses = [clause for p in source.spec.properties for clause in p.clauses]
+    assert [source.survives(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, False]
+
+
+def test_a_world_without_initial_states_has_no_sample():
+    spec = spec_of(LINKS)
+    assert sampling.interpreted_sample(instantiate(spec, spec.instances[0], {"Chiefs": "{}"}), random.Random(0)) == []
 
 
 def test_a_definition_with_a_map_as_its_parameter_is_called_with_a_variable():

@@ -107,3 +107,27 @@ def test_lemmas_about_processes_of_two_kinds_are_found(tmp_path):
     found = repair(spec(imported(tmp_path, SERVER)), OPTIONS)
     assert found.proved
     assert fails_an_obligation(replaced(found.patch.text, ("open := false", "open := true")))
+
+
+GRANTS = r"""CONSTANTS Member, Plan, Majority
+ASSUME \A P, Q \in Majority : P \cap Q # {}
+VARIABLES backs, adopted
+Init == backs = [m \in Member, p \in Plan |-> FALSE] /\ adopted = {}
+Back(m, p) == (\A q \in Plan : ~backs[m, q]) /\ backs' = [backs EXCEPT ![m, p] = TRUE] /\ UNCHANGED adopted
+Adopt(p) == \E Q \in Majority : (\A m \in Q : backs[m, p]) /\ adopted' = adopted \cup {p} /\ UNCHANGED backs
+Next == \E p \in Plan : Adopt(p) \/ \E m \in Member : Back(m, p)
+OnePlan == \A p, q \in adopted : p = q
+-- CONSTANTS Member = {a, b, c} Plan = {x, y} Majority = {{a, b}, {a, c}, {b, c}} INVARIANT OnePlan
+"""
+
+
+def test_a_function_on_a_product_of_sorts_is_a_total_map(tmp_path):
+    assert "state backs: Map[BacksKey, Bool] = [m_p in BacksKey -> false]" in imported(tmp_path, GRANTS)
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_lemmas_about_a_constant_set_of_quorums_are_found(tmp_path):
+    found = repair(spec(imported(tmp_path, GRANTS)), OPTIONS)
+    assert found.proved and "in Majority" in "".join(found.patch.text.split("lemma")[1:])
+    assert fails_an_obligation(replaced(found.patch.text, ("forall m in Q:", "exists m in Q:")))

@@ -210,10 +210,21 @@ class GateList:
             return self._read_set(stored, type_.item, keys)
 
         def at(key: Wires) -> Wires:
-            union = ty.union(self.spec, type_.key) if isinstance(type_, ty.Map) else None
-            return self.read(stored.parts[0], (*keys, self._position(union, key) if union else key))
+            if isinstance(type_, ty.Map) and isinstance(type_.key, ty.Record):
+                union = ty.union(self.spec, type_.key)
+                key = self._position(union, key) if union else self._record_position(type_.key, key)
+            return self.read(stored.parts[0], (*keys, key))
 
         return SequenceWires(self._load(stored, keys), at) if isinstance(type_, ty.Seq) else at
+
+    def _record_position(self, record: ty.Record, value: Wires) -> int:
+        """The number of values of a record of scalars that come before this one."""
+        found = FALSE
+        for (_, part), item in zip(ty.fields(self.spec, record), value, strict=True):
+            domain = self.tables.domain(part)
+            own = self.gate(Gate.SUBTRACT, item, self.gate(Gate.LEAST, domain))
+            found = self.gate(Gate.ADD, self.gate(Gate.MULTIPLY, found, self.gate(Gate.ELEMENTS, domain)), own)
+        return found
 
     def _position(self, union: UnionDecl, value: Wires) -> int:
         """The number of values of a union of scalars that come before this one."""

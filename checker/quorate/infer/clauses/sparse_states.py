@@ -12,7 +12,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.defaults import default, has_default
 from quorate.language.passes.sparse_maps.selection import with_sparse_maps
 from quorate.language.traverse import everything
-from quorate.native.compiler.shapes import Shapes
+from quorate.native.compiler.shapes import Collection, Shapes
 from quorate.native.compiler.state_packing import Field, Layout, decode, encode
 from quorate.search.engine import Unavailable
 
@@ -36,7 +36,8 @@ class TotalMaps:
         self._maps: list[tuple[ty.Map, Field, Field]] = []
         fields, end = dict(sparse.by_name), 64 * sparse.state_words
         for each in tables.variables:
-            if each.name in tables.roots and isinstance(each.type, ty.Map) and isinstance(each.type.key, ty.Record):
+            is_sparse = each.name in fields and isinstance(fields[each.name].shape, Collection)
+            if each.name in tables.roots and isinstance(each.type, ty.Map) and is_sparse:
                 fields[each.name] = total = Field(each.name, shapes.of(each.type), end)
                 self._maps.append((each.type, sparse.by_name[each.name], total))
                 end += total.shape.bits

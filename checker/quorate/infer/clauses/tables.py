@@ -18,6 +18,7 @@ from quorate.language.analyses.transit import stores
 from quorate.support.frozen import frozen
 
 MOST_KEYS = 6  # as in circuit.h
+_MOST_FIELDS = 3  # of a key. With more, or with a range, a small instance has more keys than a block
 
 
 class Untabulated(Exception):
@@ -97,17 +98,21 @@ class Tables:
     def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> int:
         for each in declared:
             try:
-                self.roots[each.name] = self._by_members(each.type) or self._tabulate(each.type, ())
+                self.roots[each.name] = self._by_parts(each.type) or self._tabulate(each.type, ())
             except Untabulated:
                 self.left_out.append(each.name)
         return len(self.keys)
 
-    def _by_members(self, type_: ty.Type) -> Tabulated | None:
-        """A map whose keys are a union of scalars. Its domain numbers the values of one member after the other."""
-        if not isinstance(type_, ty.Map) or not (union := ty.union(self.spec, type_.key)) or not union.untagged:
+    def _by_parts(self, type_: ty.Type) -> Tabulated | None:
+        """A map whose keys are a union or a record of scalars. Its domain numbers these keys in their order."""
+        if not isinstance(type_, ty.Map) or not isinstance(type_.key, ty.Record):
             return None
-        for member in union.members.values():
-            self._add_domain(member)
+        union = ty.union(self.spec, type_.key)
+        parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, type_.key))).values()
+        if not union and (len(parts) > _MOST_FIELDS or any(isinstance(part, ty.Range) for part in parts)):
+            return None
+        for part in parts:
+            self._add_domain(part)
         domain = self.domains.setdefault(type_.key, len(self.domains))
         return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (domain,)),))
 

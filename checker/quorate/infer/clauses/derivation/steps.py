@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.infer.clauses.derivation.facts import Fact, conjuncts
@@ -77,6 +78,10 @@ class Step:
             value = values[self.terms.of(build.use(binder))] = new(binder.type)
             if binder.domain is not None:
                 tests.append(self.terms.compare(value, "in", self._term(binder.domain, values)))
+            match binder.domain:
+                case ir.Read(type=ty.Set(ty.Set(ty.Sort() as members))) as family if value in self.unknowns:
+                    whole = self.terms.binders[self.terms.bound(binder.type, value)]
+                    self.quorums[value] = QuorumKind(members, replace(whole, domain=family))
         return [*tests, *(() if where is None else conjuncts(self._term(where, values)))]
 
     def _for_all(
