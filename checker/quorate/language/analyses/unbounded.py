@@ -20,6 +20,7 @@ from quorate.language.traverse import (
     children,
     computed_names,
     everything,
+    executed,
     expressions,
     free,
     reached,
@@ -61,7 +62,7 @@ def bound_offsets(spec: ir.Spec) -> dict[str, int]:
 
 
 def can_disable(spec: ir.Spec, body: Body) -> bool:
-    return any(isinstance(part, ir.Require | ir.Pick) for part in reached(spec, body))
+    return any(isinstance(part, ir.Require | ir.Pick) for part in executed(spec, body))
 
 
 def misuses(spec: ir.Spec) -> tuple[Diagnostic, ...]:

@@ -268,9 +268,11 @@ def _assigned(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
 
 def _may_pass_last_node(spec: ir.Spec, root: object) -> bool:
     """Whether a part of a step may need a node after the last one. Unlike other ends, this really disables it."""
+    if not (nodes := node_orders(spec)):
+        return False
     moves = (x for x in reached(spec, root) if isinstance(x, ir.Next | ir.Append | ir.Concat | ir.SeqLiteral))
     orders = (x.type.index if isinstance(x.type, t.Seq) else x.type for x in moves)
-    return any(isinstance(each, t.Order) and each.name in node_orders(spec) for each in orders)
+    return any(isinstance(each, t.Order) and each.name in nodes for each in orders)
 
 
 def _may_be_disabled(spec: ir.Spec, body: Body) -> bool:
