@@ -131,3 +131,23 @@ def test_lemmas_about_a_constant_set_of_quorums_are_found(tmp_path):
     found = repair(spec(imported(tmp_path, GRANTS)), OPTIONS)
     assert found.proved and "in Majority" in "".join(found.patch.text.split("lemma")[1:])
     assert fails_an_obligation(replaced(found.patch.text, ("forall m in Q:", "exists m in Q:")))
+
+
+PARCELS = r"""CONSTANTS Depot, Parcel, Truck
+VARIABLES stock, loads
+Init == stock \in [Depot -> SUBSET Parcel] /\ loads = {} /\ \A p \in Parcel : \E d \in Depot : p \in stock[d]
+Load(d, p, t) == /\ p \in stock[d] /\ stock' = [stock EXCEPT ![d] = @ \ {p}]
+                 /\ \E e \in Depot : loads' = loads \cup {[to |-> e, parcel |-> p, truck |-> t]}
+Unload(l) == loads' = loads \ {l} /\ stock' = [stock EXCEPT ![l.to] = @ \cup {l.parcel}]
+Next == (\E d \in Depot, p \in Parcel, t \in Truck : Load(d, p, t)) \/ \E l \in loads : Unload(l)
+NoneLost == loads = {} => \A p \in Parcel : \E d \in Depot : p \in stock[d]
+-- CONSTANTS Depot = {a, b} Parcel = {x, y} Truck = {t1, t2} INVARIANT NoneLost
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_lemma_says_that_a_set_has_some_record_about_an_element(tmp_path):
+    found = repair(spec(imported(tmp_path, PARCELS)), OPTIONS)
+    assert found.proved
+    assert fails_an_obligation(replaced(found.patch.text, (" union {l.parcel}", "")))

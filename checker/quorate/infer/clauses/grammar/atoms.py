@@ -106,7 +106,7 @@ class Atoms:
             if cost <= MOST_QUANTIFIED:
                 simple += found
             if cost == MOST_QUANTIFIED:
-                found += self._quantified(simple, quorums)
+                found += (*self._quantified(simple, quorums), *self._with_field())
             for atom in found:
                 waiting[min(atom.costs)].append(atom)
             for due in sorted(each for each in waiting if each <= ATOM + cost):
@@ -258,6 +258,17 @@ class Atoms:
                 if atom.phrase.operator is not None and not isinstance(atom.phrase.operator.expr, ir.SentMatch):
                     for cost, parameters, formula in self._literals(atom, element):
                         yield _conclusion(parameters, _some(element, formula), cost + FOR_SOME)
+
+    def _with_field(self) -> Iterator[AtomPattern]:
+        """That a set has some record about an element. A lemma that nothing is lost needs it for what is in transit."""
+        make = self._make
+        for kind, stored in self._operators.messages.items():
+            for name, part in ty.fields(self._spec, kind) if isinstance(kind, ty.Record) else ():
+                if isinstance(part, ty.Sort):
+                    item, value = make.binder(kind, make.read(stored)), make.binder(part)
+                    field = ir.FieldOf(make.local(item), name, type=part, span=make.span)
+                    has_it = _some(item, build.compare(field, "==", make.local(value)))
+                    yield _conclusion((value,), has_it, ATOM + FIELD + FOR_SOME)
 
     def _literals(self, atom: AtomPattern, bound: ir.Binder) -> Iterator[tuple[int, tuple[ir.Binder, ...], ir.Expr]]:
         """The atom and its negation with a bound name in one hole. Each has its cost and its other parameters."""
