@@ -204,3 +204,33 @@ def test_an_error_in_an_entry_that_tlc_does_not_compute_is_no_violation(entry: s
     text = rf"{QUEUES}Next == \E n \in 1..2 : q[n] # <<>> /\ seen' = {entry} /\ UNCHANGED q"
     with pytest.raises(SpecError, match="TLC may not compute"):
         verdict_of(written(tmp_path, text))
+
+
+SUMS = r"""VARIABLE x
+Init == x = <<>>
+Next == Len(x) < 2 /\ x' = Append(x, 1)
+sum[n \in 0..2] == IF n = 0 THEN 0 ELSE x[n] + sum[n - 1]
+-- INVARIANT Inv
+"""
+
+
+@pytest.mark.parametrize(
+    "value",
+    [
+        "sum",
+        "[sum EXCEPT ![0] = 1]",
+        r"[s \in SUBSET {1, 2} |-> CHOOSE e \in s : e > Len(x)]",
+        r"{p \in {1, 2} \X {1, 2} : x[p[1]] = 1}",
+    ],
+)
+def test_an_error_in_a_value_that_tlc_keeps_lazy_is_no_violation(value: str, tmp_path: Path) -> None:
+    with pytest.raises(SpecError, match="TLC may not compute"):
+        verdict_of(written(tmp_path, rf"{SUMS}Inv == \A r \in {{[lazy |-> {value}, n |-> 1]}} : r.n = 1"))
+
+
+@pytest.mark.parametrize(
+    ("formula", "result"),
+    [(r"\A n \in 0..Len(x) : sum[n] = n", "3"), (r"[i \in 1..2 |-> x[i]] # <<>>", "error")],
+)
+def test_a_function_is_computed_as_far_as_in_tlc(formula: str, result: str, tmp_path: Path) -> None:
+    assert result_of(verdict_of(written(tmp_path, f"{SUMS}Inv == {formula}"))) == result

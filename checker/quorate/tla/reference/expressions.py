@@ -11,7 +11,7 @@ from quorate.tla.reference.calls import operator
 from quorate.tla.reference.machine import Cell, Machine, Rule, placed, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import UnlistedFunction, mismatch
+from quorate.tla.reference.unlisted import UnlistedFunction, mismatch, perhaps_unneeded
 from quorate.tla.values import Function, function
 
 
@@ -174,8 +174,9 @@ def _record(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _function(m: Machine, t: Term, loose: bool) -> Code:
+    """TLC computes a function at once only if it is written as `[x \\in S |-> e]`, and S is listed."""
     *domains, body = t.parts
-    count = len(domains)
+    count, sets = len(domains), [m.set(each, True) for each in domains]
     if not loose or t.scope.module.in_library:
         frames, code = bindings(m, t), m.code(body)
 
@@ -183,10 +184,11 @@ def _function(m: Machine, t: Term, loose: bool) -> Code:
             try:
                 return function({each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)})
             except Undefined as error:
-                raise _UndefinedEntry(error.message, error.span, error.hint) from None
+                if all(type(each(frame)) is frozenset for each in sets) and t.node.type == "function_literal":
+                    raise _UndefinedEntry(error.message, error.span, error.hint) from None
+                raise placed(perhaps_unneeded(error), t) from None
 
         return whole
-    sets = [m.set(each, True) for each in domains]
 
     def unlisted(frame: Frame) -> UnlistedFunction:
         cells: dict[Any, Cell] = {}
@@ -214,9 +216,7 @@ def _application(m: Machine, t: Term, loose: bool) -> Code:
         try:
             table = code(frame)
         except _UndefinedEntry as error:
-            message = f"this is in an entry of a function that TLC may not compute: {error.message}"
-            hint = "guard the entry with `IF`, or write an operator `F(x)` instead of the function"
-            raise placed(Unsupported(message, error.span, hint), t) from None
+            raise placed(perhaps_unneeded(error), t) from None
         key = argument(frame)
         if type(table) is Function:
             if (value := table.get(key)) is not None:

@@ -7,7 +7,7 @@ from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
-from quorate.tla.errors import Refusal, Unsupported
+from quorate.tla.errors import Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import unfolded
 from quorate.tla.reference.machine import Machine, Rule, placed, taking
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -19,6 +19,7 @@ from quorate.tla.reference.unlisted import (
     check_size,
     listed,
     mismatch,
+    perhaps_unneeded,
 )
 from quorate.tla.values import Function, entries, function
 
@@ -182,7 +183,10 @@ def _finished(m: Machine, t: Term, loose: bool, code: Code) -> Code:
         try:
             found = code(frame)
             if not loose and type(found) is UnlistedSet:
-                m.spend(len(found := listed(found)))
+                try:
+                    m.spend(len(found := listed(found)))
+                except Undefined as error:
+                    raise perhaps_unneeded(error) from None
             return found
         except Refusal as error:
             raise placed(error, t) from None
