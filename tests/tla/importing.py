@@ -46,4 +46,6 @@ def result_of(verdict: Verdict) -> str:
     if verdict.violations:
         first = verdict.violations[0]
         return "error" if first.is_error else first.kind if first.kind == "deadlock" else "violated"
+    if any(each.is_error and each.trace for each in verdict.properties):
+        return "perhaps an error"
     return str(verdict.census.states) if verdict.assurance is Assurance.EXHAUSTIVE else verdict.reason

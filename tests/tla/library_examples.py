@@ -228,6 +228,8 @@ _TABLES = {
         FoldRight(LAMBDA n, s : Append(s, n), <<6, 4, 5>>, <<>>) ==> <<5, 4, 6>>
         FoldLeftDomain({_DIGITS}, 9, <<6, 4, 5>>) ==> 9123
         FoldRightDomain(LAMBDA n, s : Append(s, n), <<6, 4, 5>>, <<>>) ==> <<3, 2, 1>>
+        FlattenSeq(<<"node", "-", "1">>) ==> "node-1"
+        FlattenSeq(<<>>) ==> <<>>
         FlattenSeq(<<<<4>>, <<>>, <<5, 6>>>>) ==> <<4, 5, 6>>
     """,
 }

@@ -90,7 +90,8 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
     ],
 )
 def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_path: Path) -> None:
-    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == "error"
+    expected = "perhaps an error" if "Seq(Nat) :" in claim else "error"  # it is within a filter
+    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == expected
 
 
 CHANGING = r"""CONSTANTS None, P
@@ -202,8 +203,7 @@ def test_only_the_applied_entry_of_a_named_function_is_computed(entry: str, resu
 )
 def test_an_error_in_an_entry_that_tlc_does_not_compute_is_no_violation(entry: str, tmp_path: Path) -> None:
     text = rf"{QUEUES}Next == \E n \in 1..2 : q[n] # <<>> /\ seen' = {entry} /\ UNCHANGED q"
-    with pytest.raises(SpecError, match="TLC may not compute"):
-        verdict_of(written(tmp_path, text))
+    assert result_of(verdict_of(written(tmp_path, text))) == "perhaps an error"
 
 
 SUMS = r"""VARIABLE x
@@ -221,16 +221,19 @@ sum[n \in 0..2] == IF n = 0 THEN 0 ELSE x[n] + sum[n - 1]
         "[sum EXCEPT ![0] = 1]",
         r"[s \in SUBSET {1, 2} |-> CHOOSE e \in s : e > Len(x)]",
         r"{p \in {1, 2} \X {1, 2} : x[p[1]] = 1}",
+        r"{i \in UNION {1..n : n \in 1..2} : x[i] = 1}",
+        r'\E e \in {"UNKNOWN", "TRUE"} : ("TRUE" :> Len(x))[e] >= 0',
     ],
 )
 def test_an_error_in_a_value_that_tlc_keeps_lazy_is_no_violation(value: str, tmp_path: Path) -> None:
-    with pytest.raises(SpecError, match="TLC may not compute"):
-        verdict_of(written(tmp_path, rf"{SUMS}Inv == \A r \in {{[lazy |-> {value}, n |-> 1]}} : r.n = 1"))
+    text = rf"{SUMS}Inv == \A r \in {{[lazy |-> {value}, n |-> 1]}} : r.n = 1"
+    verdict = verdict_of(written(tmp_path, text))
+    assert result_of(verdict) == "perhaps an error" and "TLC may skip" in verdict.reason
 
 
 @pytest.mark.parametrize(
     ("formula", "result"),
-    [(r"\A n \in 0..Len(x) : sum[n] = n", "3"), (r"[i \in 1..2 |-> x[i]] # <<>>", "error")],
+    [(r"\A n \in 0..Len(x) : sum[n] = n", "3"), ("sum[2] = 2", "error")],
 )
 def test_a_function_is_computed_as_far_as_in_tlc(formula: str, result: str, tmp_path: Path) -> None:
     assert result_of(verdict_of(written(tmp_path, f"{SUMS}Inv == {formula}"))) == result

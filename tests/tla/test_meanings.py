@@ -523,7 +523,8 @@ def test_undefined_items_do_not_make_an_empty_set(step: str, tmp_path: Path) -> 
     text += "RECURSIVE Collected(_)\nCollected(S) == IF S = {} THEN {} ELSE\n"
     text += "  LET m == CHOOSE e \\in S : TRUE IN {m.typo} \\cup Collected(S \\ {m})\n"
     text += f"Init == x = 0 /\\ y = {{0}}\nNext == x < 80 /\\ x' = x + 1 /\\ ({step})"
-    assert outcome(tmp_path, text) == "error"
+    is_in_function = "|-> m.typo" in step or "|-> Head" in step
+    assert outcome(tmp_path, text) == ("perhaps an error" if is_in_function else "error")
     assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
 
 

@@ -53,9 +53,19 @@ class UnsupportedProperty(Refusal):
 
 
 class Undefined(Refusal):
-    """An expression has no value, or an assertion or an assumption is false. TLC stops there, too."""
+    """An expression has no value, or an assertion or an assumption is false."""
 
     code = "Q1105"
+
+
+class PerhapsUndefined(Undefined):
+    """An expression has no value, but TLC may not evaluate it. So it confirms no violation."""
+
+    @staticmethod
+    def of(error: Undefined) -> PerhapsUndefined:
+        if isinstance(error, PerhapsUndefined):
+            return error
+        return PerhapsUndefined(f"{error.message}, for an element that TLC may skip", error.span, error.hint)
 
 
 class TooLarge(Refusal):

@@ -13,7 +13,7 @@ from quorate.interpret.replay import place
 from quorate.source import Source, Span
 from quorate.tla.comparison import Difference, Misfit
 from quorate.tla.decoding import Decoder, shown
-from quorate.tla.errors import Undefined
+from quorate.tla.errors import PerhapsUndefined, Undefined
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.properties import Kind
 from quorate.tla.translate.translation import Translation
@@ -113,7 +113,8 @@ class Runs:
         )
         trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
         at, kind = place(error.span) if error.span else None, "undefined"
-        return PropertyResult(ERROR_NAMES[kind], kind, result.status, at, trace, (), error.message, error.code)
+        status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else result.status
+        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code)
 
     def _error(self, run: Sequence[Row]) -> Undefined | None:
         """Why TLC would stop on a run. In a state that a constraint cuts, it checks only safety."""

@@ -54,5 +54,5 @@ FoldLeft(Op(_, _), base, s) == Fold(LAMBDA i, result : Op(result, s[i]), base, 1
 FoldRight(Op(_, _), s, base) == Fold(LAMBDA i, result : Op(s[Len(s) + 1 - i], result), base, 1..Len(s))
 FoldLeftDomain(Op(_, _), base, s) == Fold(LAMBDA i, result : Op(result, i), base, 1..Len(s))
 FoldRightDomain(Op(_, _), s, base) == Fold(LAMBDA i, result : Op(Len(s) + 1 - i, result), base, 1..Len(s))
-FlattenSeq(seqs) == Fold(LAMBDA i, result : result \o seqs[i], <<>>, 1..Len(seqs))
+FlattenSeq(seqs) == IF Len(seqs) = 0 THEN <<>> ELSE Fold(LAMBDA i, result : result \o seqs[i], seqs[1], 2..Len(seqs))
 ====

@@ -6,17 +6,13 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from quorate.tla.errors import Undefined, Unsupported
+from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
 from quorate.tla.reference.calls import operator
-from quorate.tla.reference.machine import Cell, Machine, Rule, placed, taking
+from quorate.tla.reference.machine import Cell, Machine, Rule, lazy, placed, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import UnlistedFunction, mismatch, perhaps_unneeded
+from quorate.tla.reference.unlisted import UnlistedFunction, mismatch
 from quorate.tla.values import Function, function
-
-
-class _UndefinedEntry(Undefined):
-    """An entry has no value, in a function that is computed in full."""
 
 
 def _junction(decisive: bool) -> Rule:
@@ -38,10 +34,20 @@ def _quantifier(decisive: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
         frames, test = bindings(m, t), m.test(t.parts[-1])
 
+        def decides(frame: Frame) -> bool:
+            with suppress(Undefined, Unsupported):
+                return test(frame) is decisive
+            return False
+
         def run(frame: Frame) -> Any:
-            for inner in frames(frame):
-                if test(inner) is decisive:
-                    return decisive
+            for inner in (rest := iter(frames(frame))):
+                try:
+                    if test(inner) is decisive:
+                        return decisive
+                except Undefined as error:  # TLC can have another order of values other than numbers
+                    if any(type(each) is not int for each in inner[len(frame) :]) and any(map(decides, rest)):
+                        raise PerhapsUndefined.of(error) from None
+                    raise
             return not decisive
 
         return run
@@ -174,21 +180,12 @@ def _record(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _function(m: Machine, t: Term, loose: bool) -> Code:
-    """TLC computes a function at once only if it is written as `[x \\in S |-> e]`, and S is listed."""
     *domains, body = t.parts
-    count, sets = len(domains), [m.set(each, True) for each in domains]
+    count = len(domains)
     if not loose or t.scope.module.in_library:
-        frames, code = bindings(m, t), m.code(body)
-
-        def whole(frame: Frame) -> Any:
-            try:
-                return function({each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)})
-            except Undefined as error:
-                if all(type(each(frame)) is frozenset for each in sets) and t.node.type == "function_literal":
-                    raise _UndefinedEntry(error.message, error.span, error.hint) from None
-                raise placed(perhaps_unneeded(error), t) from None
-
-        return whole
+        frames, code = bindings(m, t), lazy(m.code(body))
+        return lambda frame: function({each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)})
+    sets = [m.set(each, True) for each in domains]
 
     def unlisted(frame: Frame) -> UnlistedFunction:
         cells: dict[Any, Cell] = {}
@@ -205,7 +202,6 @@ def _function(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _application(m: Machine, t: Term, loose: bool) -> Code:
-    """Anywhere in the `f` of `f[k]`, TLC computes only the entries that it needs."""
     whole, *keys = t.parts
     code, argument = (
         m.code(whole, True),
@@ -213,11 +209,7 @@ def _application(m: Machine, t: Term, loose: bool) -> Code:
     )
 
     def run(frame: Frame) -> Any:
-        try:
-            table = code(frame)
-        except _UndefinedEntry as error:
-            raise placed(perhaps_unneeded(error), t) from None
-        key = argument(frame)
+        table, key = code(frame), argument(frame)
         if type(table) is Function:
             if (value := table.get(key)) is not None:
                 return value

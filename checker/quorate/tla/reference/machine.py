@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 
 from quorate.source import Span
 from quorate.support.waiting import on_wait
-from quorate.tla.errors import HINTS, Refusal, TooLarge, Unsupported
+from quorate.tla.errors import HINTS, PerhapsUndefined, Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.modules import text_of
 from quorate.tla.reference.scopes import Constant, Context, Definition, Mapped
 from quorate.tla.reference.terms import Code, Frame, Term, applied, term, use
@@ -149,6 +149,18 @@ def placed(error: Refusal, at: Term) -> Refusal:
     if error.span is not None or at.scope.module.in_library:
         return error
     return type(error)(error.message, at.span, error.hint)
+
+
+def lazy(code: Code) -> Code:
+    """The body of a function or of a filter. TLC evaluates it for all elements only with some kinds of sets."""
+
+    def run(frame: Frame) -> Any:
+        try:
+            return code(frame)
+        except Undefined as error:
+            raise PerhapsUndefined.of(error) from None
+
+    return run
 
 
 def unsupported(m: Machine, t: Term, loose: bool) -> Code:

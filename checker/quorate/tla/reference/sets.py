@@ -7,9 +7,9 @@ from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
-from quorate.tla.errors import Refusal, Undefined, Unsupported
+from quorate.tla.errors import Refusal, Unsupported
 from quorate.tla.reference.calls import unfolded
-from quorate.tla.reference.machine import Machine, Rule, placed, taking
+from quorate.tla.reference.machine import Machine, Rule, lazy, placed, taking
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import (
     MOST_ELEMENTS,
@@ -19,7 +19,6 @@ from quorate.tla.reference.unlisted import (
     check_size,
     listed,
     mismatch,
-    perhaps_unneeded,
 )
 from quorate.tla.values import Function, entries, function
 
@@ -183,10 +182,7 @@ def _finished(m: Machine, t: Term, loose: bool, code: Code) -> Code:
         try:
             found = code(frame)
             if not loose and type(found) is UnlistedSet:
-                try:
-                    m.spend(len(found := listed(found)))
-                except Undefined as error:
-                    raise perhaps_unneeded(error) from None
+                m.spend(len(found := listed(found)))
             return found
         except Refusal as error:
             raise placed(error, t) from None
@@ -228,7 +224,7 @@ def _interval(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _filter(m: Machine, t: Term, loose: bool) -> Code:
-    items, test = m.set(t.parts[0], True), m.test(t.parts[-1])
+    items, test = m.set(t.parts[0], True), lazy(m.test(t.parts[-1]))
     return _finished(m, t, loose, lambda frame: _kept(m, items(frame), lambda each: test((*frame, each))))
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeAlias
 
-from quorate.tla.errors import TooLarge, Undefined, Unsupported
+from quorate.tla.errors import TooLarge, Undefined
 from quorate.tla.values import Function, ModelValue, Value
 
 MOST_ELEMENTS = 1_000_000
@@ -54,12 +54,6 @@ def listed(items: AnySet) -> frozenset[Any]:
     found = list(islice(items, MOST_ELEMENTS + 1))
     check_size(len(found))
     return frozenset(found)
-
-
-def perhaps_unneeded(error: Undefined) -> Unsupported:
-    """For an undefined part of a set or a function that TLC does not compute in full."""
-    message = f"TLC may not compute this part of a function or a set, and it is undefined: {error.message}"
-    return Unsupported(message, error.span, "guard it with `IF`, or write an operator `F(x)` instead of a function")
 
 
 def check_size(size: int) -> None:
