@@ -233,6 +233,12 @@ def test_a_model_without_an_initial_state_is_an_error(quorate):
     assert code == 2 and "Q1105" in output and "no initial state" in output, output
 
 
+def test_an_error_that_tlc_may_skip_has_a_run_and_is_unknown(quorate):
+    module = LOCK.replace("Init ==", "Odd == \\A c \\in Client : size[c].typo = 0\nInit ==", 1)
+    code, output = quorate("check Lock.tla", module, "INVARIANT Odd")
+    assert code == 4 and "Possible undefined operation in the initial state" in output, output
+
+
 def test_an_existing_file_is_not_overwritten(quorate):
     Path("lock.spec").write_text("mine")
     code, output = quorate("import Lock.tla")

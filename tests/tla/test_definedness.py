@@ -8,7 +8,7 @@ import pytest
 from quorate.source import SpecError
 from quorate.tla.importer import Import, Request
 
-from tests.tla.importing import result_of, verdict_of, written
+from tests.tla.importing import ERRORS, result_of, verdict_of, written
 
 LATE = r"""VARIABLES x, st, q, r, s, table
 Init == /\ x = 0 /\ st = [n \in {"p", "q"} |-> "a"] /\ q = <<TRUE>> /\ r = [a |-> 1] /\ s = {1}
@@ -90,8 +90,7 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
     ],
 )
 def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_path: Path) -> None:
-    expected = "perhaps an error" if "Seq(Nat) :" in claim else "error"  # it is within a filter
-    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == expected
+    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") in ERRORS
 
 
 CHANGING = r"""CONSTANTS None, P
@@ -120,7 +119,7 @@ Inv == {}
 )
 def test_an_operand_of_another_kind_is_an_error(first: str, later: str, claim: str, tmp_path: Path) -> None:
     assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, first, claim)))) == "151"
-    assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, later, claim)))) == "error"
+    assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, later, claim)))) in ERRORS
 
 
 def test_an_error_keeps_model_values_that_look_like_the_elements_of_the_spec(tmp_path: Path) -> None:
@@ -154,7 +153,7 @@ def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None
     ],
 )
 def test_a_step_meets_each_error_that_tlc_does(step: str, tmp_path: Path) -> None:
-    assert outcome(tmp_path, f"Next == {step}") == "error"
+    assert outcome(tmp_path, f"Next == {step}") in ERRORS
 
 
 @pytest.mark.parametrize("guard", [r"[n \in Nat |-> TRUE \/ Near][x]", "Down(x % 2)"])
@@ -237,3 +236,19 @@ def test_an_error_in_a_value_that_tlc_keeps_lazy_is_no_violation(value: str, tmp
 )
 def test_a_function_is_computed_as_far_as_in_tlc(formula: str, result: str, tmp_path: Path) -> None:
     assert result_of(verdict_of(written(tmp_path, f"{SUMS}Inv == {formula}"))) == result
+
+
+@pytest.mark.parametrize(
+    ("guard", "result"),
+    [
+        (r'\A c \in {"a", "b"} : Head(q[c]) = 1', "perhaps an error"),
+        (r'(\E c \in {"a", "b"} : Head(q[c]) = 2) = TRUE', "perhaps an error"),
+        (r"""ENABLED (\E c \in {"a", "b"} : Head(q[c]) = 2 /\ q' = q)""", "perhaps an error"),
+        (r'(CHOOSE c \in {"a", "b"} : Head(q[c]) = 2) = "b"', "perhaps an error"),
+        (r'\A i \in 1..2 : q["a"][i] = 1', "error"),
+        (r'\E c \in {"a", "b"} : Head(q[c]) = 2', "error"),
+    ],
+)
+def test_an_error_is_certain_only_if_the_order_of_strings_cannot_avoid_it(guard, result, tmp_path: Path) -> None:
+    text = f"VARIABLE q\nInit == q = [a |-> <<>>, b |-> <<2>>]\nNext == ({guard}) /\\ q' = q"
+    assert result_of(verdict_of(written(tmp_path, text))) == result

@@ -355,6 +355,8 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
             return f"{result.name} is unreachable: no reachable state is a witness"
         case Status.UNREACHED, _:
             return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness{_assuming(verdict)}"
+        case Status.UNKNOWN, kind if kind in _ERRORS and result.trace:
+            return f"Possible {_error(result)} {when}"
         case Status.UNKNOWN, _:
             return f"{result.name} may be violated: {forever(result.trace)}" if result.trace else result.name
         case _, "deadlock":

@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
+from quorate.tla.errors import Undefined, Unsupported
 from quorate.tla.reference.calls import operator
-from quorate.tla.reference.machine import Cell, Machine, Rule, lazy, placed, taking
+from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import UnlistedFunction, mismatch
@@ -34,20 +34,13 @@ def _quantifier(decisive: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
         frames, test = bindings(m, t), m.test(t.parts[-1])
 
-        def decides(frame: Frame) -> bool:
-            with suppress(Undefined, Unsupported):
-                return test(frame) is decisive
-            return False
-
         def run(frame: Frame) -> Any:
-            for inner in (rest := iter(frames(frame))):
+            for inner in frames(frame):
                 try:
                     if test(inner) is decisive:
                         return decisive
-                except Undefined as error:  # TLC can have another order of values other than numbers
-                    if any(type(each) is not int for each in inner[len(frame) :]) and any(map(decides, rest)):
-                        raise PerhapsUndefined.of(error) from None
-                    raise
+                except Undefined as error:
+                    raise in_order(error, inner[len(frame) :]) from None
             return not decisive
 
         return run
@@ -107,7 +100,11 @@ def _choose(m: Machine, t: Term, loose: bool) -> Code:
         rest = iter(items := candidates(frame))
         for item in rest:
             m.spend(1)
-            if test((*frame, item)):
+            try:
+                is_it = test((*frame, item))
+            except Undefined as error:
+                raise in_order(error, [item]) from None
+            if is_it:
                 _note_if(m, t, items, lambda: any(fits((*frame, other)) for other in rest))
                 return item
         raise placed(Undefined("no value fits this `CHOOSE`", None, "exclude this case with a guard"), t)
@@ -121,8 +118,11 @@ def _fold(m: Machine, t: Term, loose: bool) -> Code:
     def folded(frame: Frame, items: Sequence[Any]) -> Any:
         m.spend(len(items))
         result = base(frame)
-        for item in items:
-            result = combine(frame, item, result)
+        try:
+            for item in items:
+                result = combine(frame, item, result)
+        except Undefined as error:
+            raise in_order(error, items) from None
         return result
 
     def run(frame: Frame) -> Any:

@@ -163,6 +163,11 @@ def lazy(code: Code) -> Code:
     return run
 
 
+def in_order(error: Undefined, elements: Iterable[Any]) -> Undefined:
+    """The error of a loop over these elements that can end early. Only for numbers is the order known to be TLC's."""
+    return error if all(type(each) is int for each in elements) else PerhapsUndefined.of(error)
+
+
 def unsupported(m: Machine, t: Term, loose: bool) -> Code:
     def run(frame: Frame) -> Any:
         text = text_of(t.node).partition("\n")[0].strip()[:40]

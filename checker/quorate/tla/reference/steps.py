@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Any, TypeAlias
 
-from quorate.tla.errors import Refusal, Unsupported
+from quorate.tla.errors import PerhapsUndefined, Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import TRANSPARENT, entry, primed, unfolded, variable
 from quorate.tla.reference.expressions import branch
-from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
+from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, in_order, placed, taking
 from quorate.tla.reference.scopes import Context, Mapped
 from quorate.tla.reference.sets import bindings
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -110,10 +110,16 @@ def _junction(m: Machine, t: Term) -> Step:
 def _quantifier(m: Machine, t: Term) -> Step:
     listed, unlisted, body = bindings(m, t), bindings(m, t, True), step(m, t.parts[-1])
 
+    def for_all(frames: Sequence[Frame], depth: int, known: State) -> Iterator[State]:
+        try:
+            yield from all_of([(body, each) for each in frames], known)
+        except Undefined as error:
+            raise in_order(error, (value for each in frames for value in each[depth:])) from None
+
     def run(frame: Frame, known: State) -> Iterable[State]:
         _enter(m, known)
         if t.kind == "forall":
-            return all_of([(body, each) for each in listed(frame)], known)
+            return for_all([*listed(frame)], len(frame), known)
         frames = _resumed(m, unlisted(frame), known) if m.is_initial else listed(frame)
         return _any_of(((body, each) for each in frames), known)
 
@@ -254,6 +260,8 @@ def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling:
     m.is_initial, m.enabling = False, enabling
     try:
         return next(iter(action(frame, known)), None) is not None
+    except Undefined as error:  # TLC stops at the first step, in its own order
+        raise PerhapsUndefined.of(error) from None
     finally:
         m.after, m.is_initial, m.enabling, m.reads = saved
 
