@@ -245,10 +245,11 @@ def test_a_function_is_computed_as_far_as_in_tlc(formula: str, result: str, tmp_
         (r'(\E c \in {"a", "b"} : Head(q[c]) = 2) = TRUE', "perhaps an error"),
         (r"""ENABLED (\E c \in {"a", "b"} : Head(q[c]) = 2 /\ q' = q)""", "perhaps an error"),
         (r'(CHOOSE c \in {"a", "b"} : Head(q[c]) = 2) = "b"', "perhaps an error"),
+        ("SortSeq(<<1, 2, 3>>, LAMBDA a, b : CASE a = b + 1 -> FALSE [] b = a + 1 -> q # q) # q", "perhaps an error"),
         (r'\A i \in 1..2 : q["a"][i] = 1', "error"),
         (r'\E c \in {"a", "b"} : Head(q[c]) = 2', "error"),
     ],
 )
-def test_an_error_is_certain_only_if_the_order_of_strings_cannot_avoid_it(guard, result, tmp_path: Path) -> None:
+def test_an_error_is_certain_only_if_no_other_order_can_avoid_it(guard, result, tmp_path: Path) -> None:
     text = f"VARIABLE q\nInit == q = [a |-> <<>>, b |-> <<2>>]\nNext == ({guard}) /\\ q' = q"
     assert result_of(verdict_of(written(tmp_path, text))) == result

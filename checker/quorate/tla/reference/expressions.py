@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from quorate.tla.errors import Undefined, Unsupported
+from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
 from quorate.tla.reference.calls import operator
 from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
@@ -121,8 +121,8 @@ def _fold(m: Machine, t: Term, loose: bool) -> Code:
         try:
             for item in items:
                 result = combine(frame, item, result)
-        except Undefined as error:
-            raise in_order(error, items) from None
+        except Undefined as error:  # TLC has Java code in place of the library's folds
+            raise PerhapsUndefined.of(error) from None
         return result
 
     def run(frame: Frame) -> Any:
