@@ -11,9 +11,6 @@ from quorate.search.problem import Options
 from quorate.tla.importer import Import, Request
 from quorate.verdict import Assurance, Verdict
 
-ERRORS = ("error", "perhaps an error")
-"""The results with a run to an undefined operation."""
-
 
 class Model(NamedTuple):
     name: str

@@ -8,7 +8,7 @@ import pytest
 from quorate.source import SpecError
 from quorate.tla.importer import Import, Request
 
-from tests.tla.importing import ERRORS, result_of, verdict_of, written
+from tests.tla.importing import result_of, verdict_of, written
 
 LATE = r"""VARIABLES x, st, q, r, s, table
 Init == /\ x = 0 /\ st = [n \in {"p", "q"} |-> "a"] /\ q = <<TRUE>> /\ r = [a |-> 1] /\ s = {1}
@@ -33,6 +33,20 @@ rows[n \in 0..3] == [i \in 0..1 |-> IF n = 0 THEN x ELSE rows[n - 1][i]]
 sum[S \in SUBSET (1..2)] == IF S = {} THEN 0 ELSE LET e == CHOOSE e \in S : TRUE IN e + sum[S \ {e}]
 none == [i \in 0..139 |-> {}]
 """
+
+
+SKIPPABLE = {
+    r"Late = 0 \/ <<1, 2, x>> \in {<<a, b>> \in Seq(Nat) : a < b}",
+    r'\A n \in {"p", "q"} : st[n] \in {"a", "b"}',
+    r"ENABLED (x' = r.a /\ x' \in Int /\ UNCHANGED <<st, q, r, s, table>>)",
+    r"\A <<a, b>> \in v : a + b = 3",
+    r"IF Late = 0 THEN Move ELSE \A <<a, b>> \in {<<1, 2, 3>>} : Skip(a)",
+}
+"""The cases whose error is in a filter, in `ENABLED`, or in a loop over values other than numbers."""
+
+
+def error_of(formula: str) -> str:
+    return "perhaps an error" if formula in SKIPPABLE else "error"
 
 
 def outcome(directory: Path, more: str, config: str = "") -> str:
@@ -90,7 +104,7 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
     ],
 )
 def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_path: Path) -> None:
-    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") in ERRORS
+    assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == error_of(claim)
 
 
 CHANGING = r"""CONSTANTS None, P
@@ -119,7 +133,7 @@ Inv == {}
 )
 def test_an_operand_of_another_kind_is_an_error(first: str, later: str, claim: str, tmp_path: Path) -> None:
     assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, first, claim)))) == "151"
-    assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, later, claim)))) in ERRORS
+    assert result_of(verdict_of(written(tmp_path, CHANGING.format(first, later, claim)))) == error_of(claim)
 
 
 def test_an_error_keeps_model_values_that_look_like_the_elements_of_the_spec(tmp_path: Path) -> None:
@@ -153,7 +167,7 @@ def test_an_argument_is_evaluated_in_a_property_of_steps(tmp_path: Path) -> None
     ],
 )
 def test_a_step_meets_each_error_that_tlc_does(step: str, tmp_path: Path) -> None:
-    assert outcome(tmp_path, f"Next == {step}") in ERRORS
+    assert outcome(tmp_path, f"Next == {step}") == error_of(step)
 
 
 @pytest.mark.parametrize("guard", [r"[n \in Nat |-> TRUE \/ Near][x]", "Down(x % 2)"])

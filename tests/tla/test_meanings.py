@@ -20,7 +20,7 @@ from quorate.tla.translate.initial import _Extremes
 from quorate.tla.values import Function, Order, is_same
 from quorate.verdict import Verdict
 
-from tests.tla.importing import ERRORS, result_of, verdict_of, written
+from tests.tla.importing import result_of, verdict_of, written
 
 COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\n"
 
@@ -523,7 +523,8 @@ def test_undefined_items_do_not_make_an_empty_set(step: str, tmp_path: Path) -> 
     text += "RECURSIVE Collected(_)\nCollected(S) == IF S = {} THEN {} ELSE\n"
     text += "  LET m == CHOOSE e \\in S : TRUE IN {m.typo} \\cup Collected(S \\ {m})\n"
     text += f"Init == x = 0 /\\ y = {{0}}\nNext == x < 80 /\\ x' = x + 1 /\\ ({step})"
-    assert outcome(tmp_path, text) in ERRORS
+    in_functions = r"y' = [m \in Late |-> m.typo]", r"y' = {Len([i \in 1..Cardinality(Late) |-> Head(<<>>)])}"
+    assert outcome(tmp_path, text) == ("perhaps an error" if step in in_functions else "error")
     assert outcome(tmp_path, text.replace("x < 80", "x < 2")) == "3"
 
 
