@@ -260,7 +260,7 @@ class Atoms:
                         yield _conclusion(parameters, _some(element, formula), cost + FOR_SOME)
 
     def _with_field(self) -> Iterator[AtomPattern]:
-        """That a set has some record about an element. A lemma that nothing is lost needs it for what is in transit."""
+        """The atoms `exists m in S: m.field == x`. With them, a lemma can say that an item is in transit."""
         make = self._make
         for kind, stored in self._operators.messages.items():
             for name, part in ty.fields(self._spec, kind) if isinstance(kind, ty.Record) else ():
