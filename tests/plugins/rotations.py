@@ -83,7 +83,7 @@ SWEEPS = (
     "tests/reduction/test_deadlock_freedom.py::test_random_",
     "tests/reduction/test_smaller_centre.py::test_random_",
     "tests/search/test_fair_loss_definition.py",
-    "tests/search/test_windows.py::test_each_engine_checks_a_system_with_windows",
+    "tests/search/test_abstraction.py::test_each_engine_tries_the_abstraction",
     "tests/tla/test_constructs.py::test_a_spec_that_is_kept_is_formatted_and_narrow",
     "tests/tla/test_constructs.py::test_each_operator_of_the_library_has_its_value",
     "tests/values/test_values_in_engines.py::test_native_code_agrees",

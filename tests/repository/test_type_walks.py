@@ -22,9 +22,7 @@ OPEN_ON_PURPOSE = {
     "failures.py: fits",  # any other form fits only if it reads a place of the same type
     "coercions.py: conversion",  # not recursive: only words a hint
     "counters.py: _is_counter",  # a place of any other type counts as read
-    "counters.py: counter_in",  # a counter in any other type gets no window
     "sums.py: retyped",  # replaces all but the maps and options around a counter
-    "tokens.py: _item",  # any type but an order or an unbounded one has no tokens
 }
 
 

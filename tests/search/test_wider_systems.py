@@ -5,7 +5,7 @@ from unittest.mock import patch
 
 import pytest
 from quorate.language.load import load
-from quorate.language.passes.widening import counters, tokens
+from quorate.language.passes.widening import counters
 from quorate.search.check import check
 from quorate.search.liveness import graphs
 from quorate.search.liveness.wider import WiderSystem
@@ -19,7 +19,7 @@ from tests.search.retry_specs import retry_text
 from tests.search.token_specs import token_text
 
 ALL, WITHIN, VIOLATED, UNKNOWN = "all runs", "within the bounds", "violated", "unknown"
-WITHOUT_WIDER = patch.object(WiderSystem, "satisfies", lambda *_, **__: False)
+WITHOUT_WIDER = patch.multiple(WiderSystem, satisfies=lambda *_: False, satisfies_abstractly=lambda *_: False)
 
 
 def answer(text, engine="evaluator"):
@@ -38,7 +38,7 @@ def compared(seed, text_of=retry_text, more=1):
         with patch.object(graphs, "can_resend", return_value=False):
             assert answer(text) == found, f"with all messages in transit:\n{text}"
     if found == ALL:
-        with patch.object(WiderSystem, "satisfies", return_value=False):
+        with WITHOUT_WIDER:
             assert answer(text_of(seed, as_order=True, more=more)) != VIOLATED, f"with greater bounds:\n{text}"
     elif seed % 4 == 0:
         assert answer(text, "interpreter") == found, f"in the interpreter:\n{text}"
@@ -182,18 +182,16 @@ instance i
         ((("kept := newest", "newest := newest + 1\n    kept := newest"), ("!=", "==")), VIOLATED),
     ],
 )
-def test_tokens_are_reused_only_if_nothing_can_notice(edits, expected):
+def test_each_token_is_new(edits, expected):
     assert answer(replaced(ISSUER, *edits)) == expected
 
 
-def test_messages_with_a_reused_token_do_not_share_their_strong_fairness():
+def test_messages_with_different_tokens_do_not_share_their_strong_fairness():
     text = replaced(
         PING, ("        send Ping(n) to Server\n", ""), ("n.next", "n.next\n        send Ping(n) to Server")
     )
     text = replaced(text, ("on Ping", "on Ping(m)"), ("or open", "or (open and m.n == n)"), ("Count = 3", "Count = 4"))
     assert answer(text) == VIOLATED
-    with patch.object(tokens, "_has_plain_messages", return_value=True):
-        assert answer(text) == ALL
 
 
 @pytest.mark.slow

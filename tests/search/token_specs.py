@@ -1,4 +1,4 @@
-"""Random specs in which a server issues tokens, and clients show them. Some use a token in a way that forbids reuse."""
+"""Random specs in which a server issues tokens, and clients show them."""
 
 from random import Random
 

@@ -215,7 +215,7 @@ def _liveness_results(
             return runs(steps, fewer, brief, answer)
 
         try:
-            return check_liveness(spec, decl, runs_of, options.budget, answer.bounds.keys())
+            return check_liveness(spec, decl, runs_of, options.budget, answer.bounds.keys(), progress)
         except STOPS as stop:  # outside of its searches. The results for safety remain
             cut = cause_of(stop)
             return LivenessResults(tuple(unknown(p, cut_text(cut)) for p in wanted), cut=cut)

@@ -6,7 +6,7 @@ A *counter* has an unbounded type, or an order that is not of nodes.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
@@ -23,66 +23,21 @@ class Field(NamedTuple):
     name: str
 
 
-class _Equality(NamedTuple):
-    """A test whether two values are equal, by its identity."""
-
-    test: int
-
-
 class _Use(Enum):
     ANY = auto()  # the value can matter
     PRESENCE = auto()  # only whether it is `none`
 
 
-Place: TypeAlias = str | int | Field | _Equality | _Use | ir.Const | ir.Read
+Place: TypeAlias = str | int | Field | _Use | ir.Const | ir.Read
 """A variable, the uid of a name, a field of all messages of a kind, or a constant with which a value is compared."""
-
-
-class Family(NamedTuple):
-    """The places between which values are copied or tested for equality.
-
-    `increments` has the identities of those that they get, each with its targets. `others` has all other values that
-    steps put there or compare them with.
-    """
-
-    places: set[str | int | Field]
-    increments: dict[int, set[Place]]
-    others: list[ir.Expr]
 
 
 def idle_increments(spec: ir.Spec) -> dict[int, set[Place]]:
     """The increments of the counters that are only increased, copied, and compared with constants, by their identities.
     Each has the places that its result can reach."""
     flows = _Flows(spec)
-    read = _closure([_Use.ANY, *flows.equalities], flows.sources())
+    read = _closure([_Use.ANY], flows.sources())
     return {each: _closure(places, flows.targets) for each, places in flows.increments.items() if not read & places}
-
-
-def families(spec: ir.Spec) -> Iterator[tuple[ir.VariableDecl, Family]]:
-    """The variables that get an increment, with their families, if these have no other use."""
-    flows = _Flows(spec)
-    sources, increased = flows.sources(), set[Place]().union(*flows.increments.values())
-    inner = (each for each in (*sources, *flows.targets) if not isinstance(each, _Use | ir.Node))
-    links: dict[Place, set[Place]] = {each: sources[each] | flows.targets[each] for each in [*inner]}
-    for variable in (each for each in spec.variables if each.name in increased):
-        if _Use.ANY not in (found := _closure([variable.name], links)):
-            others: list[ir.Expr] = [each for each in found if isinstance(each, ir.Node)]
-            others += (value for each in found & links.keys() for value in flows.computed[each])
-            increments = {each: targets for each, targets in flows.increments.items() if targets & found}
-            yield variable, Family({x for x in found if isinstance(x, str | int | Field)}, increments, others)
-
-
-def counter_in(type_: t.Type) -> str | None:
-    """The order, or the unbounded type that begins at 0, that is inside of the maps and options of a type."""
-    match type_:
-        case t.Option(item) | t.Map(_, item):
-            return counter_in(item)
-        case t.Order(name):
-            return name
-        case t.Range(ir.Const(0), ir.Read(name, origin=ir.Origin.BOUND)):
-            return name
-        case _:
-            return None
 
 
 def incremented(spec: ir.Spec, expr: ir.Expr) -> ir.Expr | None:
@@ -105,10 +60,7 @@ def _closure(start: Iterable[Place], edges: Mapping[Place, set[Place]]) -> set[P
 
 
 class _Flows:
-    """`targets` has the places that get the value of each place, and `increments` those for each increment.
-
-    `computed` has the other values that each place gets, except for comparisons and initial values.
-    """
+    """`targets` has the places that get the value of each place, and `increments` those for each increment."""
 
     def __init__(self, spec: ir.Spec) -> None:
         self._spec = spec
@@ -116,8 +68,6 @@ class _Flows:
         self._stores = {variable.name for variable in spec.variables if variable.holds_messages}
         self.targets = defaultdict[Place, set[Place]](set)
         self.increments = defaultdict[int, set[Place]](set)
-        self.computed = defaultdict[Place, list[ir.Expr]](list)
-        self.equalities = set[_Equality]()
         places: list[tuple[Place, t.Type]] = [(variable.name, variable.type) for variable in spec.variables]
         places += ((Field(decl.name, name), type_) for decl in spec.messages for name, type_ in decl.layout)
         for place in (place for place, type_ in places if not self._is_counter(type_)):
@@ -155,9 +105,6 @@ class _Flows:
                 self._flow(value, variable)
             case ir.Let(binder, value) if binder.type == t.erased(binder.type):
                 self._flow(value, binder.uid)
-            case ir.Let(binder, value):
-                self._use(value)
-                self.computed[binder.uid].append(value)
             case ir.Invoke(name, arguments):
                 called = next(each for each in self._spec.procedures if each.name == name)
                 for binder, value in zip(called.parameters, arguments, strict=True):
@@ -190,10 +137,6 @@ class _Flows:
                 constant, *_ = self._constants(left, right)
                 for operand in (left, right):
                     self._flow(operand, constant)
-            case ir.Binary("==" | "!=", left, right):
-                self.equalities.add(test := _Equality(id(expr)))
-                for operand in (left, right):
-                    self._flow(operand, test)
             case ir.At(ir.Node(type=t.Map()) as whole, key):
                 self._use(key)
                 self._flow(whole, target)
@@ -203,9 +146,7 @@ class _Flows:
                 self._flow(second, target)
             case ir.Call(name, arguments):
                 self._use(*arguments, self._definitions.pop(name, None))
-                self.computed[target].append(expr)
             case _:
-                self.computed[target].append(expr)
                 self._use(*children(expr))
 
     def _constants(self, *operands: ir.Expr) -> list[ir.Const | ir.Read]:

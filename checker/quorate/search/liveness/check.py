@@ -29,22 +29,28 @@ from quorate.search.liveness.resent import ResentRuns
 from quorate.search.liveness.results import LivenessResults, known, of_error, unknown
 from quorate.search.liveness.vacuity import dead_end_note, vacuity
 from quorate.search.liveness.wider import WiderSystem
+from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
 
 
 def check_liveness(
-    spec: ir.Spec, decl: ir.InstanceDecl, runs_of: RunsOf, budget: Budget = UNLIMITED, met: Collection[Bound] = ()
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    runs_of: RunsOf,
+    budget: Budget = UNLIMITED,
+    met: Collection[Bound] = (),
+    progress: OnProgress = None,
 ) -> LivenessResults:
     """Decide all liveness properties of an instance. `met` has those of its bounds that stop a step.
 
-    `budget` limits the work beyond the bounds of the instance.
+    `budget` and `progress` are for the work beyond the bounds of the instance.
     """
     if unchecked := unsupported(spec, decl):
         return LivenessResults(unchecked)
     clock = Stopwatch()
     unlimited, graphs, refused = smallest_graphs(spec, decl)
-    wider, parts = WiderSystem(spec, decl, runs_of, met), list[LivenessResults]()
+    wider, parts = WiderSystem(spec, decl, runs_of, met, progress), list[LivenessResults]()
     for each in graphs:
         cut = parts[-1].cut if parts else ""
         parts.append(_cut_short(each.spec, cut) if cut else _on_graph(each, wider, budget))
@@ -151,7 +157,7 @@ class _Checker:
         if found is not None and (result := self.confirmation.confirmed(property_, *found)):
             return result
         if property_.clauses[0].form == "always":
-            return _holds(property_, "", all_runs=self.covers_all_runs() or self.holds_with_windows())
+            return _holds(property_, "", all_runs=self.covers_all_runs() or self.holds_abstractly())
         if found is not None and (within := self.confirmation.longer.steps_within) is not None:
             self.confirmation = replace(self.confirmation, steps=within)
             self.runs = ReferenceRuns(within, endless.budget)
@@ -162,7 +168,7 @@ class _Checker:
             return self.without_violation(all_runs=True)
         if run := endless.find(property_, runs.leads(property_), runs.states):
             return self.confirmation.beyond(run)
-        if self.holds_with_windows():
+        if self.holds_abstractly():
             return self.without_violation(all_runs=True)
         self.notes += endless.notes(property_)
         return self.without_violation(all_runs=False) if found is None else self.confirmation.doubted(property_)
@@ -171,8 +177,8 @@ class _Checker:
         """Whether the instance or a wider system has each run that would violate the property without the bounds."""
         return self.is_unbounded() or self.wider.satisfies(self.property_.name, self.runs.states)
 
-    def holds_with_windows(self) -> bool:
-        return self.wider.satisfies(self.property_.name, self.runs.states, windows=True)
+    def holds_abstractly(self) -> bool:
+        return self.wider.satisfies_abstractly(self.property_.name, self.confirmation.endless.budget)
 
     def is_unbounded(self) -> bool:
         """Whether the instance itself has them."""

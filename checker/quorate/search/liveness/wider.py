@@ -10,7 +10,6 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import islice, product
 from typing import NamedTuple
 
 from quorate.bounds import Bound, EndOf
@@ -21,27 +20,22 @@ from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
-from quorate.language.passes.widening.allowed import allows_windows
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
-from quorate.language.passes.widening.loose import without_queues
-from quorate.language.passes.widening.positions import sufficient_specs
-from quorate.language.passes.widening.sums import Unsupported
-from quorate.language.passes.widening.tokens import with_reused_tokens
-from quorate.language.passes.widening.windows import windowed_counters, with_windows, without_cuts
 from quorate.language.traverse import reached
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness import scope
+from quorate.search.liveness.abstraction import check as abstraction
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import smallest_graphs
 from quorate.search.liveness.longer.numbers import counter_of
 from quorate.search.liveness.questions import FairRuns, Question, RunsOf, Undefined
+from quorate.search.progress import OnProgress
 from quorate.source import SpecError
-from quorate.support.budget import Stopped
+from quorate.support.budget import Budget, Stopped
 
 _LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple of those of the instance
 _LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
-_MOST_GROUPS, _MOST_TOO_LARGE = 4, 2  # for one clause: of `sufficient_specs`, and of searches that do not end
 _ROOM = 3  # the factor for larger bounds
 
 _Test = Callable[[FairRuns, Question], bool]
@@ -63,23 +57,28 @@ class WiderSystem:
     decl: ir.InstanceDecl
     runs_of: RunsOf
     met: Collection[Bound]
-    _known: dict[tuple[str, bool], bool] = field(default_factory=dict)
-    _too_large: int = 0
+    progress: OnProgress = None
+    _known: dict[str, bool] = field(default_factory=dict)
 
-    def satisfies(self, name: str, states: int, *, windows: bool = False) -> bool:
-        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped.
+    def satisfies(self, name: str, states: int) -> bool:
+        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
+        if name not in self._known:
+            systems = (x for x in self._systems(*self._alone(name)) if scope.bounds_only_stop_steps(x.spec, x.decl))
+            self._known[name] = any(self._each_graph(each, states, _holds) for each in systems)
+        return self._known[name]
 
-        The systems with `windows` are larger than the others, so a check first looks for a run beyond the bounds.
-        """
-        if (name, windows) not in self._known:
-            decl = replace(self.decl, only=(name,), limits=())
-            declared = for_liveness(self.spec, decl)
-            self._known[name, windows] = (
-                all(self._holds_with_windows(declared, c, decl, states) for c in declared.liveness[0].clauses)
-                if windows
-                else self._holds_in_one(self._systems(declared, decl), states)
-            )
-        return self._known[name, windows]
+    def satisfies_abstractly(self, name: str, budget: Budget) -> bool:
+        """The same for the systems of `abstraction`, which cover more specs but take longer."""
+        try:
+            return abstraction.satisfies(*self._alone(name), budget, self.progress)
+        except Stopped as stop:
+            if stop.limit != "memory":
+                raise
+            return False
+
+    def _alone(self, name: str) -> tuple[ir.Spec, ir.InstanceDecl]:
+        decl = replace(self.decl, only=(name,), limits=())
+        return for_liveness(self.spec, decl), decl
 
     def has_room(self, name: str, states: int) -> bool:
         """Whether each goal that is due within the bounds is reached within larger ones, before a run ends there.
@@ -100,42 +99,10 @@ class WiderSystem:
         )
         return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
-    def _holds_in_one(self, systems: Iterator[_System], states: int) -> bool:
-        return any(
-            scope.bounds_only_stop_steps(x.spec, x.decl) and self._each_graph(x, states, _holds) for x in systems
-        )
-
-    def _holds_with_windows(self, declared: ir.Spec, clause: ir.LeadsTo, decl: ir.InstanceDecl, states: int) -> bool:
-        self._too_large = 0
-        groups = islice(sufficient_specs(declared, clause), _MOST_GROUPS)
-        return any(all(self._holds_in_one(self._with_windows(x, decl), states) for x in group) for group in groups)
-
     def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
-        """The systems to try. Reused tokens come last, since bags that have them cannot be widened."""
         stopped = without_counters(declared)
         if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
             yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
-        if (reused := with_reused_tokens(stopped, decl)) is not stopped:
-            yield from self._with_networks(reused, decl, is_new=True)
-
-    def _with_windows(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
-        """Those with windows and loose bags. An instance that limits its messages probably has many old ones."""
-        spec = with_duplicates(declared, decl)
-        unordered = without_queues(spec)
-        if not allows_windows(unordered, decl):
-            return
-        counters = windowed_counters(unordered)
-        if (counters or unordered is not spec) and not self._meets_bound(for_fair_runs(spec, decl), counters):
-            is_flooded = "messages" in dict(self.decl.limits) or not spec.has_transit
-            resends = any(network.fair for network in spec.networks)
-            plain = replace(unordered, network=unordered.network and replace(unordered.network, fair=False))
-            earlier = self._too_large
-            for margin, forgets in product((0, 1), (is_flooded, not is_flooded)):
-                change = partial(
-                    with_windows, decl=decl, counters=counters, forgets=forgets, resends=resends, margin=margin
-                )
-                if self._too_large < _MOST_TOO_LARGE and not (margin and self._too_large > earlier):
-                    yield _System(without_cuts(plain, counters), decl, change)
 
     @property
     def _limits(self) -> tuple[tuple[str, int], ...]:
@@ -161,8 +128,7 @@ class WiderSystem:
                         (property_,) = steps.interpreter.spec.liveness
                         if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
                             return False
-        except (TooManyStates, Undefined, SpecError, Unsupported) as failure:
-            self._too_large += isinstance(failure, TooManyStates)
+        except (TooManyStates, Undefined, SpecError):
             return False
         except Stopped as stop:
             if stop.limit != "memory":
@@ -170,13 +136,12 @@ class WiderSystem:
             return False
         return not refused
 
-    def _meets_bound(self, runs: ir.Spec, windowed: Collection[str] = ()) -> bool:
+    def _meets_bound(self, runs: ir.Spec) -> bool:
         """Whether a search is hopeless, because steps can pass the bound of a counter that the instance has met."""
         orders = (each.name for each in passed_orders(runs, runs.actions) if isinstance(each, ty.Order))
         bounds: set[Bound] = {EndOf(name) for name in orders if name not in node_orders(runs)}
         bounds.update(part.bound for part in reached(runs, runs.actions) if isinstance(part, ir.Within))
-        lifted = {*map(EndOf, windowed), *(x for x in given_bounds(self.spec, self.decl) if x.name in windowed)}
-        return not (bounds - lifted).isdisjoint(self.met)
+        return not bounds.isdisjoint(self.met)
 
 
 def _holds(runs: FairRuns, question: Question) -> bool:

@@ -6,7 +6,7 @@ NETWORKS = [*["reordering"] * 4, "fifo", "fifo, breaking", "lossy, reordering", 
 NETWORKS += ["fair lossy, reordering", "fair lossy, duplicating, reordering"]
 
 
-def window_text(seed, *, as_order=False):
+def counter_text(seed, *, as_order=False):
     """The spec for a seed. Its counter is an order or a number."""
     r = Random(seed)
     zero, after, before = ("zero", "{}.next", "{}.prev") if as_order else ("0", "{} + 1", "{} - 1")

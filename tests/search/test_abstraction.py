@@ -1,41 +1,41 @@
-"""Wider systems with windows and loose bags. A check tries them only without a violation, so these tests ask them."""
+"""The abstraction of counters and messages. A check tries it only without a violation, so these tests ask it."""
 
 from collections import Counter
-from unittest.mock import patch
+from dataclasses import replace
 
 import pytest
 from quorate.language.load import load
-from quorate.search.liveness.wider import WiderSystem
-from quorate.search.problem import Options
+from quorate.language.passes.pipelines import for_liveness
+from quorate.search.liveness.abstraction.check import WORK, satisfies
+from quorate.support.budget import UNLIMITED
 
 from tests.catalogue import ROOT, THOROUGH
 from tests.edits import replaced
-from tests.search.exploring import engine_named, first, spec_of
-from tests.search.test_wider_systems import ALL, VIOLATED, answer
-from tests.search.window_specs import window_text
+from tests.search.counter_specs import counter_text
+from tests.search.exploring import first, spec_of
+from tests.search.test_wider_systems import ALL, VIOLATED, WITHOUT_WIDER, answer
 
 
-def holds_with_windows(spec, most=30_000):
-    """Whether one of these systems satisfies the first liveness property."""
-    fair_runs, options = engine_named("evaluator").fair_runs, Options(threads=1, states=most)
-    wider = WiderSystem(spec, first(spec), lambda steps, _: fair_runs(steps, options, None, None), ())
-    return wider.satisfies(spec.liveness[0].name, 0, windows=True)
+def holds_abstractly(spec, work=1_000_000):
+    """Whether an abstraction satisfies the first liveness property."""
+    decl = replace(first(spec), only=(spec.liveness[0].name,), limits=())
+    return satisfies(for_liveness(spec, decl), decl, UNLIMITED, work=work)
 
 
-def compared(seed, text_of=window_text):
-    """Whether a random spec holds with windows. Then no run may violate it, within its bounds or beyond them."""
+def compared(seed, text_of=counter_text):
+    """Whether a random spec holds abstractly. Then no run may violate it, within its bounds or beyond them."""
     text = text_of(seed)
-    holds = holds_with_windows(spec_of(text))
-    assert holds_with_windows(spec_of(text_of(seed, as_order=True))) == holds, f"as an order:\n{text}"
+    holds = holds_abstractly(spec_of(text))
+    assert holds_abstractly(spec_of(text_of(seed, as_order=True))) == holds, f"as an order:\n{text}"
     if holds:
-        with patch.object(WiderSystem, "satisfies", return_value=False):
+        with WITHOUT_WIDER:
             assert answer(text) != VIOLATED, text
     return holds
 
 
 @pytest.mark.slow
 @pytest.mark.rotating
-def test_random_specs_that_hold_with_windows_are_not_violated():
+def test_random_specs_that_hold_abstractly_are_not_violated():
     answers = Counter(map(compared, range(600 if THOROUGH else 8)))
     assert answers[True] and answers[False]
 
@@ -56,9 +56,9 @@ def test_random_specs_that_hold_with_windows_are_not_violated():
         "upload_resume",
     ],
 )
-def test_a_design_holds_with_windows_and_its_mutant_does_not(design):
+def test_a_design_holds_abstractly_and_its_mutant_does_not(design):
     specs = (load(ROOT / "bench" / "live_designs" / "seen" / f"{design}{end}.spec").spec for end in ("", "_broken"))
-    assert [holds_with_windows(each, most=200_000) for each in specs] == [True, False]
+    assert [holds_abstractly(each, WORK) for each in specs] == [True, False]
 
 
 BACKLOG = """
@@ -312,13 +312,13 @@ CASES = [
 
 
 @pytest.mark.parametrize(("text", "edits", "holds"), CASES, ids=map(str, range(len(CASES))))
-def test_a_system_with_windows_has_each_real_violation(text, edits, holds):
-    assert holds_with_windows(spec_of(replaced(text, *edits))) == holds
+def test_an_abstraction_has_each_real_violation(text, edits, holds):
+    assert holds_abstractly(spec_of(replaced(text, *edits))) == holds
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", pytest.param("native", marks=pytest.mark.compiler)])
 @pytest.mark.parametrize("text", [BACKLOG, CHASE, STAMPS, QUEUE], ids=["backlog", "chase", "stamps", "queue"])
-def test_each_engine_checks_a_system_with_windows(text, engine):
+def test_each_engine_tries_the_abstraction(text, engine):
     assert answer(text, engine) == ALL
 
 
@@ -356,12 +356,12 @@ def late(use, *, as_order=False):
 
 @pytest.mark.slow
 def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
-    assert holds_with_windows(late("z := y")) and holds_with_windows(late("z := y", as_order=True))
-    assert not any(holds_with_windows(late(use)) for use in ("z := y - 1", "z := y - x", "z := y + -1"))
-    assert not any(holds_with_windows(late(use, as_order=True)) for use in ("z := y.prev", "late := y.prev < x"))
+    assert holds_abstractly(late("z := y")) and holds_abstractly(late("z := y", as_order=True))
+    assert not any(holds_abstractly(late(use)) for use in ("z := y - 1", "z := y - x", "z := y + -1"))
+    assert not any(holds_abstractly(late(use, as_order=True)) for use in ("z := y.prev", "late := y.prev < x"))
 
 
 @pytest.mark.slow
 def test_a_guess_does_not_read_the_name_that_it_helps_to_pick():
-    assert holds_with_windows(late("pick k in 0..1 where (x >= y + k) in {true}"))
-    assert not holds_with_windows(late("pick k in 0..1 where (x < y + k) in {true}"))
+    assert holds_abstractly(late("pick k in 0..1 where (x >= y + k) in {true}"))
+    assert not holds_abstractly(late("pick k in 0..1 where (x < y + k) in {true}"))

@@ -1,4 +1,4 @@
-"""Windows for a reader, on fair-lossy links, and with other fairness. Each failing case is false or undefined."""
+"""The abstraction of a reader, on fair-lossy links and with other fairness. Each failing case is false or undefined."""
 
 from collections import Counter
 
@@ -6,10 +6,10 @@ import pytest
 
 from tests.catalogue import THOROUGH
 from tests.edits import replaced
+from tests.search.counter_specs import reader_text
 from tests.search.exploring import spec_of
+from tests.search.test_abstraction import CHASE, MERGED, compared, holds_abstractly
 from tests.search.test_wider_systems import ALL, answer
-from tests.search.test_windows import CHASE, MERGED, compared, holds_with_windows
-from tests.search.window_specs import reader_text
 
 CLAIM = "forall v in Count: written >= v leads to read >= v"
 READER = f"""
@@ -127,25 +127,25 @@ FAILING = {
 @pytest.mark.rotating
 @pytest.mark.parametrize("name", HOLDING)
 def test_a_correct_design_holds(name):
-    assert holds_with_windows(spec_of(replaced(*HOLDING[name])))
+    assert holds_abstractly(spec_of(replaced(*HOLDING[name])))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FAILING)
 def test_a_broken_twin_does_not_hold(name):
-    assert not holds_with_windows(spec_of(replaced(*FAILING[name])))
+    assert not holds_abstractly(spec_of(replaced(*FAILING[name])))
 
 
 COMPILED = pytest.param("native", marks=[pytest.mark.compiler, pytest.mark.slow, pytest.mark.rotating])
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", COMPILED])
-def test_each_engine_checks_a_pinned_window_on_fair_links(engine):
+def test_each_engine_follows_a_reader_on_fair_links(engine):
     assert answer(replaced(LINK, RESTS), engine) == ALL
 
 
 @pytest.mark.slow
 @pytest.mark.rotating
-def test_random_readers_that_hold_with_windows_are_not_violated():
+def test_random_readers_that_hold_abstractly_are_not_violated():
     answers = Counter(compared(seed, reader_text) for seed in range(200 if THOROUGH else 5))
     assert answers[True] and answers[False]

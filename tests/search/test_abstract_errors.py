@@ -1,10 +1,10 @@
-"""Windows do not hide an operation that is undefined only beyond the bound, when `left` is 0."""
+"""The abstraction does not hide an operation that is undefined only beyond the bound, when `left` is 0."""
 
 import pytest
 
 from tests.edits import replaced
 from tests.search.exploring import spec_of
-from tests.search.test_windows import holds_with_windows
+from tests.search.test_abstraction import holds_abstractly
 
 SPEC = """
 type Count = 0..
@@ -50,9 +50,9 @@ EDITS = {
 
 @pytest.mark.parametrize("name", EDITS)
 def test_a_spec_with_an_undefined_operation_does_not_hold(name):
-    assert not holds_with_windows(spec_of(replaced(SPEC, EDITS[name])))
+    assert not holds_abstractly(spec_of(replaced(SPEC, EDITS[name])))
 
 
 @pytest.mark.parametrize("name", [name for name in EDITS if "position" not in name])
 def test_the_spec_holds_if_the_operation_is_always_defined(name):
-    assert holds_with_windows(spec_of(replaced(SPEC, EDITS[name], ("require left > 0", "require left > 1"))))
+    assert holds_abstractly(spec_of(replaced(SPEC, EDITS[name], ("require left > 0", "require left > 1"))))

@@ -1,0 +1,160 @@
+"""The interpreter's evaluator for states with unknown numbers, and without their messages.
+
+The values of this module and `Number` raise Unsupported for each operation that they do not define. None can be hashed,
+so they never get into the interpreter's sets.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from functools import reduce
+from math import inf
+from typing import Any, cast
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import Evaluator
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.endless import node_types
+from quorate.language.analyses.unbounded import bounds_in
+from quorate.search.liveness.abstraction.zones import Cases, Unsupported, refuse
+
+
+def is_counter(spec: ir.Spec, type_: t.Type) -> bool:
+    if isinstance(type_, t.Order):
+        return type_ not in node_types(spec)
+    return isinstance(type_, t.Range) and bool(bounds_in(type_.high))
+
+
+def endless(domains: Domains) -> Domains:
+    """The domains in which unbounded types have no end. Raises Unsupported later if one has negative numbers."""
+
+    def bounds(type_: t.Range) -> tuple[int, int]:
+        low, high = domains.bounds(type_)
+        if not bounds_in(type_.high):
+            return refuse() if bounds_in(type_.low) else (low, high)
+        return refuse() if low < 0 else (low, cast(int, inf))
+
+    return Domains(domains.spec, domains.sizes, domains.families, bounds, domains.names)
+
+
+class ListSet:
+    """A set whose members can only be compared."""
+
+    def __init__(self, distinct: Iterable[Value]) -> None:
+        self._items = [*distinct]
+
+    def __iter__(self) -> Iterator[Value]:
+        return iter(self._items)
+
+    def __len__(self) -> int:
+        return len(self._items)
+
+    def __or__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet([*self, *(ListSet(other) - self)])
+
+    def __and__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet(each for each in self if each in [*other])
+
+    def __sub__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet(each for each in self if each not in [*other])
+
+    def __rsub__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet(other) - self
+
+    def __le__(self, other: Iterable[Value]) -> bool:
+        return not self - other
+
+    def __ge__(self, other: Iterable[Value]) -> bool:
+        return ListSet(other) <= self
+
+    def __eq__(self, other: Any) -> bool:
+        return other is not None and len(self) == len(other) and self <= other
+
+    __ror__, __rand__ = __or__, __and__
+    __hash__ = refuse
+
+
+class Sends:
+    """A set, bag or queue of messages during a step. It has only those that the step has `added`, with their kinds.
+
+    A step can only ask whether it has changed. After an update, the answer is either one.
+    """
+
+    def __init__(self, cases: Cases, added: tuple[tuple[str, Value], ...] = (), *, emptied: bool = False) -> None:
+        self._cases, self.added, self.emptied = cases, added, emptied
+
+    def updated(self, *added: tuple[str, Value]) -> Sends:
+        return Sends(self._cases, (*self.added, *added), emptied=self.emptied)
+
+    def __eq__(self, other: object) -> bool:
+        return self is other or self._cases.either()
+
+    __hash__ = __bool__ = __iter__ = __len__ = __contains__ = __getitem__ = __le__ = __ge__ = refuse
+    __or__ = __ror__ = __and__ = __rand__ = __sub__ = __rsub__ = refuse
+
+
+class CaseEvaluator(Evaluator):
+    def __init__(self, domains: Domains, reads: Mapping[str, Eval], cases: Cases) -> None:
+        super().__init__(domains, reads)
+        self._cases = cases
+
+    def _compile(self, expr: ir.Expr) -> Eval:
+        go, cases = self._compile, self._cases
+        match expr:
+            case ir.Next(operand) if is_counter(self.spec, expr.type):
+                number = go(operand)
+                return lambda s, e: number(s, e) + 1
+            case ir.SetLiteral(items):
+                parts = [*map(go, items)]
+                return lambda s, e: self.set_of([part(s, e) for part in parts])
+            case ir.Binary("in", item, whole) if self._has_numbers(item.type):
+                value, values = go(item), self.collection(whole)
+                return lambda s, e: value(s, e) in [*values(s, e)]
+            case ir.Binary("union", ir.Read(), new, type=t.Set(t.Message())) | ir.BagWithAll(_, new):
+                store, messages = go(expr.left if isinstance(expr, ir.Binary) else expr.bag), go(new)
+                return lambda s, e: store(s, e).updated(*_of_kind(expr.type, messages(s, e)))
+            case ir.BagWith(whole, new) | ir.Enqueue(whole, new):
+                store, message = go(whole), go(new)
+                return lambda s, e: store(s, e).updated(*_of_kind(new.type, [message(s, e)]))
+            case ir.BagWithout(whole) | ir.Dequeue(whole):
+                store = go(whole)
+                return lambda s, e: store(s, e).updated()
+            case ir.Empty():
+                return lambda s, e: Sends(cases, emptied=True)
+            case _:
+                return super()._compile(expr)
+
+    def _has_numbers(self, type_: t.Type) -> bool:
+        return any(isinstance(each, t.Int | t.Range | t.Order) for each in t.types_in(type_, self.spec))
+
+    def set_of(self, items: Collection[Value]) -> Value:
+        try:
+            return frozenset(items)
+        except Unsupported:
+            return reduce(lambda others, item: others | [item], items, ListSet(()))
+
+    def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        listed, spend = self._sorted(binder.domain) or super().choices(binder), self._cases.meter.spend
+
+        def counted(s: StateValues, e: Env) -> Sequence[Value]:
+            values = listed(s, e)
+            spend(1 + len(values))
+            return values
+
+        return counted
+
+    def _sorted(self, domain: ir.Expr | None) -> Callable[[StateValues, Env], Sequence[Value]] | None:
+        """The members of a set that can be a `ListSet`, in order."""
+        match domain:
+            case ir.Node(type=t.Set(item)) if self._has_numbers(item) and not isinstance(domain, ir.Interval):
+                members, key = self.compile(domain), self.domains.sort_key(item)
+                return lambda s, e: sorted(members(s, e), key=key)
+            case _:
+                return None
+
+
+def _of_kind(type_: t.Type, messages: Iterable[Value]) -> list[tuple[str, Value]]:
+    kind = next(each.name for each in t.types_in(type_) if isinstance(each, t.Message))
+    return [(kind, each) for each in messages]

@@ -1,0 +1,189 @@
+"""Unknown natural numbers with bounds on their differences, and the cases of a computation with them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import count
+from math import inf
+from typing import Any, NamedTuple, NoReturn, TypeVar
+
+from quorate.support.work import Meter
+
+_T = TypeVar("_T")
+
+
+class Unsupported(Exception):
+    """The abstraction does not have an operation of the spec."""
+
+
+class Point(NamedTuple):
+    """One of the unknowns of a zone, plus an offset. The unknown 0 is the number 0."""
+
+    unknown: int
+    offset: int = 0
+
+    def plus(self, offset: int) -> Point:
+        return Point(self.unknown, self.offset + offset)
+
+
+ZERO = Point(0)
+
+
+class Zone:
+    """A closed difference-bound matrix: `most[a][b]` is the greatest value of a - b. It never changes.
+
+    `lines` has a label for each unknown, which means nothing here.
+    """
+
+    def __init__(self, most: tuple[tuple[float, ...], ...] = ((0,),), lines: tuple[int, ...] = (-1,)) -> None:
+        self.most, self.lines = most, lines
+        self._derived: dict[object, Zone] = {}
+
+    def greatest(self, a: Point, b: Point) -> float:
+        """The greatest value of a - b."""
+        return self.most[a.unknown][b.unknown] + a.offset - b.offset
+
+    def is_exact(self, a: Point, b: Point) -> bool:
+        """Whether a - b has only one value."""
+        return self.most[a.unknown][b.unknown] == -self.most[b.unknown][a.unknown]
+
+    def where(self, a: Point, b: Point) -> Zone:
+        """The part of the zone with a <= b, which must not be empty."""
+        if (found := self._derived.get((a, b))) is None:
+            assert self.greatest(b, a) >= 0
+            onwards = [b.offset - a.offset + each for each in self.most[b.unknown]]
+            most = tuple(
+                tuple([min(old, row[a.unknown] + new) for old, new in zip(row, onwards, strict=True)])
+                for row in self.most
+            )
+            found = self._derived[a, b] = Zone(most, self.lines)
+        return found
+
+    def with_unknown(self, line: int, least: Point = ZERO, greatest: Point | None = None) -> tuple[Zone, Point]:
+        """The zone with one more unknown between these points, and that unknown."""
+        if line not in self._derived:
+            most = (*((*row, row[0]) for row in self.most), (*[inf] * len(self.most), 0))
+            self._derived[line] = Zone(most, (*self.lines, line))
+        new = Point(len(self.most))
+        above = self._derived[line].where(least, new)
+        return above if greatest is None else above.where(new, greatest), new
+
+
+class Cases:
+    """Runs a function once for each sequence of answers to the questions that a zone leaves open.
+
+    `doubted` gets the lines of two unknowns before their comparison splits a case.
+    """
+
+    def __init__(self, meter: Meter, doubted: Callable[[int, int], None]) -> None:
+        self.zone, self.meter, self._doubted = Zone(), meter, doubted
+        self._given: tuple[bool, ...] = ()
+        self._answers: list[bool] = []
+
+    def of(self, zone: Zone, function: Callable[[], _T]) -> list[tuple[Zone, _T]]:
+        """The result of each case, with its part of the zone. The function must not call this method."""
+        found, todo = [], list[tuple[bool, ...]]([()])
+        while todo:
+            self.meter.spend(10)
+            self.zone, self._given, self._answers = zone, todo.pop(), []
+            result = function()
+            found.append((self.zone, result))
+            todo += ((*self._answers[:i], False) for i in range(len(self._given), len(self._answers)))
+        return found
+
+    def either(self) -> bool:
+        """True in one case, and false in another."""
+        self.meter.spend(5)
+        asked = len(self._answers)
+        self._answers.append(answer := asked >= len(self._given) or self._given[asked])
+        return answer
+
+    def at_most(self, a: Point, b: Point) -> bool:
+        zone = self.zone
+        if zone.greatest(a, b) <= 0:
+            return True
+        if zone.greatest(b, a) < 0:
+            return False
+        self._doubted(zone.lines[a.unknown], zone.lines[b.unknown])
+        answer = self.either()
+        self.zone = zone.where(a, b) if answer else zone.where(b.plus(1), a)
+        return answer
+
+    def number(self, point: Point) -> Number | int:
+        """The value of a point for the interpreter."""
+        return self.sum([point.unknown], [0], point.offset)
+
+    def sum(self, added: list[int], subtracted: list[int], offset: int) -> Number | int:
+        """The sum of unknowns and an offset. At most one of each sign may be left after known differences cancel."""
+        most, left = self.zone.most, []
+        for a in added:
+            if (b := next((each for each in subtracted if most[a][each] == -most[each][a]), None)) is None:
+                left.append(a)
+            else:
+                offset += int(most[a][b])
+                subtracted.remove(b)
+        if len(left) > 1:
+            raise Unsupported
+        return Number(self, Point(left[0], offset), subtracted[0]) if left else offset
+
+
+def refuse(*_: object) -> NoReturn:
+    raise Unsupported
+
+
+class Number:
+    """The value `point - minus` in the current case. It is not an `int`, so it has only the operations below."""
+
+    __slots__ = ("_cases", "minus", "point")
+
+    def __init__(self, cases: Cases, point: Point, minus: int) -> None:
+        self._cases, self.point, self.minus = cases, point, minus
+
+    def __add__(self, other: Number | int) -> Number | int:
+        if not isinstance(other, Number):
+            return Number(self._cases, self.point.plus(other), self.minus)
+        offset = self.point.offset + other.point.offset
+        return self._cases.sum([self.point.unknown, other.point.unknown], [self.minus, other.minus], offset)
+
+    def __neg__(self) -> Number:
+        return Number(self._cases, Point(self.minus, -self.point.offset), self.point.unknown)
+
+    def __sub__(self, other: Number | int) -> Number | int:
+        return self + -other
+
+    def __rsub__(self, other: int) -> Number | int:
+        return -self + other
+
+    def __le__(self, other: Number | float) -> bool:
+        if isinstance(other, Number):
+            if self.minus == other.minus:
+                return self._cases.at_most(self.point, other.point)
+            return self - other <= 0
+        return other == inf or (other != -inf and self._cases.at_most(self.point, Point(self.minus, int(other))))
+
+    def __lt__(self, other: Any) -> bool:
+        return self + 1 <= other
+
+    def __gt__(self, other: Any) -> bool:
+        return not self <= other
+
+    def __ge__(self, other: Any) -> bool:
+        return not self < other
+
+    def __eq__(self, other: Any) -> bool:
+        return other is not None and self <= other and self >= other
+
+    def __index__(self) -> int:
+        """The exact value, if there are finitely many cases."""
+        zone, minus = self._cases.zone, Point(self.minus)
+        least, greatest = -zone.greatest(minus, self.point), zone.greatest(self.point, minus)
+        return refuse() if greatest - least == inf else next(i for i in count(int(least)) if self <= i)
+
+    __radd__ = __add__
+    __hash__ = __bool__ = __mul__ = __rmul__ = __divmod__ = __rdivmod__ = refuse
+
+
+def point_of(value: Number | int) -> Point:
+    if not isinstance(value, Number):
+        return Point(0, value)
+    return refuse() if value.minus else value.point
