@@ -6,7 +6,7 @@ other orders are like sorts, which are finite at any size.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from quorate.language import ir
@@ -90,13 +90,13 @@ def in_use(spec: ir.Spec) -> ir.Spec:
     return replace(bare, definitions=definitions, procedures=tuple(p for p in spec.procedures if p.name in names))
 
 
-def whole_types(spec: ir.Spec, root: object) -> Iterator[ty.Type]:
-    """The types whose values a part of the spec counts, or of which it tries all values."""
+def whole_types(spec: ir.Spec, root: object, but: Collection[int] = ()) -> Iterator[ty.Type]:
+    """The types whose values a part of the spec counts, or tries all of, unless for a name with a uid in `but`."""
     found = list(reached(spec, root))
     given = {id(binder) for part in found for binder in computed_names(part)}
     for part in found:
         match part:
-            case ir.Binder(domain=None) if id(part) not in given:
+            case ir.Binder(domain=None) if id(part) not in given and part.uid not in but:
                 yield part.type
             case ir.SizeOf(of=type_) | ir.ConstantDecl(type=type_) | ir.VariableDecl(type=type_, initial=None):
                 yield type_

@@ -43,10 +43,10 @@ def bound_names(spec: ir.Spec, decl: ir.InstanceDecl, met: Collection[Bound] = (
     return [*(name for name in named if name in effective), *others] or named
 
 
-def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl) -> set[str]:
+def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> set[str]:
     """The orders and unbounded types whose bounds matter even if they stop no step. An order of nodes is finite."""
     arguments = [step.where for p in spec.liveness for step in watched_steps(p)]  # past the end, they match no step
-    whole = (*whole_types(spec, (in_use(spec), decl.constants, decl.quorums)), *passed_orders(spec, arguments))
+    whole = (*whole_types(spec, (in_use(spec), decl.constants, decl.quorums), but), *passed_orders(spec, arguments))
     parts = {part for type_ in whole for part in ty.types_in(type_, spec)} - node_types(spec)
     names = {name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_in(part))}
     return names.union(_limiting_constants(spec, decl))
@@ -61,9 +61,9 @@ def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
                 yield from bounds_in(clause)
 
 
-def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    """Whether each effect of a bound is a stopped step."""
-    return not (decl.constraints or ALLOWED.obstacle(spec, decl) or seen_whole(spec, decl))
+def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> bool:
+    """Whether each effect of a bound is a stopped step, apart from the values of the names with the uids `but`."""
+    return not (decl.constraints or ALLOWED.obstacle(spec, decl) or seen_whole(spec, decl, but))
 
 
 def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:

@@ -8,35 +8,26 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import reduce
-from math import inf
-from typing import Any, cast
+from typing import Any
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.endless import node_types
-from quorate.language.analyses.unbounded import bounds_in
+from quorate.language.ir import build
+from quorate.language.traverse import children, rebuild
+from quorate.search.liveness.abstraction.forgotten import Forgotten, can_grow, is_counter
 from quorate.search.liveness.abstraction.zones import Cases, Unsupported, refuse
 
-
-def is_counter(spec: ir.Spec, type_: t.Type) -> bool:
-    if isinstance(type_, t.Order):
-        return type_ not in node_types(spec)
-    return isinstance(type_, t.Range) and bool(bounds_in(type_.high))
-
-
-def endless(domains: Domains) -> Domains:
-    """The domains in which unbounded types have no end. Raises Unsupported later if one has negative numbers."""
-
-    def bounds(type_: t.Range) -> tuple[int, int]:
-        low, high = domains.bounds(type_)
-        if not bounds_in(type_.high):
-            return refuse() if bounds_in(type_.low) else (low, high)
-        return refuse() if low < 0 else (low, cast(int, inf))
-
-    return Domains(domains.spec, domains.sizes, domains.families, bounds, domains.names)
+_METHODS: dict[type, Callable[..., Value]] = {
+    ir.Length: Forgotten.length,
+    ir.At: Forgotten.at,
+    ir.WithAt: Forgotten.with_at,
+    ir.Append: Forgotten.append,
+    ir.Suffix: Forgotten.suffix,
+    ir.Prefix: Forgotten.prefix,
+}
 
 
 class ListSet:
@@ -70,6 +61,8 @@ class ListSet:
         return ListSet(other) <= self
 
     def __eq__(self, other: Any) -> bool:
+        if isinstance(other, Forgotten):
+            return other == self
         return other is not None and len(self) == len(other) and self <= other
 
     __ror__, __rand__ = __or__, __and__
@@ -111,7 +104,16 @@ class CaseEvaluator(Evaluator):
                 return lambda s, e: self.set_of([part(s, e) for part in parts])
             case ir.Binary("in", item, whole) if self._has_numbers(item.type):
                 value, values = go(item), self.collection(whole)
-                return lambda s, e: value(s, e) in [*values(s, e)]
+                return lambda s, e: _is_in(value(s, e), values(s, e))
+            case (
+                ir.Length(whole)
+                | ir.At(whole)
+                | ir.WithAt(whole)
+                | ir.Append(whole)
+                | ir.Suffix(whole)
+                | ir.Prefix(whole)
+            ) if can_grow(self.spec, whole.type):
+                return self._of_growing(expr)
             case ir.Binary("union", ir.Read(), new, type=t.Set(t.Message())) | ir.BagWithAll(_, new):
                 store, messages = go(expr.left if isinstance(expr, ir.Binary) else expr.bag), go(new)
                 return lambda s, e: store(s, e).updated(*_of_kind(expr.type, messages(s, e)))
@@ -125,6 +127,19 @@ class CaseEvaluator(Evaluator):
                 return lambda s, e: Sends(cases, emptied=True)
             case _:
                 return super()._compile(expr)
+
+    def _of_growing(self, expr: ir.Expr) -> Eval:
+        """An operation on a sequence or map that may be forgotten. Any other map has only the keys of the instance."""
+        whole, *others = children(expr)
+        name = ir.Binder("whole", whole.type, None, expr.span)
+        usual = super()._compile(rebuild(expr, [build.use(name), *others])) if isinstance(whole.type, t.Seq) else refuse
+        collection, arguments, method = self._compile(whole), [*map(self._compile, others)], _METHODS[type(expr)]
+
+        def operation(s: StateValues, e: Env) -> Value:
+            value = e[name.uid] = collection(s, e)
+            return method(value, *[each(s, e) for each in arguments]) if isinstance(value, Forgotten) else usual(s, e)
+
+        return operation
 
     def _has_numbers(self, type_: t.Type) -> bool:
         return any(isinstance(each, t.Int | t.Range | t.Order) for each in t.types_in(type_, self.spec))
@@ -153,6 +168,10 @@ class CaseEvaluator(Evaluator):
                 return lambda s, e: sorted(members(s, e), key=key)
             case _:
                 return None
+
+
+def _is_in(item: Value, whole: Value) -> bool:
+    return item in (whole if isinstance(whole, Forgotten) else [*whole])
 
 
 def _of_kind(type_: t.Type, messages: Iterable[Value]) -> list[tuple[str, Value]]:

@@ -20,7 +20,7 @@ from quorate.language import ir
 from quorate.search.liveness.abstraction.layouts import Layout, Layouts, Move
 from quorate.search.liveness.abstraction.network import Network
 from quorate.search.liveness.abstraction.pools import Pooled, Pools
-from quorate.search.liveness.abstraction.shapes import Item, Shape
+from quorate.search.liveness.abstraction.shapes import Growth, Item, Shape
 from quorate.search.liveness.abstraction.steps import Effect, Stepper, Steps
 from quorate.search.liveness.abstraction.system import System
 from quorate.search.liveness.abstraction.zones import ZERO, Point, Zone
@@ -90,12 +90,18 @@ class Graph:
     """Raises the exceptions of `Stepper`. `on_state` gets the number of states so far, again and again."""
 
     def __init__(
-        self, system: System, world: int, layouts: Layouts, network: Network, on_state: Callable[[int], None]
+        self,
+        system: System,
+        world: int,
+        layouts: Layouts,
+        network: Network,
+        growth: Growth,
+        on_state: Callable[[int], None],
     ) -> None:
         self.system, self.network, self._layouts, self.meter = system, network, layouts, layouts.cases.meter
         self.pools = Pools(network.drained, self.meter)
         self.nodes: dict[Hashable, Node] = {}
-        self._stepper = Stepper(system.instance, world, layouts, network)
+        self._stepper = Stepper(system.instance, world, layouts, network, growth)
         self._scenes: dict[tuple[Layout, Item], Scene] = {}
         self._todo = OrderedDict[Node, None]()
         for state in system.initial(world):

@@ -13,7 +13,7 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.domains import Value
 from quorate.search.liveness.abstraction.shapes import Item, Shape, exact
-from quorate.search.liveness.abstraction.zones import ZERO, Cases, Point, Unsupported, Zone
+from quorate.search.liveness.abstraction.zones import ZERO, Cases, Point, Refined, Unsupported, Zone
 from quorate.support.work import Meter
 
 OnLine: TypeAlias = tuple[int, Point]
@@ -22,10 +22,6 @@ _AHEAD = 12  # the gap on a line with a clock, where deadlines are a few ticks a
 
 VARIABLES = object()
 """The name of the shapes that have the variables of a state."""
-
-
-class Refined(Exception):
-    """The abstraction has changed, so its graph must be built again."""
 
 
 class Region(NamedTuple):
@@ -66,9 +62,6 @@ class Precision(NamedTuple):
     gap: int
     clocks: frozenset[int] = frozenset()
 
-    def refines(self, other: Precision) -> bool:
-        return self.gap >= other.gap and self.clocks <= other.clocks
-
 
 class _Ordered(NamedTuple):
     """An unknown with its least distance from the one before it on its line, or from 0."""
@@ -86,8 +79,10 @@ class _Stale(NamedTuple):
 class Layout:
     """The zone of an abstract state. It has the numbers of each line in ascending order, then the stale ones."""
 
-    def __init__(self, ordered: Sequence[_Ordered], stale: Sequence[_Stale], from_zero: Collection[int]) -> None:
-        self.zone, self._from_zero = Zone(), from_zero
+    def __init__(
+        self, ordered: Sequence[_Ordered], stale: Sequence[_Stale], gap: int, from_zero: Collection[int]
+    ) -> None:
+        self.zone, self._gap, self._from_zero = Zone(), gap, from_zero
         self._points = defaultdict[int, list[Point]](list)
         self._regions: dict[int, list[Region]] = {}
         for line, distance, is_exact in ordered:
@@ -98,7 +93,7 @@ class Layout:
             self.zone, _ = self.zone.with_unknown(line, ZERO, greatest)
 
     def regions(self, line: int) -> list[Region]:
-        """The ordered numbers of a line, and what lies before, between and after them."""
+        """The ordered numbers of a line, those less than a gap above one, and what lies around these."""
         if line not in self._regions:
             self._regions[line] = [*self._listed(line)]
         return self._regions[line]
@@ -106,6 +101,10 @@ class Layout:
     def _listed(self, line: int) -> Iterator[Region]:
         least = ZERO
         for point in [ZERO] * (line in self._from_zero) + self._points[line]:
+            for _ in range(self._gap - 1):
+                if least != ZERO and self.zone.greatest(least, point) < 0:
+                    yield Region(least, least)
+                    least = least.plus(1)
             if self.zone.greatest(point, least) > 0:
                 yield Region(least, point.plus(-1))
             if self.zone.greatest(point, least) >= 0:
@@ -219,7 +218,7 @@ class Layouts:
         self.forgot_stale |= bool(stale)
         if (key := (*ordered, *stale)) not in self._layouts:
             cases.meter.spend(len(points) ** 3 // 10)
-            self._layouts[key] = Layout(ordered, stale, self._lines.from_zero)
+            self._layouts[key] = Layout(ordered, stale, gap, self._lines.from_zero)
         return Move(cases.zone, self._layouts[key], points, new)
 
     def _sorted(self, numbers: Iterable[OnLine]) -> list[OnLine]:

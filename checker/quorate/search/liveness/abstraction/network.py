@@ -21,9 +21,8 @@ from quorate.language.analyses.enabled import consumes
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.traverse import reached
-from quorate.search.liveness.abstraction.layouts import Refined
 from quorate.search.liveness.abstraction.shapes import Item, Shape
-from quorate.search.liveness.abstraction.zones import Unsupported
+from quorate.search.liveness.abstraction.zones import Refined, Unsupported
 from quorate.support.frozen import frozen
 
 Link: TypeAlias = tuple[str, Value, Value]
@@ -52,14 +51,16 @@ class Kind:
 
 class Network:
     """The messages of a spec with one liveness property. A bag or queue is tracked until it has `most` of one shape.
+    After that, and in a set, the `latest` one of each shape can be tracked.
 
     The `lasting` kinds are in sets that lose nothing. After a slow step, no message of a `drained` kind can arrive.
     """
 
-    def __init__(self, spec: ir.Spec, most: int) -> None:
-        self._spec, self._most, self.is_flooded = spec, most, False
+    def __init__(self, spec: ir.Spec, most: int, *, latest: bool) -> None:
+        self._spec, self._most, self._latest = spec, most, latest
+        self.is_flooded = self.could_track_latest = False
         stores = {name: each for each in spec.variables if each.holds_messages for name in _kinds_in(spec, each.type)}
-        self._handlers = {name: [a for a in spec.actions if a.handles and a.message == name] for name in stores}
+        self._handlers = {name: [a for a in spec.actions if a.kind == "on" and a.message == name] for name in stores}
         self.kinds: dict[Hashable, Kind] = {name: self._kind(name, store) for name, store in stores.items()}
         self._tracking: dict[Hashable, _Tracking] = {name: self._first_tracking(name) for name in stores}
         is_watched = any(each.kind == "observer" for each in spec.variables)  # then a loss can matter too
@@ -73,7 +74,9 @@ class Network:
     def _kind(self, name: str, store: ir.VariableDecl) -> Kind:
         spec, network, handlers = self._spec, self._spec.network_of(name), self._handlers[name]
         takes_all = bool(handlers) and all(each.fairness and _accepts_all(spec, each) for each in handlers)
-        losses = {each.qualified for each in spec.actions if each.kind == "lose" and each.message == name}
+        losses = {
+            each.qualified for each in spec.actions if each.receives and each not in handlers and each.message == name
+        }
         return Kind(
             consumed=store.kind != "sent",
             queues=store.name if store.kind == "channels" else None,
@@ -95,7 +98,9 @@ class Network:
             if not self.kinds[other].patient or strengths != {"weak"}:
                 raise Unsupported
         is_lost = kind.consumed and self._spec.network_of(name).lossy and not kind.reliable
-        return _Tracking.LATEST if not is_lost and any(x.fairness for x in self._handlers[name]) else _Tracking.NONE
+        is_useful = not is_lost and any(each.fairness for each in self._handlers[name])
+        self.could_track_latest |= is_useful
+        return _Tracking.LATEST if is_useful and self._latest else _Tracking.NONE
 
     def _has_no_cycle(self) -> bool:
         """Whether each chain of answers to a message ends."""

@@ -3,15 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator
+from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.domains import Domains, Value
 from quorate.language import types as t
-from quorate.search.liveness.abstraction.evaluation import ListSet, is_counter
-from quorate.search.liveness.abstraction.zones import Cases, Number, Point, Unsupported, point_of
-
-_MOST_ITEMS = 6  # of a collection that has no bound
+from quorate.search.liveness.abstraction.evaluation import ListSet
+from quorate.search.liveness.abstraction.forgotten import (
+    Contents,
+    Forgotten,
+    can_grow,
+    has_counter,
+    is_counter,
+    length_of,
+)
+from quorate.search.liveness.abstraction.zones import Cases, Number, Point, Refined, Unsupported, point_of, refuse
 
 Strip: TypeAlias = Callable[[Value, list[Point]], Hashable]
 """Replaces the counters in a value by holes, and appends them to a list."""
@@ -25,6 +32,21 @@ class _Members(NamedTuple):
     """A set with holes, in ascending order."""
 
     items: tuple[Hashable, ...]
+
+
+class _Rest(NamedTuple):
+    """A forgotten collection. The `length` of a sequence is a hole."""
+
+    contents: Contents
+    length: Hashable
+
+
+@dataclass
+class Growth:
+    """The types of collections that are `forgotten`, because one has had more than `most` items."""
+
+    most: int
+    forgotten: set[t.Type] = field(default_factory=set)
 
 
 class Shape:
@@ -48,12 +70,12 @@ class Item(NamedTuple):
 
     def value(self, cases: Cases) -> Value:
         """The value for the interpreter."""
-        return _filled(self.shape.value, map(cases.number, self.points)) if self.points else self.shape.value
+        return _filled(self.shape.value, map(cases.number, self.points), cases)
 
 
-def stripper(domains: Domains, *types: t.Type) -> Strip:
-    """The function for tuples of values of these types."""
-    parts = [(i, strip) for i, type_ in enumerate(types) if (strip := _stripper(domains, type_))]
+def stripper(domains: Domains, *types: t.Type, growth: Growth | None = None) -> Strip:
+    """The function for tuples of values of these types. Only with `growth` may they have collections that can grow."""
+    parts = [(i, _stripper(domains, each, growth)) for i, each in enumerate(types) if has_counter(domains.spec, each)]
 
     def stripped(values: Value, points: list[Point]) -> Hashable:
         found = list(values)
@@ -64,29 +86,33 @@ def stripper(domains: Domains, *types: t.Type) -> Strip:
     return stripped
 
 
-def _stripper(domains: Domains, type_: t.Type) -> Strip | None:
-    """The function for a type, or None if it has no counter."""
+def _stripper(domains: Domains, type_: t.Type, growth: Growth | None) -> Strip:
     spec = domains.spec
-    if not any(is_counter(spec, each) for each in t.types_in(type_, spec)):
-        return None
     if is_counter(spec, type_):
         return _hole
+    if not has_counter(spec, type_):
+        return lambda value, _: value
     if isinstance(type_, t.Record | t.Message):
-        return stripper(domains, *(each for _, each in t.fields(spec, type_)))
-    *keys, item = t.component_types(type_)
-    inner = _stripper(domains, item) or (lambda value, _: value)
+        return stripper(domains, *(each for _, each in t.fields(spec, type_)), growth=growth)
+    if (grows := can_grow(spec, type_)) and growth and (type_ in growth.forgotten or isinstance(type_, t.Map)):
+        contents, is_counted = Contents(domains, type_), isinstance(type_, t.Seq)
+        return lambda value, points: _Rest(contents, _hole(length_of(value), points) if is_counted else None)
+    item = t.component_types(type_)[-1]
+    inner, key = _stripper(domains, item, growth), domains.sort_key(item)
 
     def each_of(values: Value, points: list[Point]) -> tuple[Hashable, ...]:
-        if len(values) > _MOST_ITEMS and (not keys or is_counter(spec, keys[0])):
-            raise Unsupported
-        return tuple([inner(each, points) for each in values])
+        if grows and (growth is None or isinstance(values, Forgotten) or len(values) > growth.most):
+            (growth or refuse()).forgotten.add(type_)
+            raise Refined
+        return tuple(
+            [inner(each, points) for each in (sorted(values, key=key) if isinstance(type_, t.Set) else values)]
+        )
 
     match type_:
         case t.Option():
             return lambda value, points: None if value is None else inner(value, points)
         case t.Set():
-            key = domains.sort_key(item)
-            return lambda value, points: _set(each_of(sorted(value, key=key), points))
+            return lambda value, points: _set(each_of(value, points))
         case t.Seq() | t.Map():
             return each_of
         case _:
@@ -121,9 +147,11 @@ def _holes(value: Value, place: tuple[int, ...]) -> Iterator[tuple[int, ...]]:
             yield from _holes(each, (*place, i))
 
 
-def _filled(value: Value, numbers: Iterator[Value]) -> Value:
+def _filled(value: Value, numbers: Iterator[Value], cases: Cases) -> Value:
     if type(value) is tuple:
-        return tuple([_filled(each, numbers) for each in value])
+        return tuple([_filled(each, numbers, cases) for each in value])
     if type(value) is _Members:
-        return ListSet(_filled(value.items, numbers))
+        return ListSet(_filled(value.items, numbers, cases))
+    if type(value) is _Rest:
+        return Forgotten(value.contents, cases, next(numbers) if value.length else None)
     return next(numbers) if value is _Hole.HOLE else value

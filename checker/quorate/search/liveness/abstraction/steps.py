@@ -21,11 +21,12 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.liveness import fair_leaders
-from quorate.search.liveness.abstraction.evaluation import CaseEvaluator, Sends, endless, is_counter
+from quorate.search.liveness.abstraction.evaluation import CaseEvaluator, Sends
+from quorate.search.liveness.abstraction.forgotten import EndlessDomains, is_counter
 from quorate.search.liveness.abstraction.layouts import VARIABLES, Layout, Layouts, Region
 from quorate.search.liveness.abstraction.network import Link, Network
 from quorate.search.liveness.abstraction.pools import Pooled
-from quorate.search.liveness.abstraction.shapes import Item, stripper
+from quorate.search.liveness.abstraction.shapes import Growth, Item, stripper
 from quorate.search.liveness.abstraction.zones import Point, Unsupported, Zone
 
 
@@ -61,17 +62,17 @@ class Steps(NamedTuple):
 class Stepper:
     """Takes steps in one world. Its methods raise Refined, Unsupported, TooCostly and EvaluationError."""
 
-    def __init__(self, instance: Instance, world: int, layouts: Layouts, network: Network) -> None:
+    def __init__(self, instance: Instance, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
         self._spec = spec = instance.spec
         self._world, self._layouts, self._cases, self._network = world, layouts, layouts.cases, network
-        self._domains = domains = endless(instance.worlds[world].domains)
+        self._domains = domains = EndlessDomains.of(instance.worlds[world].domains)
         self._evaluator = evaluator = CaseEvaluator(domains, reads(instance), layouts.cases)
         plain = tuple(replace(v, type=t.Bool()) if v.holds_messages else v for v in spec.variables)
         executor = Executor(evaluator, replace(spec, variables=plain))
         self._bodies = [*map(executor.step, spec.actions)]
         self._stores = {i: self._store(v.type) for i, v in enumerate(spec.variables) if v.holds_messages}
         self._own = itemgetter(*(i for i in range(len(plain)) if i not in self._stores), -1, -1)
-        self._strip = stripper(domains, *(v.type for v in plain))
+        self._strip = stripper(domains, *(v.type for v in plain), growth=growth)
         self._messages = {
             each.name: (stripper(domains, *(x for _, x in each.layout)), domains.outside(t.Message(each.name)))
             for each in spec.messages

@@ -8,6 +8,7 @@ from dataclasses import replace
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
+from quorate.language import types as t
 from quorate.language.analyses.counters import incremented, is_empty
 from quorate.language.analyses.liveness import fair_leaders
 from quorate.language.constructs import groups
@@ -16,9 +17,9 @@ from quorate.language.passes.fair_copies import with_single_conditions
 from quorate.language.passes.observers import split_liveness
 from quorate.language.passes.recurrences import is_added
 from quorate.language.passes.slow_steps import is_slow
-from quorate.language.traverse import free, reached, subterms
+from quorate.language.traverse import everything, free, reached, subterms
 from quorate.search.liveness import scope
-from quorate.search.liveness.abstraction.evaluation import is_counter
+from quorate.search.liveness.abstraction.forgotten import can_grow, is_counter
 from quorate.search.liveness.abstraction.zones import Unsupported
 
 ALLOWED = Allowlist(
@@ -40,6 +41,8 @@ ALLOWED = Allowlist(
     | named((ir.RoleDecl, ir.ConstantDecl), "type")
     | named(ir.VariableDecl, "type initial role", kind="state durable volatile fault cut")
     | named(ir.ActionDecl, "role parameters body", kind="action timeout crash stop partition heal")
+    | named(ir.VariableDecl, "copy_of", kind="synced")
+    | named(ir.ActionDecl, "interrupts")
     | named(ir.ProcedureDecl, "parameters body")
     | named(ir.DefinitionDecl, "parameters type body")
     | named(ir.Property, "clauses", kind="assume"),
@@ -91,13 +94,14 @@ class System:
         )
         self.spec = replace(spec, actions=tuple(map(_without_waiting, spec.actions)))
         counters = {b.uid for b in self.clause.binders if b.domain is None and is_counter(spec, b.type)}
-        others = tuple(b for b in self.clause.binders if b.uid not in counters)
-        named_ = replace(property_, clauses=(replace(self.clause, binders=others),))
+        maps = (x for x in everything(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
+        uniform = {each.binder.uid for each in maps if each.binder.uid not in free(each.body)}
         if (
-            not scope.bounds_only_stop_steps(replace(self.spec, liveness=(named_,)), decl)
-            or any(b.domain and free(b.domain) & counters for b in others)
+            not scope.bounds_only_stop_steps(self.spec, decl, counters | uniform)
+            or any(b.domain and free(b.domain) & counters for b in self.clause.binders)
             or any(
-                a.handles and (i in self.slow or i in self.excluded or not _is_plain(a)) for i, a in numbered.items()
+                a.kind == "on" and (i in self.slow or i in self.excluded or not _is_plain(a))
+                for i, a in numbered.items()
             )
         ):
             raise Unsupported
@@ -109,7 +113,14 @@ class System:
 
     @property
     def clocks(self) -> frozenset[int]:
-        """The positions of the variables that a step increments."""
+        """The positions of the variables that a step increments. There are none if old numbers are collected."""
+        if any(
+            can_grow(self.spec, x) and not isinstance(x, t.Map)
+            for v in self.spec.variables
+            if not v.holds_messages
+            for x in t.types_in(v.type, self.spec)
+        ):
+            return frozenset()
         found = set[str]()
         for each in (x for x in reached(self.spec, self.spec.actions) if isinstance(x, ir.Assign)):
             for operand in filter(None, (incremented(self.spec, x) for x in subterms(each.value))):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Hashable
 from itertools import count
 from math import inf
 from typing import Any, NamedTuple, NoReturn, TypeVar
@@ -14,6 +14,10 @@ _T = TypeVar("_T")
 
 class Unsupported(Exception):
     """The abstraction does not have an operation of the spec."""
+
+
+class Refined(Exception):
+    """The abstraction has changed, so its graph must be built again."""
 
 
 class Point(NamedTuple):
@@ -79,13 +83,14 @@ class Cases:
         self.zone, self.meter, self._doubted = Zone(), meter, doubted
         self._given: tuple[bool, ...] = ()
         self._answers: list[bool] = []
+        self.guesses: dict[Hashable, Any] = {}  # what the current case has chosen for other unknown values
 
     def of(self, zone: Zone, function: Callable[[], _T]) -> list[tuple[Zone, _T]]:
         """The result of each case, with its part of the zone. The function must not call this method."""
         found, todo = [], list[tuple[bool, ...]]([()])
         while todo:
             self.meter.spend(10)
-            self.zone, self._given, self._answers = zone, todo.pop(), []
+            self.zone, self._given, self._answers, self.guesses = zone, todo.pop(), [], {}
             result = function()
             found.append((self.zone, result))
             todo += ((*self._answers[:i], False) for i in range(len(self._given), len(self._answers)))
@@ -161,17 +166,17 @@ class Number:
             return self - other <= 0
         return other == inf or (other != -inf and self._cases.at_most(self.point, Point(self.minus, int(other))))
 
-    def __lt__(self, other: Any) -> bool:
+    def __lt__(self, other: Number | float) -> bool:
         return self + 1 <= other
 
-    def __gt__(self, other: Any) -> bool:
+    def __gt__(self, other: Number | float) -> bool:
         return not self <= other
 
-    def __ge__(self, other: Any) -> bool:
+    def __ge__(self, other: Number | float) -> bool:
         return not self < other
 
-    def __eq__(self, other: Any) -> bool:
-        return other is not None and self <= other and self >= other
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Number | int | float) and self <= other and self >= other
 
     def __index__(self) -> int:
         """The exact value, if there are finitely many cases."""
