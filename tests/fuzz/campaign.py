@@ -114,6 +114,7 @@ LIVENESS: Mapping[Check, int] = {
     liveness.rankings_hold: 1,
     liveness.larger_bounds_agree: 1,
     liveness.bounds_hide_nothing: 1,
+    liveness.abstraction_loses_no_run: 1,
     slow_steps_wait: 3,
     liveness.leads_show_nothing_false: 2,
     liveness.fair_runs_agree: 3,
@@ -125,7 +126,12 @@ LIVENESS: Mapping[Check, int] = {
     interruption.cuts_prove_nothing: 3,
     unexpanded.unexpanded_fair_runs_agree: 7,
 }
-LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
+LINKS: Mapping[Check, int] = {
+    liveness.losses_agree: 1,
+    liveness.abstraction_loses_no_run: 1,
+    export.export_agrees: 3,
+    liveness.fair_runs_agree: 5,
+}
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1, validation.formulas_agree: 3}
 QUANTIFIERS: Mapping[Check, int] = {
     renaming.names_for_solvers: 1,
@@ -135,6 +141,7 @@ QUANTIFIERS: Mapping[Check, int] = {
 TEMPORAL: Mapping[Check, int] = {
     temporal.initial_states_agree: 1,
     temporal.temporal_forms_agree: 1,
+    liveness.abstraction_loses_no_run: 1,
     slow_steps_wait: 3,
     meaning.findings_match_definitions: 1,
     liveness.fair_runs_agree: 4,

@@ -10,9 +10,12 @@ from unittest.mock import patch
 
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
+from quorate.language.passes.pipelines import for_liveness
 from quorate.search.check import check
 from quorate.search.interpreted.reference import up_to
+from quorate.search.liveness.abstraction.check import satisfies
 from quorate.search.liveness.endless import find
+from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status, Verdict
 
 from tests.fuzz.accounts import Engine
@@ -39,6 +42,17 @@ def fair_runs_agree(case: Case, by: Engine = Engine.NATIVE) -> Finding | None:
     if expected != found:
         return Finding("fair runs", "", f"interpreter: {expected}\n{by}, symmetry {symmetry}: {found}")
     return case.decided(by, native)
+
+
+def abstraction_loses_no_run(case: Case) -> Finding | None:
+    """No property that the abstraction of counters and messages satisfies is violated."""
+    if case.whole is None:
+        return case.skip(INCOMPLETE)
+    for name in (name for name in _liveness(case.whole) if _has(case.whole, name, Status.VIOLATED)):
+        decl = replace(case.decl, only=(name,), limits=())
+        if satisfies(for_liveness(case.spec, decl), decl, UNLIMITED, work=200_000):
+            return Finding("abstraction", "", f"`{name}` is violated, but holds in an abstraction")
+    return None
 
 
 def losses_agree(case: Case) -> Finding | None:

@@ -1,12 +1,12 @@
 """Tries finer and finer abstractions of a system, within one limit on their work.
 
 One that is too coarse can have more states than a finer one. So after the first that takes long, the others get a
-short try before it goes on.
+short try before it is tried again.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sized
 from contextlib import suppress
 from itertools import product
 from typing import NamedTuple
@@ -25,11 +25,10 @@ from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.work import Meter, TooCostly
 
-WORK = 7_000_000  # for one clause
-_LONG, _SHORT = 0.3, 0.04  # parts of it
+WORK = 9_000_000  # for one clause
+_LONG, _SHORT = 0.35, 0.04  # parts of it
 _GAPS = 1, 2, 3, 5
-_TRACKING = (1, False), (1, True), (4, True)  # slow steps need the latest messages
-_BETWEEN_CHECKS = 20_000  # units of work
+_BETWEEN_REPORTS = 20_000  # units of work
 
 
 def satisfies(
@@ -37,96 +36,99 @@ def satisfies(
 ) -> bool:
     """Whether the only property of a result of `for_liveness` is shown to hold without bounds. Raises Stopped."""
     try:
-        return all(_Attempts(each, work, budget, progress).succeed() for each in systems(spec, decl))
+        return all(_Attempts(each, _ReportingMeter(work, budget, progress)).succeed() for each in systems(spec, decl))
     except (Unsupported, SpecError, TooCostly):
         return False
 
 
-class _Abstraction(NamedTuple):
-    """It keeps `most` messages of one shape, and a few more items of a collection. Of more messages, it keeps the
-    `latest`."""
+class _ReportingMeter(Meter):
+    """It also checks a budget, and reports the number of `states`."""
 
-    precision: Precision
+    def __init__(self, limit: int, budget: Budget, progress: OnProgress) -> None:
+        super().__init__(limit)
+        self._budget, self._progress, self._clock, self._due = budget, progress, Stopwatch(), 0
+        self.states: Sized = ()
+
+    def spend(self, units: int) -> None:
+        self.spent += units
+        if self.spent > self.limit:
+            raise TooCostly
+        if self.spent >= self._due:
+            self._due = self.spent + _BETWEEN_REPORTS
+            self._budget.check()
+            if self._progress:
+                self._progress(Progress(len(self.states), 0, 0, 0, self._clock.seconds, is_brief=True))
+
+
+class _Keeping(NamedTuple):
+    """The `most` messages of one shape that a state tracks, and whether it tracks the `latest` of more."""
+
     most: int
     latest: bool
 
-    def only_widens(self, other: _Abstraction) -> bool:
-        """Whether it differs only by a gap, where the other has already tried a wide one."""
-        return (
-            other.precision.gap > 1
-            and other._replace(precision=other.precision._replace(gap=self.precision.gap)) == self
-        )
+    @property
+    def items(self) -> int:
+        """The most items of a collection that can grow."""
+        return self.most + 2
+
+
+_FEW, _LATEST, _MANY = _Keeping(1, latest=False), _Keeping(1, latest=True), _Keeping(4, latest=True)
 
 
 class _Attempts:
-    def __init__(self, system: System, work: int, budget: Budget, progress: OnProgress) -> None:
-        self._system, self._work, self._meter, self._budget, self._progress = (
-            system,
-            work,
-            Meter(work),
-            budget,
-            progress,
-        )
-        self._lines, self._clock, self._checked = Lines(), Stopwatch(), -_BETWEEN_CHECKS
-        self._forgot_gaps = self._forgot_stale = self._forgot_many = self._forgot_latest = False
+    def __init__(self, system: System, meter: _ReportingMeter) -> None:
+        self._system, self._meter, self._lines = system, meter, Lines()
+        self._keepings = {_LATEST if system.slow else _FEW}  # those that can help; slow steps wait for the latest
+        self._forgot_gaps = self._forgot_stale = False
 
     def succeed(self) -> bool:
-        unfinished: list[_Abstraction] = []
-        for each in (x for x in self._useful() if not any(map(x.only_widens, unfinished))):
-            is_long = not unfinished and each.precision.gap == 1
-            if holds := self._within(each, int(self._work * (_LONG if is_long else _SHORT))):
+        work, unfinished = self._meter.left, list[tuple[Precision, _Keeping]]()
+        for precision, keeping in self._useful():
+            if any(x.gap > 1 and (x.clocks, kept) == (precision.clocks, keeping) for x, kept in unfinished):
+                continue
+            share = _LONG if precision.gap == 1 and not unfinished else _SHORT
+            if holds := self._within(int(share * work), precision, keeping):
                 return True
-            unfinished += [each] * (holds is None)
-        return any(self._within(each, self._meter.left) for each in unfinished[:1] if each.precision.gap == 1)
+            unfinished += [(precision, keeping)] * (holds is None)
+        return any(self._within(self._meter.left, x, kept) for x, kept in unfinished[:1] if x.gap == 1)
 
-    def _useful(self) -> Iterator[_Abstraction]:
+    def _useful(self) -> Iterator[tuple[Precision, _Keeping]]:
         """The abstractions that keep something which the earlier ones have forgotten."""
-        for gap, (most, latest) in product(_GAPS, _TRACKING):
-            is_first = not latest if not self._system.slow else (most, latest) == _TRACKING[1]
-            is_new = self._forgot_many if most > 1 else latest and self._forgot_latest
-            if (gap == 1 or self._forgot_gaps) and (is_first or is_new):
+        clocks = self._system.clocks
+        for gap, keeping in product(_GAPS, (_FEW, _LATEST, _MANY)):
+            if keeping in self._keepings and (gap == 1 or self._forgot_gaps):
                 self._forgot_stale = False
-                yield _Abstraction(Precision(gap, self._system.clocks), most, latest)
+                yield Precision(gap, clocks), keeping
                 if self._forgot_stale:
-                    yield _Abstraction(Precision(gap), most, latest)
+                    yield Precision(gap), keeping
 
-    def _within(self, abstraction: _Abstraction, work: int) -> bool | None:
+    def _within(self, work: int, precision: Precision, keeping: _Keeping) -> bool | None:
         """Whether an abstraction satisfies the clause, or None if that takes more work."""
         holds = None
         with self._meter.at_most(min(work, self._meter.left)):
-            holds = self._holds(abstraction)
+            holds = self._holds(precision, keeping)
         return holds
 
-    def _holds(self, abstraction: _Abstraction) -> bool:
-        system = self._system
-        network, growth = (
-            Network(system.spec, abstraction.most, latest=abstraction.latest),
-            Growth(abstraction.most + 2),
-        )
+    def _holds(self, precision: Precision, keeping: _Keeping) -> bool:
+        network, growth = Network(self._system.spec, keeping.most, latest=keeping.latest), Growth(keeping.items)
+        worlds = range(len(self._system.instance.worlds))
         try:
-            for world in range(len(system.instance.worlds)):
-                if may_be_violated(self._graph(world, abstraction.precision, network, growth), self._check):
-                    return False
+            return not any(may_be_violated(self._graph(each, precision, network, growth)) for each in worlds)
         except (Unsupported, EvaluationError):
             return False
         finally:
-            self._forgot_many |= network.is_flooded or bool(growth.forgotten)
-            self._forgot_latest |= network.could_track_latest
-        return True
+            self._keepings.update([_LATEST] * network.could_track_latest)
+            self._keepings.update([_MANY] * (network.is_flooded or bool(growth.forgotten)))
 
     def _graph(self, world: int, precision: Precision, network: Network, growth: Growth) -> Graph:
         while True:
             layouts = Layouts(self._lines, precision, self._meter)
+            graph = Graph(self._system, world, layouts, network, growth)
+            self._meter.states = graph.nodes
             try:
                 with suppress(Refined):
-                    return Graph(self._system, world, layouts, network, growth, self._check)
+                    graph.explore()
+                    return graph
             finally:
                 self._forgot_gaps |= layouts.forgot_gaps or layouts.forgot_stale
                 self._forgot_stale |= layouts.forgot_stale
-
-    def _check(self, states: int) -> None:
-        if self._meter.spent >= self._checked + _BETWEEN_CHECKS:
-            self._checked = self._meter.spent
-            self._budget.check()
-            if self._progress:
-                self._progress(Progress(states, 0, 0, 0, self._clock.seconds, is_brief=True))

@@ -114,12 +114,13 @@ class CaseEvaluator(Evaluator):
                 | ir.Prefix(whole)
             ) if can_grow(self.spec, whole.type):
                 return self._of_growing(expr)
-            case ir.Binary("union", ir.Read(), new, type=t.Set(t.Message())) | ir.BagWithAll(_, new):
-                store, messages = go(expr.left if isinstance(expr, ir.Binary) else expr.bag), go(new)
-                return lambda s, e: store(s, e).updated(*_of_kind(expr.type, messages(s, e)))
+            case ir.Binary("union", ir.Read() as whole, new, type=t.Set(t.Message())) | ir.BagWithAll(whole, new):
+                return self._sending(go(whole), t.component_types(expr.type)[0], go(new))
             case ir.BagWith(whole, new) | ir.Enqueue(whole, new):
-                store, message = go(whole), go(new)
-                return lambda s, e: store(s, e).updated(*_of_kind(new.type, [message(s, e)]))
+                message = go(new)
+                return self._sending(go(whole), new.type, lambda s, e: [message(s, e)])
+            case ir.Recur():
+                return self._counted(super()._compile(expr))
             case ir.BagWithout(whole) | ir.Dequeue(whole):
                 store = go(whole)
                 return lambda s, e: store(s, e).updated()
@@ -127,6 +128,16 @@ class CaseEvaluator(Evaluator):
                 return lambda s, e: Sends(cases, emptied=True)
             case _:
                 return super()._compile(expr)
+
+    def _sending(self, store: Eval, kind: t.Type, messages: Eval) -> Eval:
+        assert isinstance(kind, t.Message)
+        outside = self.domains.outside(kind) or (lambda _: None)
+
+        def with_more(s: StateValues, e: Env) -> Value:
+            old, new = store(s, e), [*messages(s, e)]
+            return refuse() if any(map(outside, new)) else old.updated(*((kind.name, each) for each in new))
+
+        return with_more
 
     def _of_growing(self, expr: ir.Expr) -> Eval:
         """An operation on a sequence or map that may be forgotten. Any other map has only the keys of the instance."""
@@ -140,6 +151,13 @@ class CaseEvaluator(Evaluator):
             return method(value, *[each(s, e) for each in arguments]) if isinstance(value, Forgotten) else usual(s, e)
 
         return operation
+
+    def _counted(self, evaluate: Eval) -> Eval:
+        def counted(s: StateValues, e: Env) -> Value:
+            self._cases.meter.spend(5)
+            return evaluate(s, e)
+
+        return counted
 
     def _has_numbers(self, type_: t.Type) -> bool:
         return any(isinstance(each, t.Int | t.Range | t.Order) for each in t.types_in(type_, self.spec))
@@ -172,8 +190,3 @@ class CaseEvaluator(Evaluator):
 
 def _is_in(item: Value, whole: Value) -> bool:
     return item in (whole if isinstance(whole, Forgotten) else [*whole])
-
-
-def _of_kind(type_: t.Type, messages: Iterable[Value]) -> list[tuple[str, Value]]:
-    kind = next(each.name for each in t.types_in(type_) if isinstance(each, t.Message))
-    return [(kind, each) for each in messages]

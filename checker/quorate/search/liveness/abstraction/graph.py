@@ -10,7 +10,7 @@ network `drains`: the counterpart of a real run first receives all these, which 
 from __future__ import annotations
 
 from collections import Counter, OrderedDict
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import NamedTuple
@@ -87,28 +87,22 @@ class _Option(NamedTuple):
 
 
 class Graph:
-    """Raises the exceptions of `Stepper`. `on_state` gets the number of states so far, again and again."""
+    """It is empty until it is explored. Its methods raise the exceptions of `Stepper`."""
 
-    def __init__(
-        self,
-        system: System,
-        world: int,
-        layouts: Layouts,
-        network: Network,
-        growth: Growth,
-        on_state: Callable[[int], None],
-    ) -> None:
+    def __init__(self, system: System, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
         self.system, self.network, self._layouts, self.meter = system, network, layouts, layouts.cases.meter
         self.pools = Pools(network.drained, self.meter)
         self.nodes: dict[Hashable, Node] = {}
         self._stepper = Stepper(system.instance, world, layouts, network, growth)
         self._scenes: dict[tuple[Layout, Item], Scene] = {}
         self._todo = OrderedDict[Node, None]()
-        for state in system.initial(world):
+        self._initial = system.initial(world)
+
+    def explore(self) -> None:
+        for state in self._initial:
             self.meter.spend(20)
             list(self._targets(Zone(), self._stepper.variables(state), (), None, has_waited=False))
         while self._todo:
-            on_state(len(self.nodes))
             self._visit(self._todo.popitem(last=False)[0])
 
     def receipts(self, scene: Scene, pooled: Pooled) -> tuple[Item, list[Steps]]:

@@ -9,7 +9,7 @@ A set of all sent messages gives each one to the pool at once. It may track it t
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from graphlib import CycleError, TopologicalSorter
 from typing import TypeAlias
@@ -17,7 +17,6 @@ from typing import TypeAlias
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.enabled import consumes
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.traverse import reached
@@ -40,7 +39,7 @@ class Kind:
     """A kind of messages. It is `consumed` unless it is in a set. `queues` is its variable, if that keeps the order.
 
     Both of the following need fair handlers that accept each message for their node, unless that has stopped. The kind
-    is `patient` if each such receipt counts as a step. It is `reliable` if its messages are finally not lost.
+    is `patient` if each such receipt can take the message away. It is `reliable` if its messages are finally not lost.
     """
 
     consumed: bool
@@ -54,6 +53,7 @@ class Network:
     After that, and in a set, the `latest` one of each shape can be tracked.
 
     The `lasting` kinds are in sets that lose nothing. After a slow step, no message of a `drained` kind can arrive.
+    The network `drains` if each chain of answers to a message ends.
     """
 
     def __init__(self, spec: ir.Spec, most: int, *, latest: bool) -> None:
@@ -61,6 +61,7 @@ class Network:
         self.is_flooded = self.could_track_latest = False
         stores = {name: each for each in spec.variables if each.holds_messages for name in _kinds_in(spec, each.type)}
         self._handlers = {name: [a for a in spec.actions if a.kind == "on" and a.message == name] for name in stores}
+        self._answers = {name: _sent_by(spec, handlers) for name, handlers in self._handlers.items()}
         self.kinds: dict[Hashable, Kind] = {name: self._kind(name, store) for name, store in stores.items()}
         self._tracking: dict[Hashable, _Tracking] = {name: self._first_tracking(name) for name in stores}
         is_watched = any(each.kind == "observer" for each in spec.variables)  # then a loss can matter too
@@ -69,7 +70,7 @@ class Network:
         self.drained = {
             x for x in self.consumed if self.kinds[x].patient and not (is_watched and spec.network_of(x).lossy)
         }
-        self.drains = self._has_no_cycle()
+        self.drains = _is_acyclic(self._answers)
 
     def _kind(self, name: str, store: ir.VariableDecl) -> Kind:
         spec, network, handlers = self._spec, self._spec.network_of(name), self._handlers[name]
@@ -80,7 +81,7 @@ class Network:
         return Kind(
             consumed=store.kind != "sent",
             queues=store.name if store.kind == "channels" else None,
-            patient=takes_all and (network.fair or all(consumes(spec, each) for each in handlers)),
+            patient=takes_all and (network.fair or store.kind != "sent") and name not in self._answers[name],
             reliable=takes_all and not network.fair and losses.issubset(spec.liveness[0].excluded),
         )
 
@@ -102,18 +103,6 @@ class Network:
         self.could_track_latest |= is_useful
         return _Tracking.LATEST if is_useful and self._latest else _Tracking.NONE
 
-    def _has_no_cycle(self) -> bool:
-        """Whether each chain of answers to a message ends."""
-        spec, answers = self._spec, TopologicalSorter[str]()
-        for name, handlers in self._handlers.items():
-            built = (each.type for each in reached(spec, handlers) if isinstance(each, ir.Construct))
-            answers.add(name, *(kind for each in built for kind in _kinds_in(spec, each)))
-        try:
-            answers.prepare()
-        except CycleError:
-            return False
-        return True
-
     @property
     def pooled_kinds(self) -> list[Hashable]:
         return [name for name, each in self._tracking.items() if each is not _Tracking.ALL]
@@ -121,6 +110,11 @@ class Network:
     @property
     def tracks_latest(self) -> bool:
         return _Tracking.LATEST in self._tracking.values()
+
+    def is_behind_pool(self, name: Hashable) -> bool:
+        """Whether this is a kind whose queues also have messages of the pool."""
+        queues = name in self.kinds and self.kinds[name].queues
+        return bool(queues) and any(self.kinds[each].queues == queues for each in self.pooled_kinds)
 
     def kind_of(self, shape: Shape) -> Kind:
         return self.kinds[shape.name]
@@ -168,6 +162,19 @@ class Network:
 
 def _kinds_in(spec: ir.Spec, type_: t.Type) -> list[str]:
     return [each.name for each in t.types_in(type_, spec) if isinstance(each, t.Message)]
+
+
+def _sent_by(spec: ir.Spec, handlers: Sequence[ir.ActionDecl]) -> set[str]:
+    built = (each.type for each in reached(spec, handlers) if isinstance(each, ir.Construct))
+    return {kind for each in built for kind in _kinds_in(spec, each)}
+
+
+def _is_acyclic(answers: Mapping[str, Collection[str]]) -> bool:
+    try:
+        TopologicalSorter(answers).prepare()
+    except CycleError:
+        return False
+    return True
 
 
 def _accepts_all(spec: ir.Spec, handler: ir.ActionDecl) -> bool:

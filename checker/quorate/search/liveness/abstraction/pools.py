@@ -47,6 +47,7 @@ class Pools:
     def of(self, messages: Iterable[Pooled]) -> int:
         pool = 0
         for each in messages:
+            self._meter.spend(1 + len(self._bits) // 500)
             if each not in self._bits:
                 bit = self._bits[each] = 1 << len(self._bits)
                 self._messages[bit] = each

@@ -98,7 +98,7 @@ def _stripper(domains: Domains, type_: t.Type, growth: Growth | None) -> Strip:
         contents, is_counted = Contents(domains, type_), isinstance(type_, t.Seq)
         return lambda value, points: _Rest(contents, _hole(length_of(value), points) if is_counted else None)
     item = t.component_types(type_)[-1]
-    inner, key = _stripper(domains, item, growth), domains.sort_key(item)
+    inner, key = _stripper(domains, item, None if isinstance(type_, t.Set) else growth), domains.sort_key(item)
 
     def each_of(values: Value, points: list[Point]) -> tuple[Hashable, ...]:
         if grows and (growth is None or isinstance(values, Forgotten) or len(values) > growth.most):

@@ -73,10 +73,7 @@ class Stepper:
         self._stores = {i: self._store(v.type) for i, v in enumerate(spec.variables) if v.holds_messages}
         self._own = itemgetter(*(i for i in range(len(plain)) if i not in self._stores), -1, -1)
         self._strip = stripper(domains, *(v.type for v in plain), growth=growth)
-        self._messages = {
-            each.name: (stripper(domains, *(x for _, x in each.layout)), domains.outside(t.Message(each.name)))
-            for each in spec.messages
-        }
+        self._messages = {each.name: stripper(domains, *(x for _, x in each.layout)) for each in spec.messages}
         self._addressed = {each.name for each in spec.messages if each.receiver}
         self._groups = [stripper(domains, *(b.type for b in each.fair_parameters)) for each in spec.actions]
         self._leaders, self._real_ends = fair_leaders(spec), {*map(EndOf, node_orders(spec))}
@@ -160,9 +157,8 @@ class Stepper:
                 runs = cases.of(part, partial(self._effects, number, variables, state, names))
                 found += ((case, each) for case, effects in runs for each in effects)
                 fair = [[x for x in effects if x.group and (x.certain or not is_excluded)] for _, effects in runs]
-                if all(fair):
-                    due[-1].update(x.group for x in fair[0] if x.group)
-                    is_busy |= all(any(x.certain for x in each) for each in fair)
+                due[-1] |= set.intersection(*({x.group for x in each if x.group} for each in fair))
+                is_busy |= all(any(x.certain for x in each) for each in fair)
             busy &= is_busy
         return Steps(number, found, frozenset(set.intersection(*due)), busy)
 
@@ -198,10 +194,8 @@ class Stepper:
                     yield (name, None, None), after[i]
 
     def _message(self, kind: str, value: Value) -> Item:
-        (strip, outside), points = self._messages[kind], list[Point]()
-        if outside and outside(value):
-            raise Unsupported
-        return Item(self._layouts.shape(kind, strip(value, points)), tuple(points))
+        points: list[Point] = []
+        return Item(self._layouts.shape(kind, self._messages[kind](value, points)), tuple(points))
 
     def _group(self, number: int, state: State, names: Env) -> Item | None:
         action = self._spec.actions[number]

@@ -14,13 +14,14 @@ from quorate.language.analyses.liveness import fair_leaders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.language.passes.fair_copies import with_single_conditions
-from quorate.language.passes.observers import split_liveness
+from quorate.language.passes.observers import needs_observers, split_liveness
 from quorate.language.passes.recurrences import is_added
 from quorate.language.passes.slow_steps import is_slow
 from quorate.language.traverse import everything, free, reached, subterms
 from quorate.search.liveness import scope
 from quorate.search.liveness.abstraction.forgotten import can_grow, is_counter
 from quorate.search.liveness.abstraction.zones import Unsupported
+from quorate.search.liveness.bound_names import computes_integers
 
 ALLOWED = Allowlist(
     "the abstraction of counters",
@@ -51,12 +52,17 @@ ALLOWED = Allowlist(
 
 def systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[System]:
     """Those for the clauses of a result of `for_liveness` with one property. Raises Unsupported and SpecError."""
-    if ALLOWED.obstacle(spec) or not _has_plain_messages(spec):
+    observed = (b for clause in spec.liveness[0].clauses if needs_observers(clause) for b in clause.binders)
+    names_fit = not any(computes_integers(spec, each) for each in observed)  # into variables of their types
+    if ALLOWED.obstacle(spec) or not names_fit or not _has_plain_messages(spec):
         raise Unsupported
     for part in split_liveness(with_single_conditions(spec)):
         (property_,) = part.liveness
         for clause in property_.clauses:
-            yield System(replace(part, liveness=(replace(property_, clauses=(clause,)),)), decl)
+            one = replace(part, liveness=(replace(property_, clauses=(clause,)),))
+            if not _has_plain_handlers(one) or not _sees_no_bound(one, decl):
+                raise Unsupported
+            yield System(one, decl)
 
 
 def _has_plain_messages(spec: ir.Spec) -> bool:
@@ -77,72 +83,75 @@ def _has_plain_messages(spec: ir.Spec) -> bool:
     )
 
 
+def _has_plain_handlers(spec: ir.Spec) -> bool:
+    """Whether the only fair steps that take a message are handlers, which are fair to each one at all times."""
+    return all(
+        action.kind == "on"
+        and action.fairness.where is None
+        and action.fairness.choice is None
+        and not (is_slow(action) or action.qualified in spec.liveness[0].excluded)
+        for action in spec.actions
+        if action.receives and action.fairness
+    )
+
+
+def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Whether only names of the clause, and the keys of maps with one value, range over a whole counter."""
+    (clause,) = spec.liveness[0].clauses
+    counters = {b.uid for b in clause.binders if b.domain is None and is_counter(spec, b.type)}
+    maps = (x for x in everything(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
+    keys = {each.binder.uid for each in maps} - {x.uid for x in everything(spec) if isinstance(x, ir.Local)}
+    is_free = all(counters.isdisjoint(free(b.domain)) for b in clause.binders if b.domain)
+    return is_free and scope.bounds_only_stop_steps(spec, decl, counters | keys)
+
+
 class System:
     """A spec whose slow steps do not wait yet. `slow`, `awaited`, `excluded` and `strong` have numbers of actions."""
 
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         (property_,) = spec.liveness
         (self.clause,), self.assumed = property_.clauses, property_.assumed
-        numbered = dict(enumerate(spec.actions))
-        self._flags = [i for i, each in enumerate(spec.variables) if each.origin is ir.Origin.SLOWING]
-        self.slow = frozenset(i for i, a in numbered.items() if is_slow(a))
-        self.awaited = frozenset(i for i, a in numbered.items() if a.fairness and not is_added(a)) - self.slow
-        self.excluded = frozenset(i for i, a in numbered.items() if a.qualified in property_.excluded)
-        leaders = fair_leaders(spec)
+        actions, leaders = dict(enumerate(spec.actions)), fair_leaders(spec)
+        self.slow = frozenset(i for i, a in actions.items() if is_slow(a))
+        self.awaited = frozenset(i for i, a in actions.items() if a.fairness and not is_added(a)) - self.slow
+        self.excluded = frozenset(i for i, a in actions.items() if a.qualified in property_.excluded)
         self.strong = frozenset(
-            leaders[i] for i, a in numbered.items() if a.fairness and a.fairness.strength == "strong"
+            leaders[i] for i, a in actions.items() if a.fairness and a.fairness.strength == "strong"
         )
         self.spec = replace(spec, actions=tuple(map(_without_waiting, spec.actions)))
-        counters = {b.uid for b in self.clause.binders if b.domain is None and is_counter(spec, b.type)}
-        maps = (x for x in everything(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
-        uniform = {each.binder.uid for each in maps if each.binder.uid not in free(each.body)}
-        if (
-            not scope.bounds_only_stop_steps(self.spec, decl, counters | uniform)
-            or any(b.domain and free(b.domain) & counters for b in self.clause.binders)
-            or any(
-                a.kind == "on" and (i in self.slow or i in self.excluded or not _is_plain(a))
-                for i, a in numbered.items()
-            )
-        ):
-            raise Unsupported
         self.instance = instantiate(self.spec, decl)
         self._interpreter = Interpreter(self.instance)
-        self._takers: dict[Hashable, list[int]] = {}
-        for number, action in numbered.items():
-            self._takers.setdefault(action.message if action.receives else None, []).append(number)
+        self._flags = [i for i, each in enumerate(spec.variables) if each.origin is ir.Origin.SLOWING]
+        self._received: dict[Hashable, str | None] = {i: a.message for i, a in actions.items() if a.receives}
 
     @property
     def clocks(self) -> frozenset[int]:
         """The positions of the variables that a step increments. There are none if old numbers are collected."""
-        if any(
-            can_grow(self.spec, x) and not isinstance(x, t.Map)
-            for v in self.spec.variables
-            if not v.holds_messages
-            for x in t.types_in(v.type, self.spec)
-        ):
+        spec, found = self.spec, set[str]()
+        parts = (x for v in spec.variables if not v.holds_messages for x in t.types_in(v.type, spec))
+        if any(can_grow(spec, each) and not isinstance(each, t.Map) for each in parts):
             return frozenset()
-        found = set[str]()
-        for each in (x for x in reached(self.spec, self.spec.actions) if isinstance(x, ir.Assign)):
-            for operand in filter(None, (incremented(self.spec, x) for x in subterms(each.value))):
+        for each in (x for x in reached(spec, spec.actions) if isinstance(x, ir.Assign)):
+            for operand in filter(None, (incremented(spec, x) for x in subterms(each.value))):
                 while isinstance(operand, ir.At | ir.FieldOf | ir.Unwrap):
                     operand = operand.operand
                 if isinstance(operand, ir.Read) and operand.name == each.variable:
                     found.add(each.variable)
-        return frozenset(i for i, each in enumerate(self.spec.variables) if each.name in found)
+        return frozenset(i for i, each in enumerate(spec.variables) if each.name in found)
 
     def is_slow(self, state: State) -> bool:
         return any(state[i] for i in self._flags)
 
+    def received_by(self, action: Hashable) -> str | None:
+        """The kind of messages that the action with this number takes from the network."""
+        return self._received.get(action)
+
     def takers(self, kind: Hashable) -> list[int]:
-        """The actions that take a message of this kind from the network. For None, those that take none."""
-        return self._takers.get(kind, [])
+        """The actions that take a message of this kind. For None, those that take none."""
+        return [each for each in range(len(self.spec.actions)) if self.received_by(each) == kind]
 
     def initial(self, world: int) -> Iterator[State]:
         return self._interpreter.machine(self._interpreter.initial_values(world)).initial(world)
-
-
-def _is_plain(handler: ir.ActionDecl) -> bool:
-    return handler.fairness is None or (handler.fairness.where is None and handler.fairness.choice is None)
 
 
 def _without_waiting(action: ir.ActionDecl) -> ir.ActionDecl:

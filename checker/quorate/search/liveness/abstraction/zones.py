@@ -105,6 +105,7 @@ class Cases:
 
     def at_most(self, a: Point, b: Point) -> bool:
         zone = self.zone
+        self.meter.spend(1)
         if zone.greatest(a, b) <= 0:
             return True
         if zone.greatest(b, a) < 0:
