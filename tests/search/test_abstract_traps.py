@@ -277,6 +277,78 @@ instance i
     Term = 3
     allow deadlock
 """,
+    "negative_constant_counter": """
+type Count = 0..
+type Delta = ..
+state x: Delta = -1
+state n: Count = 0
+action tick
+    fair
+    n := n + 1
+liveness L
+    eventually x >= 0
+instance i
+    Count <= 3
+    Delta <= 3
+""",
+    "negative_field": """
+type Count = 0..
+type Lo = -3..
+record R(a: Lo, b: Bool)
+state r: R = R(-2, true)
+state n: Count = 0
+action tick
+    fair
+    n := n + 1
+liveness L
+    eventually r.a >= 0
+instance i
+    Lo <= 2
+    Count <= 2
+""",
+    "undefined_goal_of_an_idle_arrival": """
+type Count = 0..
+message M from A to B
+network fair lossy, duplicating, reordering
+single role A
+    durable n: Count = 0
+    durable last: Count? = none
+    action tick
+        fair
+        n := n + 1
+        if n == 3
+            send M to B
+single role B
+    on M
+        skip
+liveness L
+    eventually taken (B.on M where the A.last > 0) or (A.tick where A.n == 3)
+reachable R
+    A.n > 0
+instance i
+    Count <= 2
+    allow deadlock
+""",
+    "choice_of_a_sparse_map": """
+type Count = 0..
+sort Node
+state a: Map[Set[Node], Count] = []
+state b: Map[Set[Node], Count] = []
+state n: Count = 0
+state done: Bool = false
+action tick
+    n := n + 1
+    a[{}] := n
+action fin
+    fair
+    require (choose m in {a, b}) == b
+    done := true
+liveness L
+    eventually done
+instance i
+    Node = 1
+    Count <= 3
+""",
 }
 
 

@@ -1,7 +1,7 @@
 """Tries finer and finer abstractions of a system, within one limit on their work.
 
-One that is too coarse can have more states than a finer one. So after the first that takes long, the others get a
-short try before it is tried again.
+One that is too coarse can have more states than a finer one. So each gets a brief try, even if the first ones have
+used up the work that they share.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.work import Meter, TooCostly
 
-WORK = 9_000_000  # for one clause
-_LONG, _SHORT = 0.35, 0.04  # parts of it
-_GAPS = 1, 2, 3, 5
+WORK = 5_000_000  # for one clause
+_SHARED, _BRIEF = 0.7, 0.07  # parts of it
+_GAPS = 1, 2
 _BETWEEN_REPORTS = 20_000  # units of work
 
 
@@ -82,15 +82,16 @@ class _Attempts:
         self._forgot_gaps = self._forgot_stale = False
 
     def succeed(self) -> bool:
-        work, unfinished = self._meter.left, list[tuple[Precision, _Keeping]]()
+        meter, costs = self._meter, dict[tuple[frozenset[int], _Keeping], int]()
+        shared, brief = int(_SHARED * meter.limit), int(_BRIEF * meter.limit)
         for precision, keeping in self._useful():
-            if any(x.gap > 1 and (x.clocks, kept) == (precision.clocks, keeping) for x, kept in unfinished):
-                continue
-            share = _LONG if precision.gap == 1 and not unfinished else _SHORT
-            if holds := self._within(int(share * work), precision, keeping):
-                return True
-            unfinished += [(precision, keeping)] * (holds is None)
-        return any(self._within(self._meter.left, x, kept) for x, kept in unfinished[:1] if x.gap == 1)
+            if costs.get(key := (precision.clocks, keeping), 0) < brief // 2:  # a greater gap at least doubles it
+                before = meter.spent
+                with meter.at_most(min(meter.left, brief if key in costs else max(brief, shared - before))):
+                    if self._holds(precision, keeping):
+                        return True
+                costs[key] = meter.spent - before
+        return False
 
     def _useful(self) -> Iterator[tuple[Precision, _Keeping]]:
         """The abstractions that keep something which the earlier ones have forgotten."""
@@ -101,13 +102,6 @@ class _Attempts:
                 yield Precision(gap, clocks), keeping
                 if self._forgot_stale:
                     yield Precision(gap), keeping
-
-    def _within(self, work: int, precision: Precision, keeping: _Keeping) -> bool | None:
-        """Whether an abstraction satisfies the clause, or None if that takes more work."""
-        holds = None
-        with self._meter.at_most(min(work, self._meter.left)):
-            holds = self._holds(precision, keeping)
-        return holds
 
     def _holds(self, precision: Precision, keeping: _Keeping) -> bool:
         network, growth = Network(self._system.spec, keeping.most, latest=keeping.latest), Growth(keeping.items)

@@ -1,7 +1,6 @@
 """The interpreter's evaluator for states with unknown numbers, and without their messages.
 
-The values of this module and `Number` raise Unsupported for each operation that they do not define. None can be hashed,
-so they never get into the interpreter's sets.
+An `Opaque` value cannot be hashed, so it never gets into the interpreter's sets.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ from quorate.language import types as t
 from quorate.language.ir import build
 from quorate.language.traverse import children, rebuild
 from quorate.search.liveness.abstraction.forgotten import Forgotten, can_grow, is_counter
-from quorate.search.liveness.abstraction.zones import Cases, Unsupported, refuse
+from quorate.search.liveness.abstraction.zones import Cases, Opaque, Unsupported, refuse
 
 _METHODS: dict[type, Callable[..., Value]] = {
     ir.Length: Forgotten.length,
@@ -30,7 +29,7 @@ _METHODS: dict[type, Callable[..., Value]] = {
 }
 
 
-class ListSet:
+class ListSet(Opaque):
     """A set whose members can only be compared."""
 
     def __init__(self, distinct: Iterable[Value]) -> None:
@@ -41,6 +40,9 @@ class ListSet:
 
     def __len__(self) -> int:
         return len(self._items)
+
+    def __bool__(self) -> bool:
+        return bool(self._items)
 
     def __or__(self, other: Iterable[Value]) -> ListSet:
         return ListSet([*self, *(ListSet(other) - self)])
@@ -66,10 +68,9 @@ class ListSet:
         return other is not None and len(self) == len(other) and self <= other
 
     __ror__, __rand__ = __or__, __and__
-    __hash__ = refuse
 
 
-class Sends:
+class Sends(Opaque):
     """A set, bag or queue of messages during a step. It has only those that the step has `added`, with their kinds.
 
     A step can only ask whether it has changed. After an update, the answer is either one.
@@ -83,9 +84,6 @@ class Sends:
 
     def __eq__(self, other: object) -> bool:
         return self is other or self._cases.either()
-
-    __hash__ = __bool__ = __iter__ = __len__ = __contains__ = __getitem__ = __le__ = __ge__ = refuse
-    __or__ = __ror__ = __and__ = __rand__ = __sub__ = __rsub__ = refuse
 
 
 class CaseEvaluator(Evaluator):

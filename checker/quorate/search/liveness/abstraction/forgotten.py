@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.unbounded import bounds_in
-from quorate.search.liveness.abstraction.zones import Cases, Number, point_of, refuse
+from quorate.search.liveness.abstraction.zones import Cases, Number, Opaque, point_of, refuse
 
 _MOST_CHOICES = 32  # for an item
 
@@ -35,13 +35,13 @@ def can_grow(spec: ir.Spec, type_: t.Type) -> bool:
 
 
 class EndlessDomains(Domains):
-    """Domains in which unbounded types have no end. Those with negative numbers raise Unsupported."""
+    """Domains in which unbounded types have no last number. One without a first raises Unsupported."""
 
     @staticmethod
     def of(domains: Domains) -> EndlessDomains:
         def bounds(type_: t.Range) -> tuple[int, int]:
             low, high = domains.bounds(type_)
-            if bounds_in(type_.low) or (bounds_in(type_.high) and low < 0):
+            if bounds_in(type_.low):
                 refuse()
             return low, cast(int, inf) if bounds_in(type_.high) else high
 
@@ -67,7 +67,7 @@ class Contents:
         self.outside = domains.outside(item) or (lambda _: None)
 
 
-class Forgotten:
+class Forgotten(Opaque):
     """Such a collection in the current case. It raises Unsupported for an operation that can be undefined."""
 
     def __init__(self, contents: Contents, cases: Cases, length: Number | int | None) -> None:
@@ -122,9 +122,6 @@ class Forgotten:
         if self._length is None:
             return self._cases.either()
         return self._length == length_of(other) and (self._length == 0 or self._cases.either())
-
-    __hash__ = __bool__ = __iter__ = __len__ = __getitem__ = __le__ = __ge__ = refuse
-    __add__ = __radd__ = __ror__ = __and__ = __rand__ = __rsub__ = refuse
 
 
 def length_of(sequence: Value) -> Number | int:

@@ -27,7 +27,7 @@ from quorate.search.liveness.abstraction.layouts import VARIABLES, Layout, Layou
 from quorate.search.liveness.abstraction.network import Link, Network
 from quorate.search.liveness.abstraction.pools import Pooled
 from quorate.search.liveness.abstraction.shapes import Growth, Item, stripper
-from quorate.search.liveness.abstraction.zones import Point, Unsupported, Zone
+from quorate.search.liveness.abstraction.zones import ZERO, Point, Unsupported, Zone, point_of
 
 
 class Effect(NamedTuple):
@@ -71,6 +71,7 @@ class Stepper:
         executor = Executor(evaluator, replace(spec, variables=plain))
         self._bodies = [*map(executor.step, spec.actions)]
         self._stores = {i: self._store(v.type) for i, v in enumerate(spec.variables) if v.holds_messages}
+        self._weight = sum(map(self._entries, (v.type for v in plain))) // 10  # the work to copy and compare a state
         self._own = itemgetter(*(i for i in range(len(plain)) if i not in self._stores), -1, -1)
         self._strip = stripper(domains, *(v.type for v in plain), growth=growth)
         self._messages = {each.name: stripper(domains, *(x for _, x in each.layout)) for each in spec.messages}
@@ -78,6 +79,9 @@ class Stepper:
         self._groups = [stripper(domains, *(b.type for b in each.fair_parameters)) for each in spec.actions]
         self._leaders, self._real_ends = fair_leaders(spec), {*map(EndOf, node_orders(spec))}
         self._compiled: dict[int, Eval] = {}
+
+    def _entries(self, type_: t.Type) -> int:
+        return self._domains.size(type_.key) * self._entries(type_.value) if isinstance(type_, t.Map) else 1
 
     def _store(self, type_: t.Type) -> Value:
         if isinstance(type_, t.Map):
@@ -104,11 +108,11 @@ class Stepper:
         counters = [b for b in clause.binders if b.domain is None and is_counter(self._spec, b.type)]
         others = [b for b in clause.binders if b not in counters]
         strip = stripper(self._domains, *(b.type if b in counters else t.Bool() for b in clause.binders))
-        least = [self._domains.bounds(b.type)[0] if isinstance(b.type, t.Range) else 0 for b in counters]
+        least = [point_of(self._domains.bounds(b.type)[0]) if isinstance(b.type, t.Range) else ZERO for b in counters]
         ((_, choices),) = self._cases.of(zone, lambda: [*self._bindings(others, state, {})])
         for chosen in choices:
             shape = self._layouts.shape(None, strip([chosen.get(b.uid, 0) for b in clause.binders], []))
-            wider, names = Pooled(shape, tuple(Region(Point(0, each), None) for each in least)).any_one(zone)
+            wider, names = Pooled(shape, tuple(Region(each, None) for each in least)).any_one(zone)
             cases = self._cases.of(wider, partial(self._begins, clause.premise, state, names))
             yield from ((case, names) for case, begins in cases if begins)
 
@@ -170,6 +174,7 @@ class Stepper:
                 continue
             if isinstance(end, Exception):
                 raise Unsupported from end
+            self._cases.meter.spend(self._weight)
             after, sent, emptied = end[0], list[Item](), set[Link]()
             for link, store in self._updated(after):
                 sent += (self._message(kind, each) for kind, each in store.added)

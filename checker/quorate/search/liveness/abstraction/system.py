@@ -10,7 +10,8 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.counters import incremented, is_empty
-from quorate.language.analyses.liveness import fair_leaders
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.liveness import fair_leaders, watched_steps
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.language.passes.fair_copies import with_single_conditions
@@ -68,13 +69,15 @@ def systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[System]:
 def _has_plain_messages(spec: ir.Spec) -> bool:
     """Whether the network starts empty, and each kind is in one variable.
 
-    On fair-lossy links, an idle arrival is a step too. The observers here miss it, so they may only watch for a goal.
+    On fair-lossy links, an idle arrival is a step too. The observers here miss it, so they may only watch for a goal
+    that is always defined.
     """
     (property_,) = spec.liveness
     stores = [each for each in spec.variables if each.holds_messages]
     sets = {each.message for each in stores if each.kind == "sent"}
     watches = bool(property_.assumed_of_steps) or any(each.taken for each in property_.recurring)
     watches |= any(each.trigger or (each.taken and each.form != "eventually") for each in property_.clauses)
+    watches |= not all(Analysis(spec).total(each.where, each.condition) for each in watched_steps(property_))
     return (
         all(is_empty(each.initial) for each in stores)
         and all(spec.network_of(a.message).kind == "set" for a in spec.actions if a.receives and a.message in sets)

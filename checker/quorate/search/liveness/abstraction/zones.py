@@ -81,19 +81,21 @@ class Cases:
 
     def __init__(self, meter: Meter, doubted: Callable[[int, int], None]) -> None:
         self.zone, self.meter, self._doubted = Zone(), meter, doubted
-        self._given: tuple[bool, ...] = ()
+        self._given: list[bool] = []
         self._answers: list[bool] = []
         self.guesses: dict[Hashable, Any] = {}  # what the current case has chosen for other unknown values
 
     def of(self, zone: Zone, function: Callable[[], _T]) -> list[tuple[Zone, _T]]:
         """The result of each case, with its part of the zone. The function must not call this method."""
-        found, todo = [], list[tuple[bool, ...]]([()])
+        found, todo = [], list[tuple[list[bool], int]]([([], -1)])
         while todo:
             self.meter.spend(10)
-            self.zone, self._given, self._answers, self.guesses = zone, todo.pop(), [], {}
+            answers, changed = todo.pop()
+            self._given = [*answers[:changed], False] if answers else []
+            self.zone, self._answers, self.guesses = zone, [], {}
             result = function()
             found.append((self.zone, result))
-            todo += ((*self._answers[:i], False) for i in range(len(self._given), len(self._answers)))
+            todo += ((self._answers, i) for i in range(len(self._given), len(self._answers)))
         return found
 
     def either(self) -> bool:
@@ -137,8 +139,21 @@ def refuse(*_: object) -> NoReturn:
     raise Unsupported
 
 
-class Number:
-    """The value `point - minus` in the current case. It is not an `int`, so it has only the operations below."""
+class Opaque:
+    """A value for the interpreter that raises Unsupported for each operator which its class does not define."""
+
+    __slots__ = ()
+
+    def __init_subclass__(cls) -> None:
+        binary = "add", "sub", "mul", "divmod", "and", "or", "xor"
+        others = "lt le gt ge neg hash bool index iter len contains getitem"
+        for name in (*binary, *(f"r{each}" for each in binary), *others.split()):
+            if vars(cls).get(f"__{name}__") is None:
+                setattr(cls, f"__{name}__", refuse)
+
+
+class Number(Opaque):
+    """The value `point - minus` in the current case."""
 
     __slots__ = ("_cases", "minus", "point")
 
@@ -186,10 +201,10 @@ class Number:
         return refuse() if greatest - least == inf else next(i for i in count(int(least)) if self <= i)
 
     __radd__ = __add__
-    __hash__ = __bool__ = __mul__ = __rmul__ = __divmod__ = __rdivmod__ = refuse
 
 
 def point_of(value: Number | int) -> Point:
-    if not isinstance(value, Number):
-        return Point(0, value)
-    return refuse() if value.minus else value.point
+    """The point for the value of a counter, which must not be negative."""
+    if value < 0 or (isinstance(value, Number) and value.minus):
+        raise Unsupported
+    return value.point if isinstance(value, Number) else Point(0, value)
