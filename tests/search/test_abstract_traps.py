@@ -349,6 +349,61 @@ instance i
     Node = 1
     Count <= 3
 """,
+    "full_map_in_an_assumption": """
+order O from zero
+define none_done = [k in O -> false]
+constant full: Bool
+assume full == (updated(updated(none_done, zero, true), zero.next, true) == [k in O -> true])
+state o: O = zero
+action step_on
+    o := o.next
+liveness L
+    eventually full
+instance i
+    O = 2
+    allow deadlock
+""",
+    "full_map_in_an_initial_value": """
+order O from zero
+type Count = 0..
+state full: Bool = updated(updated([k in O -> false], zero, true), zero.next, true) == [k in O -> true]
+state o: O = zero
+state n: Count = 0
+action step_on
+    o := o.next
+action tick
+    fair
+    n := n + 1
+liveness L
+    n > 1 leads to n > 1
+    n > 1000 leads to full
+instance i
+    O = 2
+    Count <= 3
+    allow deadlock
+""",
+    "bad_key_before_the_last_node": """
+type Count = 0..
+order Node from zero
+role Node
+    durable up: Bool = true
+state log: Seq[Count, Node] = []
+action add
+    log := append(log, zero)
+action bad(k in Node)
+    require length(log) > 6 and k > zero
+    log[length(log) + 1] := k.next
+state b: Bool = false
+action flip
+    fair
+    b := not b
+liveness L
+    always eventually b
+instance i
+    Count <= 3
+    Node = 2
+    allow deadlock
+""",
 }
 
 

@@ -110,7 +110,7 @@ class _Component:
         return self._network.kinds[kind].reliable and not (self._empties and self._network.kinds[kind].queues)
 
     def _is_never_taken(self, group: Shape, far: _Distances) -> bool:
-        """Whether a group has finitely many values, and the run takes none. In a set, an idle receipt is no step."""
+        """Whether a group has finitely many values, and the run takes none. In a set, idle receipts do not count."""
         if not _is_bounded(far) or self._overlaps(far, self._taken[group]):
             return False
         is_consumed = self._system.received_by(group.name) in self._network.consumed

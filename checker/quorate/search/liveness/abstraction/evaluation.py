@@ -12,6 +12,7 @@ from typing import Any
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.interpreter import defined
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
@@ -73,7 +74,7 @@ class ListSet(Opaque):
 class Sends(Opaque):
     """A set, bag or queue of messages during a step. It has only those that the step has `added`, with their kinds.
 
-    A step can only ask whether it has changed. After an update, the answer is either one.
+    A step can only compare it with its old value. After an update, that has either result.
     """
 
     def __init__(self, cases: Cases, added: tuple[tuple[str, Value], ...] = (), *, emptied: bool = False) -> None:
@@ -90,8 +91,15 @@ class CaseEvaluator(Evaluator):
     def __init__(self, domains: Domains, reads: Mapping[str, Eval], cases: Cases) -> None:
         super().__init__(domains, reads)
         self._cases = cases
+        self._known: dict[int, tuple[ir.Expr, Eval]] = {}
 
     def _compile(self, expr: ir.Expr) -> Eval:
+        if id(expr) not in self._known:
+            self._cases.meter.spend(10)
+            self._known[id(expr)] = expr, self._new(expr)
+        return self._known[id(expr)][1]
+
+    def _new(self, expr: ir.Expr) -> Eval:
         go, cases = self._compile, self._cases
         match expr:
             case ir.Next(operand) if is_counter(self.spec, expr.type):
@@ -117,7 +125,7 @@ class CaseEvaluator(Evaluator):
             case ir.BagWith(whole, new) | ir.Enqueue(whole, new):
                 message = go(new)
                 return self._sending(go(whole), new.type, lambda s, e: [message(s, e)])
-            case ir.Recur():
+            case ir.Recur() | ir.Interval() | ir.Closure() | ir.MapOf():
                 return self._counted(super()._compile(expr))
             case ir.BagWithout(whole) | ir.Dequeue(whole):
                 store = go(whole)
@@ -142,7 +150,8 @@ class CaseEvaluator(Evaluator):
         whole, *others = children(expr)
         name = ir.Binder("whole", whole.type, None, expr.span)
         usual = super()._compile(rebuild(expr, [build.use(name), *others])) if isinstance(whole.type, t.Seq) else refuse
-        collection, arguments, method = self._compile(whole), [*map(self._compile, others)], _METHODS[type(expr)]
+        collection, method = self._compile(whole), _METHODS[type(expr)]
+        arguments = [defined(self._compile(each)) for each in others]  # the end of an order must not hide a bad key
 
         def operation(s: StateValues, e: Env) -> Value:
             value = e[name.uid] = collection(s, e)
@@ -153,7 +162,18 @@ class CaseEvaluator(Evaluator):
     def _counted(self, evaluate: Eval) -> Eval:
         def counted(s: StateValues, e: Env) -> Value:
             self._cases.meter.spend(5)
-            return evaluate(s, e)
+            value = evaluate(s, e)
+            self._cases.meter.spend(len(value) if isinstance(value, frozenset | tuple) else 0)
+            return value
+
+        return counted
+
+    def _subsets(self, expr: ir.Subsets) -> Eval:
+        whole, subsets = self._compile(expr.operand), super()._subsets(expr)
+
+        def counted(s: StateValues, e: Env) -> Value:
+            self._cases.meter.spend(5 << len(whole(s, e)))
+            return subsets(s, e)
 
         return counted
 

@@ -69,7 +69,7 @@ class Node:
 
     @cached_property
     def places(self) -> dict[Hashable, Point]:
-        """The numbers of the state. Tracked messages of one shape are told apart by their order."""
+        """The numbers of the state. The place of a tracked message has its position among those of its shape."""
         found, earlier = dict[Hashable, Point](), Counter[Shape]()
         for item in filter(None, (self.scene.variables, self.names, *self.tracked)):
             owner = None if item is self.scene.variables else (item.shape, earlier[item.shape])

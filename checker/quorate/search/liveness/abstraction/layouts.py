@@ -1,4 +1,4 @@
-"""What an abstract state keeps of its numbers: their order on each line, and their differences below a precision.
+"""The numbers of an abstract state: it keeps their order on each line, and their differences below a precision.
 
 A *line* has the places whose numbers steps copy to each other or compare. They are learnt on the way, and so is whether
 a line needs its distance from 0. Any choice is sound, since a zone answers all that a layout has forgotten both ways.

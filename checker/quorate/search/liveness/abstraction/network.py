@@ -38,7 +38,7 @@ class _Tracking(Enum):
 class Kind:
     """A kind of messages. It is `consumed` unless it is in a set. `queues` is its variable, if that keeps the order.
 
-    Both of the following need fair handlers that accept each message for their node, unless that has stopped. The kind
+    Both of the following need fair handlers that accept each message, unless their node has stopped for good. The kind
     is `patient` if each such receipt can take the message away. It is `reliable` if its messages are finally not lost.
     """
 

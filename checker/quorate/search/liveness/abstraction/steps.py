@@ -31,7 +31,7 @@ from quorate.search.liveness.abstraction.zones import ZERO, Point, Unsupported, 
 
 
 class Effect(NamedTuple):
-    """What a step does. `group` is its fairness group. It is `certain` if it changes the real state.
+    """The result of a step. `group` is its fairness group. It is `certain` if it changes the real state.
 
     Otherwise it may only send or receive again what the network has. The counterpart of a real run can then take it
     anyway, so it counts for fairness too.

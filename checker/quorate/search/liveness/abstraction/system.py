@@ -99,7 +99,14 @@ def _has_plain_handlers(spec: ir.Spec) -> bool:
 
 
 def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    """Whether only names of the clause, and the keys of maps with one value, range over a whole counter."""
+    """Whether only names of the clause, and the keys of maps with one value, range over a whole counter.
+
+    Constants and initial states are computed in the instance. There, updates could fill such a map.
+    """
+    ranges = [each for each in everything(spec) if isinstance(each, t.Range)]
+    start = reached(spec, (spec.properties, spec.variables, spec.initially, decl.constants, decl.quorums, ranges))
+    if any(isinstance(each, ir.WithAt) and can_grow(spec, each.type) for each in start):
+        return False
     (clause,) = spec.liveness[0].clauses
     counters = {b.uid for b in clause.binders if b.domain is None and is_counter(spec, b.type)}
     maps = (x for x in everything(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
