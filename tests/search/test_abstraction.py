@@ -54,6 +54,15 @@ def test_random_specs_that_hold_abstractly_are_not_violated():
         "outbox_cumulative_ack",
         "queue_tenant_rotation",
         "upload_resume",
+        "lease_service_registry",
+        "outbox_coalesced_index",
+        "outbox_ordered_relay",
+        "outbox_stream",
+        "queue_credit_flow",
+        "queue_delayed_jobs",
+        "retry_circuit_breaker",
+        "retry_idempotent_payment",
+        "retry_wound_wait",
     ],
 )
 def test_a_design_holds_abstractly_and_its_mutant_does_not(design):

@@ -22,7 +22,7 @@ action tick
 
 liveness L
     eventually done
-    initially true: always clock >= opened or clock in {opened}
+    initially true: always exists t in Time: opened <= t and t <= clock
 instance small
     Time = 3
     allow deadlock

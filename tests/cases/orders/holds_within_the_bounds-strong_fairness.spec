@@ -20,7 +20,7 @@ action prepare(p in Proposer)
     owner := p
 action accept(p in Proposer)
     strongly fair
-    require not chosen and owner == p and least in {zero, highest}
+    require not chosen and owner == p and (exists b in Ballot: b == least)
     chosen := true
 liveness L
     eventually chosen
