@@ -128,8 +128,8 @@ SINGLE_PASSES = {
     "without_counters": {"search/liveness/wider.py"},
     "with_duplicates": {"search/liveness/wider.py"},
     "with_many": {"search/liveness/wider.py"},
-    "with_fair_copies": {"export/temporal.py"},
-    "with_single_conditions": {"search/liveness/abstraction/system.py"},
+    "with_fair_copies": {"export/temporal.py", "search/liveness/abstraction/system.py"},
+    "without_outcomes": {"search/liveness/abstraction/system.py"},
     "with_any_bounds": {
         "prove/planning/constraints.py",
         "prove/validation/cross_check.py",

@@ -461,10 +461,10 @@ def test_a_livelock_can_broadcast_a_growing_number() -> None:
     assert result(verdict_of(BROADCAST), "L").trace.repeats.forever
 
 
-@pytest.mark.parametrize("is_last", ["now > 20", "now / 7 > 2"])
-def test_a_broadcast_can_end_a_loop_after_many_rounds(is_last: str) -> None:
+@pytest.mark.parametrize(("is_last", "status"), [("now > 20", Status.HOLDS), ("now / 7 > 2", Status.UNKNOWN)])
+def test_a_broadcast_can_end_a_loop_after_many_rounds(is_last: str, status: Status) -> None:
     found = result(verdict_of(replaced(BROADCAST, ("Beat(now, false)", f"Beat(now, {is_last})"))), "L")
-    assert found.status is Status.UNKNOWN and found.trace is None  # the goal is beyond the bound of the instance
+    assert found.status is status and found.trace is None  # the goal is beyond the bound of the instance
 
 
 THREE_LOOPS = """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from unittest.mock import patch
 
 import pytest
 from quorate.check.engines import engine
@@ -16,6 +17,7 @@ from quorate.report.html.page import html
 from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import answer, report
 from quorate.search.liveness import scope
+from quorate.search.liveness.wider import WiderSystem
 from quorate.verdict import Outcome, Status
 
 from tests.edits import replaced
@@ -93,7 +95,17 @@ def test_a_property_holds_on_all_runs_if_no_bound_stops_a_run_before_its_goal(te
     assert not result(verdict, "L").only_within_bounds and "holds on all fair runs" in report(verdict, PLAIN)
 
 
+WITHOUT_ABSTRACTION = patch.object(WiderSystem, "satisfies_abstractly", lambda *_: False)
+
+
+@pytest.mark.parametrize("about", WITHIN)
+def test_the_abstraction_lifts_a_bound_unless_the_spec_sees_it(about: str) -> None:
+    is_lifted = about in (*[*WITHIN][:6], "a name of the clause")
+    assert result(verdict_of(WITHIN[about]), "L").only_within_bounds != is_lifted
+
+
 @cases(WITHIN)
+@WITHOUT_ABSTRACTION
 def test_any_other_property_holds_only_within_the_bounds(text: str, name: str) -> None:
     verdict = verdict_of(text, engine(name))
     assert verdict.outcome is Outcome.PASSED and result(verdict, "L").only_within_bounds
@@ -126,7 +138,7 @@ def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypat
 
 
 def test_each_format_shows_the_scope() -> None:
-    verdict = verdict_of(WITHIN["again and again"])
+    verdict = verdict_of(WITHIN["a choice"])
     whole, said = Report((of_verdict(verdict, "a.spec"),)), "only within the bounds of Time"
     assert answer(verdict)[0].endswith(f"; L: {said}") and f"liveness  holds {said}" in report(verdict, PLAIN)
     for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):

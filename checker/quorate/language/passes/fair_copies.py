@@ -10,11 +10,6 @@ from quorate.language.passes.constraints import constraints_of
 from quorate.language.passes.step_tests import StepTests
 
 
-def with_single_conditions(spec: ir.Spec) -> ir.Spec:
-    """The spec in which each action has at most one fairness condition, about one state."""
-    return without_outcomes(with_fair_copies(spec))
-
-
 def with_fair_copies(spec: ir.Spec) -> ir.Spec:
     """The spec with copies of actions, so that each has one fairness condition. Only copies have an `outcome`.
 

@@ -19,7 +19,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.claims import select_claims, without_liveness, without_safety
 from quorate.language.passes.constraints import with_constraints
-from quorate.language.passes.fair_copies import with_single_conditions
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.fair_loss import with_arrivals, with_losses
 from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
 from quorate.language.passes.lies import with_waiting_lies
@@ -79,7 +79,7 @@ def as_declared(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def for_fair_graphs(spec: ir.Spec, decl: ir.InstanceDecl, *, resending: bool = False) -> ir.Spec:
     """`for_fair_runs` as a search needs it: each action has at most one fairness condition, about one state."""
-    return with_single_conditions(for_fair_runs(spec, decl, resending=resending))
+    return apply_passes(for_fair_runs(spec, decl, resending=resending), with_fair_copies, without_outcomes)
 
 
 def for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:

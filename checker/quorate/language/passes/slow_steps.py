@@ -20,7 +20,7 @@ from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.expanded_size import Expansion
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.ir import build
-from quorate.language.passes.fair_copies import with_single_conditions
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.traverse import freshened, reached, substitute
 from quorate.source import Span
 
@@ -45,7 +45,7 @@ def with_slow_steps(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     """A result of `for_fair_runs` with only this property, and with steps in place of its `assuming slow`."""
     span = property_.slow[0].span
     is_early = build.not_(ir.Read(_IS_SLOW, type=t.Bool(), span=span))
-    tests = [*_tests(spec, _awaited(with_single_conditions(spec), property_), span)]
+    tests = [*_tests(spec, _awaited(without_outcomes(with_fair_copies(spec)), property_), span)]
     steps = {action.qualified: action for action in spec.actions}
 
     def slowed(action: ir.ActionDecl) -> ir.ActionDecl:

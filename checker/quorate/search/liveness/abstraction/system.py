@@ -14,7 +14,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import fair_leaders, watched_steps
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist, named
-from quorate.language.passes.fair_copies import with_single_conditions
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.observers import needs_observers, split_liveness
 from quorate.language.passes.recurrences import is_added
 from quorate.language.passes.slow_steps import is_slow
@@ -57,7 +57,7 @@ def systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[System]:
     names_fit = not any(computes_integers(spec, each) for each in observed)  # into variables of their types
     if ALLOWED.obstacle(spec) or not names_fit or not _has_plain_messages(spec):
         raise Unsupported
-    for part in split_liveness(with_single_conditions(spec)):
+    for part in split_liveness(without_outcomes(with_fair_copies(spec))):
         (property_,) = part.liveness
         for clause in property_.clauses:
             one = replace(part, liveness=(replace(property_, clauses=(clause,)),))
