@@ -404,6 +404,69 @@ instance i
     Node = 2
     allow deadlock
 """,
+    "open_constant_in_a_record": """
+type Count = 0..
+constant K: 0..2
+record R(f: 0..K)
+define n = size({r in R | true})
+state c: Count = n
+state done: Bool = false
+action go
+    fair
+    require c < 2
+    done := true
+action inc
+    require done
+    c := c + 1
+liveness L
+    eventually done
+instance i
+    allow deadlock
+    Count <= 1
+""",
+    "huge_number": """
+type Count = 0..
+define A = 1000000000 * 1000000000
+define B = A * A * A * A * A * A
+state c: Count = 0
+state done: Bool = false
+action inc
+    c := c + 1
+action go
+    fair
+    require c < B * B * B
+    done := true
+liveness L
+    eventually done
+instance i
+    allow deadlock
+    Count <= 3
+""",
+    "huge_interval": """
+type Count = 0..
+state c: Count = 0
+state d: Count = 0
+state x: 0..1 = 0
+state done: Bool = false
+define n = 1000000000 * 1000000000
+action inc
+    c := c + 1
+action cp
+    require d < c
+    d := c
+action go
+    fair
+    done := true
+action other
+    require d > 5000
+    require exists i in x..n * 100: i >= 0
+    done := true
+liveness L
+    c > d leads to done
+instance i
+    allow deadlock
+    Count <= 3
+""",
 }
 
 

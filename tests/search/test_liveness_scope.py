@@ -146,12 +146,14 @@ def test_each_format_shows_the_scope() -> None:
     assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes
 
 
-@pytest.mark.parametrize("initial", ["start", "first", "start + 0"])
+@pytest.mark.parametrize("initial", ["start", "first", "start + 0", "rows"])
 def test_a_bound_that_excludes_values_of_an_open_constant_is_named(initial):
     verdict = verdict_of(f"""
 type Count = 0..
 constant start: 0..3
 define first = start
+record Row(n: 0..start)
+define rows = size({{r in Row | r.n > 0}})
 state left: Count = {initial}
 action work
     fair

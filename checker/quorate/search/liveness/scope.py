@@ -57,7 +57,9 @@ def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
     constants = {c.name for c in spec.constants if c.origin is not ir.Origin.BOUND}
     if constants.difference(name for name, value in decl.constants if isinstance(value, ir.Expr | ir.Entries)):
         for clause in (c for p in spec.properties if p.origin is ir.Origin.BOUND for c in p.clauses):
-            if any(isinstance(x, ir.Read) and x.name in constants for x in reached(spec, clause)):
+            parts = [*reached(spec, clause)]
+            is_indirect = any(isinstance(x, ty.Record | ty.Message | ty.Quorum) for x in parts)  # in a declaration
+            if is_indirect or any(isinstance(x, ir.Read) and x.name in constants for x in parts):
                 yield from bounds_in(clause)
 
 

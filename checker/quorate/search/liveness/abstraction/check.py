@@ -37,7 +37,7 @@ def satisfies(
     """Whether the only property of a result of `for_liveness` is shown to hold without bounds. Raises Stopped."""
     try:
         return all(_Attempts(each, _ReportingMeter(work, budget, progress)).succeed() for each in systems(spec, decl))
-    except (Unsupported, SpecError, TooCostly):
+    except (Unsupported, SpecError, TooCostly, OverflowError):  # a zone adds numbers to an infinite float
         return False
 
 

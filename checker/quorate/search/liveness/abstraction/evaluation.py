@@ -125,7 +125,7 @@ class CaseEvaluator(Evaluator):
             case ir.BagWith(whole, new) | ir.Enqueue(whole, new):
                 message = go(new)
                 return self._sending(go(whole), new.type, lambda s, e: [message(s, e)])
-            case ir.Recur() | ir.Interval() | ir.Closure() | ir.MapOf():
+            case ir.Recur() | ir.Closure() | ir.MapOf():
                 return self._counted(super()._compile(expr))
             case ir.BagWithout(whole) | ir.Dequeue(whole):
                 store = go(whole)
@@ -165,6 +165,16 @@ class CaseEvaluator(Evaluator):
             value = evaluate(s, e)
             self._cases.meter.spend(len(value) if isinstance(value, frozenset | tuple) else 0)
             return value
+
+        return counted
+
+    def _interval(self, expr: ir.Interval) -> Eval:
+        interval = super()._interval(expr)
+
+        def counted(s: StateValues, e: Env) -> Value:
+            numbers = interval(s, e)
+            self._cases.meter.spend(max(0, numbers.stop - numbers.start))
+            return numbers
 
         return counted
 
