@@ -1,4 +1,4 @@
-# The three replicas of a shard of chat history elect a primary by majority, and nobody votes for a replica
+# The three replicas of a shard of chat history elect a primary by majority, and none votes for a replica
 # with less history than its own. Their election timeouts differ, and a timer restarts only when a replica
 # campaigns or gives its vote, so a replica that can win gets its turn once messages are faster than the
 # clock.

@@ -89,7 +89,7 @@ STATEMENTS = (
     | named(ir.Invoke, "procedure arguments")
 )
 
-DECLARATIONS = (
+PLAIN_DECLARATIONS = (
     named(ir.Spec, "sorts orders quorums enums records roles constants variables initially")
     | named(ir.Spec, "actions procedures definitions properties", ignored="source bases instances")
     | named(ir.Spec, ignored="liveness refinements proofs step_proofs rankings folded")
@@ -100,11 +100,19 @@ DECLARATIONS = (
     | named(ir.RecordDecl, "fields")
     | named(ir.UnionDecl, "fields cases untagged")
     | named((ir.RoleDecl, ir.ConstantDecl), "type")
-    | named(ir.VariableDecl, "type initial role", kind="state durable volatile ghost limit")
-    | named(ir.ActionDecl, "role parameters body ghost_updates", kind="action timeout", ignored="fairness")
+    | named(ir.VariableDecl, "type initial role", kind="state durable volatile")
+    | named(ir.ActionDecl, "role parameters body", kind="action timeout", ignored="fairness")
     | named(ir.ProcedureDecl, "parameters body")
     | named(ir.DefinitionDecl, "parameters type body")
-    | named(ir.Property, "clauses asserted", kind="invariant lemma step reachable terminal assume", ignored="explicit")
+    | named(ir.Property, "clauses", kind="assume")
+)
+"""The declarations of a system, without ghost state, claims and instances."""
+
+DECLARATIONS = (
+    PLAIN_DECLARATIONS
+    | named(ir.VariableDecl, kind="ghost limit")
+    | named(ir.ActionDecl, "ghost_updates")
+    | named(ir.Property, "asserted", kind="invariant lemma step reachable terminal", ignored="explicit")
     | named(ir.InstanceDecl, "sizes quorums constants limits constraints")
     | named(ir.InstanceDecl, ignored="expected only implied_deadlock allow_deadlock allow_unchecked_errors engine view")
     | named(ir.Majorities)

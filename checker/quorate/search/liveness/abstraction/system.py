@@ -23,6 +23,7 @@ from quorate.search.liveness import scope
 from quorate.search.liveness.abstraction.forgotten import can_grow, is_counter
 from quorate.search.liveness.abstraction.zones import Unsupported
 from quorate.search.liveness.bound_names import computes_integers
+from quorate.search.liveness.longer.resizing import initial_states
 
 ALLOWED = Allowlist(
     "the abstraction of counters",
@@ -31,23 +32,9 @@ ALLOWED = Allowlist(
     | groups.SENT
     | groups.IN_TRANSIT
     | groups.LIVENESS
-    | named(ir.Spec, "sorts orders quorums enums records roles constants variables initially")
-    | named(ir.Spec, "actions procedures definitions properties", ignored="source bases instances")
-    | named(ir.Spec, ignored="refinements proofs step_proofs rankings folded")
-    | named(ir.SortDecl, "single")
-    | named(ir.OrderDecl, "from_zero")
-    | named(ir.QuorumDecl, "of meets")
-    | named(ir.EnumDecl, "values")
-    | named(ir.RecordDecl, "fields")
-    | named(ir.UnionDecl, "fields cases untagged")
-    | named((ir.RoleDecl, ir.ConstantDecl), "type")
-    | named(ir.VariableDecl, "type initial role", kind="state durable volatile fault cut")
-    | named(ir.ActionDecl, "role parameters body", kind="action timeout crash stop partition heal")
-    | named(ir.VariableDecl, "copy_of", kind="synced")
-    | named(ir.ActionDecl, "interrupts")
-    | named(ir.ProcedureDecl, "parameters body")
-    | named(ir.DefinitionDecl, "parameters type body")
-    | named(ir.Property, "clauses", kind="assume"),
+    | groups.PLAIN_DECLARATIONS
+    | named(ir.VariableDecl, "copy_of", kind="fault cut synced")
+    | named(ir.ActionDecl, "interrupts", kind="crash stop partition heal"),
 )
 
 
@@ -161,7 +148,7 @@ class System:
         return [each for each in range(len(self.spec.actions)) if self.received_by(each) == kind]
 
     def initial(self, world: int) -> Iterator[State]:
-        return self._interpreter.machine(self._interpreter.initial_values(world)).initial(world)
+        return initial_states(self._interpreter, world)
 
 
 def _without_waiting(action: ir.ActionDecl) -> ir.ActionDecl:
