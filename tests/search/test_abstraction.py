@@ -17,9 +17,9 @@ from tests.search.test_wider_systems import ALL, VIOLATED, WITHOUT_WIDER, answer
 
 
 def holds_abstractly(spec, work=1_000_000):
-    """Whether an abstraction satisfies the first liveness property."""
-    decl = replace(first(spec), only=(spec.liveness[0].name,), limits=())
-    return satisfies(for_liveness(spec, decl), decl, UNLIMITED, work=work)
+    """Whether an abstraction satisfies each liveness property."""
+    decls = (replace(first(spec), only=(each.name,), limits=()) for each in spec.liveness)
+    return all(satisfies(for_liveness(spec, decl), decl, UNLIMITED, work=work) for decl in decls)
 
 
 def compared(seed, text_of=counter_text):
