@@ -124,6 +124,30 @@ def test_a_proof_covers_only_the_settings_that_the_spec_follows(init, step, sett
     assert line in importer.Import(importer.Request(path, is_kept=True, unbounded=True)).loaded.spec.source.lines
 
 
+@pytest.mark.parametrize("settings", ["S = {a, b} Q = {{a}, {a, b}}", "Q = {{a}, {a, b}} S = {a, b}"])
+def test_a_fixed_setting_that_contains_a_whole_sort_fixes_its_size(settings, tmp_path):
+    text = "CONSTANTS S, Q\nVARIABLE x\nInit == \\E q \\in Q : x = Cardinality(q)\nNext == UNCHANGED x"
+    path = written(tmp_path, f"{text}\n-- CONSTANTS {settings}")
+    assert "assume size(S) == 2" in importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+
+
+@pytest.mark.parametrize(
+    ("constants", "init", "settings"),
+    [
+        ("F", "x \\in 0..Cardinality(S \\ F)", "F = {a, b}"),
+        ("a, b", "x \\in {IF a = b THEN 5 ELSE 0}", "a = a b = b"),
+        ("a, F", "x \\in 0..Cardinality(F \\ {a})", "a = a F = {a, b}"),
+        ("L, M", "x \\in {IF L = M THEN 5 ELSE 0}", "L = a M = b"),
+    ],
+)
+def test_the_elements_that_a_spec_names_differ(constants, init, settings, tmp_path):
+    text = f"CONSTANTS S, {constants}\nVARIABLE x\nInit == {init}\nNext == UNCHANGED x"
+    path = written(tmp_path, f"{text}\n-- CONSTANTS S = {{a, b, c}} {settings}")
+    spec = importer.Import(importer.Request(path, is_kept=True)).loaded.spec
+    assert {"assume a != b", "assume b != a"} & {*spec.source.lines}
+    assert {each.name for each in spec.constants} <= {"a", "b", "F", "L", "M"}
+
+
 @pytest.mark.parametrize("claim", ["(x :> 1)[x] = 1", "(<<x>> :> 1)[<<x>>] = 1"])
 def test_a_setting_is_fixed_if_only_a_property_makes_an_initial_value_a_key(claim, tmp_path):
     text = f"CONSTANT N\nVARIABLE x\nInit == x \\in [a : 0..N]\nNext == UNCHANGED x\nClaim == {claim} /\\ x.a < 9"

@@ -8,10 +8,10 @@ from typing import Any
 
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.constants import Constants
-from quorate.tla.resolve.expressions import Definition, Level
+from quorate.tla.resolve.expressions import Definition, Level, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.terms import Constant, Form, Local, Term, number, truth
+from quorate.tla.translate.terms import TRUE, Constant, Form, Local, Name, Term, number, truth
 from quorate.tla.translate.types import BOOL, INT, Interval, SetOf, Sort, Type, Types
 from quorate.tla.values import Function, ModelValue, Value
 
@@ -27,7 +27,8 @@ class Parameters:
         self._ty, self._model, self.values = ty, model, Constants(model.order)
         self.fixed: dict[Definition, None] = {}
         self.inhabited: dict[Interval, None] = {}
-        self._terms: dict[Definition | ModelValue, Term | None] = {}
+        self._terms: dict[Definition, Term | None] = {}
+        self._elements: dict[Value, Term] = {}
         self._settings = {each: self._value(each) for each in model.settings}
         self._sort_named = dict(self._sorts(symmetric))
         self.sorts = {each.word: each for each in self._sort_named.values()}
@@ -59,9 +60,12 @@ class Parameters:
     def term(self, definition: Definition) -> Term | None:
         """The parameter that a definition is, if any. Other settings in that definition are then fixed."""
         if definition not in self._terms:
-            self._terms[definition] = found = self._parameter(definition)
-            self.fix(each for each in self._settings if found and each in definition.facts.settings - {definition})
-        return self._terms[definition]
+            self._terms[definition] = self._parameter(definition)
+        if found := self._terms[definition]:
+            self.fix(each for each in self._settings if each in definition.facts.settings - {definition})
+            if found.form is Form.WHOLE and definition not in self._sort_named:
+                self.fix([*self._of(found.data), *definition.facts.settings])
+        return found
 
     def _parameter(self, definition: Definition) -> Term | None:
         if definition.parameters or definition.local or definition.facts.level > Level.CONSTANT:
@@ -75,12 +79,12 @@ class Parameters:
             return None
         value = self._value(definition)
         if sort := next((each for each in self.sorts.values() if each.value == value), None):
-            self.fix([*self._of(sort), *definition.facts.settings])
             return _whole(sort)
         type_ = BOOL if isinstance(value, bool) else INT if isinstance(value, int) else self._of_sorts(value)
         if value is None or not type_ or not definition.setting:
             return None
-        return Term(Form.CONSTANT, type_, data=Constant(definition.name, value, definition.span))
+        term = Term(Form.CONSTANT, type_, data=Constant(definition.name, value, definition.span))
+        return self._elements.setdefault(value, term) if value == ModelValue(definition.name) else term
 
     def _of(self, sort: Constant) -> list[Definition]:
         return [each for each, own in self._sort_named.items() if own is sort]
@@ -110,6 +114,24 @@ class Parameters:
             self.fix(closure.settings)
         return value
 
+    def fixed_formulas(self) -> list[Term]:
+        """The formulas that a proof assumes and lists, one for each fixed setting."""
+        formulas: dict[Definition, Term | None] = {}
+        while new := [each for each in self._settings if each in self.fixed and each not in formulas]:
+            formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
+        return [*filter(None, map(formulas.get, self._settings))]
+
+    def _as_configured(self, setting: Definition) -> Term | None:
+        value, parameter = self._settings[setting], self.term(setting)
+        if value == ModelValue(setting.name):
+            return None
+        if parameter and parameter.form is Form.WHOLE and parameter.data.word == setting.name:
+            return logic.equality(self._ty, sets.size(parameter), number(len(parameter.data.value)))
+        if parameter and parameter.form is Form.CONSTANT and value is not None:
+            return logic.equality(self._ty, parameter, self.literal(value))
+        word = f"{setting.name}_is_{setting.body.data.name if setting.body.op is Op.CALL else 'as_configured'}"
+        return Term(Form.NAMED, BOOL, (TRUE,), Name(word, None, local=False))
+
     def literal(self, value: Value) -> Term:
         ty, ordered = self._ty, self._model.order.sorted
         match value:
@@ -117,7 +139,7 @@ class Parameters:
                 return truth(value) if isinstance(value, bool) else number(value)
             case ModelValue(name) if value in self._sort_of:
                 element = Term(Form.CONSTANT, (Sort(self._sort_of[value]),), data=Constant(name, value, None))
-                return self._terms.setdefault(value, element) or element
+                return self._elements.setdefault(value, element)
             case str() | ModelValue():
                 return logic.atom(ty, value)
             case tuple():

@@ -11,9 +11,9 @@ from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Definition, Level, Op
+from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model
-from quorate.tla.translate import logic, properties, sets
+from quorate.tla.translate import logic, properties
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
 from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher, is_liveness
@@ -23,9 +23,9 @@ from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.properties import Kind, Property
 from quorate.tla.translate.schedule import scheduled
 from quorate.tla.translate.statements import Statement
-from quorate.tla.translate.terms import TRUE, Form, Name, Term, number
-from quorate.tla.translate.types import BOOL, Types
-from quorate.tla.values import ModelValue, Value
+from quorate.tla.translate.terms import TRUE, Term
+from quorate.tla.translate.types import Types
+from quorate.tla.values import Value
 
 _MOST_PASSES = 60
 
@@ -178,23 +178,9 @@ class _Pass:
                         is_useful = term is not TRUE and term.type and parameters.fixed.keys() == fixed.keys()
                         self._result.assumptions += [(term, part.expr.span)] if is_useful else []
                 parameters.fixed = fixed
-        self._result.fixed = [*filter(None, map(self._fixed, self._model.settings))]
+        self._result.fixed = parameters.fixed_formulas()
         ends = (logic.comparison("<=", *each.term.unnamed.args) for each in parameters.inhabited)
         self._result.fixed += (each for each in ends if any(part.literal is None for part in each.args))
-
-    def _fixed(self, setting: Definition) -> Term | None:
-        """A true formula that names a setting which is fixed, so that a proof lists it."""
-        parameters, body = self._result.parameters, Closure(setting.body, {})
-        value = None if setting.parameters else parameters.values.value(body)
-        if setting not in parameters.fixed or value == ModelValue(setting.name):
-            return None
-        parameter = parameters.term(setting)
-        if parameter and parameter.form is Form.WHOLE and parameter.data.word == setting.name:
-            return logic.equality(self._result.ty, sets.size(parameter), number(len(parameter.data.value)))
-        if parameter and parameter.form is Form.CONSTANT and value is not None:
-            return logic.equality(self._result.ty, parameter, parameters.literal(value))
-        word = f"{setting.name}_is_{body.expr.data.name if body.op is Op.CALL else 'as_configured'}"
-        return Term(Form.NAMED, BOOL, (TRUE,), Name(word, None, local=False))
 
     def finished(self) -> Translation:
         result = self._result

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import combinations
 
 from quorate.language.element_names import prefixes
 from quorate.source import Span
@@ -84,7 +85,7 @@ class _Writer:
         body = self._section(lambda: self._behaviour([*actions], properties))
         assumptions = self._section(self._assumptions)
         instance = self._section(lambda: self._instance(sorts))
-        constants = self._section(lambda: self._constants(sorts))
+        constants = self._section(lambda: self._constants(sorts)) + self._section(self._distinct_elements)
         parts = [self._section(self._head), constants + assumptions, self._section(self._declarations), state]
         parts += [self._section(self._definitions), body, instance]
         found = [line for part in parts if part for line in (*part, ("", None))][:-1]
@@ -133,6 +134,13 @@ class _Writer:
             self._add("# The translation depends on these settings of the configuration.")
         for term in self._translation.fixed:
             self._add(Group("assume ", self._expressions.formula(term)))
+
+    def _distinct_elements(self) -> None:
+        """Model values differ, and the translation can depend on that."""
+        constants = self._expressions.constants
+        for a, b in combinations((each for each in constants if each.value == ModelValue(each.word)), 2):
+            if constants[a] == constants[b]:
+                self._add(f"assume {self._names.value(a, a.word)} != {self._names.value(b, b.word)}")
 
     def _declarations(self) -> None:
         if self._types.has_guesses:
