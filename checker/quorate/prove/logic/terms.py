@@ -5,10 +5,12 @@ The constructors apply simple simplifications, so later stages need not. The mod
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal, TypeAlias
+from weakref import WeakValueDictionary
 
 from quorate.language import types as ty
 from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, Element, LogicVariable, Membership, PlainSymbol, Sort
@@ -84,7 +86,7 @@ Symbol: TypeAlias = PlainSymbol | Choice | Paths
 Name: TypeAlias = LogicVariable | Symbol | int | None
 
 
-@dataclass(eq=False, slots=True)  # not frozen, because a proof makes a million of them: it would take twice as long
+@dataclass(eq=False, slots=True, weakref_slot=True)  # not frozen, because it would take twice as long to make
 class Term:
     """A term of sort `sort`. `name` is the variable, the applied symbol or the integer, and None for other terms.
 
@@ -92,6 +94,8 @@ class Term:
     order. Variable names are unique in their context, so substitution cannot capture variables. `quantified`: the term
     contains a quantifier. `count` is the number of values of its variables that satisfy its argument, and `sum` adds
     up its argument for all of them.
+
+    Terms are hash-consed: equal ones are the same object. So only the functions of this module may make them.
     """
 
     op: Op
@@ -101,7 +105,6 @@ class Term:
     bound: tuple[Term, ...]
     free: frozenset[Name]
     quantified: bool
-    digest: int
 
     @property
     def symbol(self) -> Symbol:
@@ -115,37 +118,25 @@ class Term:
         assert isinstance(self.name, int)
         return self.name
 
-    def __hash__(self) -> int:
-        return self.digest
-
-    def __eq__(self, other: object) -> bool:
-        if self is other:
-            return True
-        if not isinstance(other, Term) or self.digest != other.digest:
-            return False
-        return (self.op, self.sort, self.name, self.args, self.bound) == (
-            other.op,
-            other.sort,
-            other.name,
-            other.args,
-            other.bound,
-        )
-
 
 _NONE = frozenset[Name]()
+_TERMS = WeakValueDictionary[tuple[object, ...], Term]()
+_MAKING = threading.Lock()
 
 
 def _make(op: Op, sort: Sort, name: Name = None, args: tuple[Term, ...] = (), bound: tuple[Term, ...] = ()) -> Term:
-    free = _NONE if op != "var" else frozenset((name,))
-    quantified, digests = bool(bound), []
+    key = (op, args, bound) if name is None else (name, args, sort)  # without a name, the sort follows from the rest
+    if (known := _TERMS.get(key)) is not None:
+        return known
+    free, quantified = _NONE if op != "var" else frozenset((name,)), bool(bound)
     for a in args:
-        digests.append(a.digest)
         quantified |= a.quantified
         if a.free is not free:
             free = free | a.free if free else a.free
     if bound:
         free = free - {v.name for v in bound}
-    return Term(op, sort, name, args, bound, free, quantified, hash((op, name, bound, *digests)))
+    with _MAKING:
+        return _TERMS.setdefault(key, Term(op, sort, name, args, bound, free, quantified))
 
 
 TRUE = _make("true", BOOL)
@@ -274,6 +265,8 @@ def arithmetic(op: Arithmetic, a: Term, b: Term) -> Term:
         return integer(computed(op, a.number, b.number))
     if b.op == "int" and b.number == 0 and op in ("add", "sub"):
         return a
+    if op == "add" and a.op == "sub" and a.args[1] == b:
+        return a.args[0]
     return _make(op, INT, args=(a, b))
 
 
@@ -291,6 +284,13 @@ def forall(variables: Iterable[Term], body: Term) -> Term:
 
 
 def exists(variables: Iterable[Term], body: Term) -> Term:
+    """`exists k: 2 * k == n` becomes `2 * (n / 2) == n`, because a solver has no term to try for `k`."""
+    variables = tuple(variables)
+    for sides in (x.args for x in (body.args if body.op == "and" else (body,)) if x.op == "eq"):
+        for product, whole in (pair for pair in (sides, sides[::-1]) if pair[0].op == "mul"):
+            for factor, k in (product.args, product.args[::-1]):
+                if factor.op == "int" and factor.number > 0 and k in variables and k.name not in whole.free:
+                    return exists(variables, substitute(body, {k.name: arithmetic("div", whole, factor)}))
     return _quantifier("exists", variables, body)
 
 
