@@ -23,7 +23,7 @@ from quorate.prove.instance.integers import named
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, item_type
+from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, item_type, repetition
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import (
     Element,
@@ -62,6 +62,8 @@ class InstanceEvaluator(SymbolicEvaluator):
                 return self.total([(names, t.ite(member, t.integer(1), t.integer(0))) for names, member in members])
             case ir.Fold(kind="sum"):
                 return self.total([*self.summands(expr, env)])
+            case ir.Fold(kind="fold"):
+                raise repetition(expr)  # a scope may lack the integers that it computes
             case _:
                 return super().value(expr, env)
 

@@ -66,7 +66,7 @@ def choice(
     `m[t] != c` has finitely many solutions only because `c` is the initial value, so the axiom is false for other ones.
     """
     needs_an_end = rank is not None and rank.kind == "max" and isinstance(rank.key.sort, ty.Order)
-    is_kept = partial(_is_constant, constants) if needs_an_end else lambda _: False
+    is_kept = partial(is_constant, constants) if needs_an_end else lambda _: False
     return _lifted(Selection((), tuple(variables), member, rank), is_kept)
 
 
@@ -76,7 +76,7 @@ def representative(variable: Term, equal: Term, constants: AbstractSet[str]) -> 
     The `constants` do not become arguments, because they can bound the keys of maps. With a greater bound, the axiom
     would ask one element to have two values. With a smaller one, a set that comes from all maps could be infinite.
     """
-    return _lifted(Selection((), (variable,), equal, None), partial(_is_constant, constants)).values[0]
+    return _lifted(Selection((), (variable,), equal, None), partial(is_constant, constants)).values[0]
 
 
 def is_representative(x: Term) -> bool:
@@ -87,7 +87,17 @@ def is_representative(x: Term) -> bool:
 def may_be_unbounded(s: Selection) -> bool:
     """Whether there can be members, but none with an extreme key. Sorts and orders are finite in every instance."""
     is_infinite = any(isinstance(v.sort, ty.Int | Objects) for v in s.variables)
-    return s.rank is not None and s.rank != FIRST and s.rank.key.sort == t.INT and is_infinite
+    if s.rank is None or s.rank == FIRST or s.rank.key.sort != t.INT or not is_infinite:
+        return False
+    return not _limits(s, s.rank.kind)
+
+
+def _limits(s: Selection, side: str) -> list[Term]:
+    """The terms that the keys of the members do not exceed, for `max`, or do not fall below."""
+    assert s.rank is not None
+    own, step = {v.name for v in s.variables}, 1 if side == "max" else -1
+    comparisons = (x.args[::step] for x in (s.member.args if s.member.op == "and" else (s.member,)) if x.op == "le")
+    return [limit for key, limit in comparisons if key == s.rank.key and limit.free.isdisjoint(own)]
 
 
 # --- graphs -----------------------------------------------------------------------------------------
@@ -184,7 +194,7 @@ class _Lifting:
         return x.sort != t.BOOL and not x.quantified and not is_literal and not self.is_kept(x)
 
 
-def _is_constant(constants: AbstractSet[str], x: Term) -> bool:
+def is_constant(constants: AbstractSet[str], x: Term) -> bool:
     """Whether the term is made of these constants, or has a folded definition, which may be one."""
     owners = [y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted)]
     if any(isinstance(owner, Folded) for owner in owners):
@@ -340,6 +350,12 @@ def _axiom(chosen: Chosen) -> Axiom:
         if may_be_unbounded(s):
             extreme = t.implies(_is_bounded(s, s.rank), extreme)
         any_member = t.forall(s.variables, t.implies(s.member, exists))
+        if s.variables == (s.rank.key,) and s.rank.key.sort == t.INT and not may_be_unbounded(s):
+            # Instances for which a solver has no term: the neighbour of the choice, and the ends of the range.
+            neighbour = t.arithmetic("add" if s.rank.kind == "max" else "sub", values[0], t.integer(1))
+            extreme = t.and_(extreme, t.not_(_at(s, [neighbour]).member))
+            ends = (*_limits(s, "min"), *_limits(s, "max"))
+            any_member = t.and_(any_member, *(t.implies(_at(s, [end]).member, exists) for end in ends))
         body = t.and_(any_member, t.implies(exists, t.and_(body, extreme)))
     variables = tuple(a for a in chosen.arguments if a.free)
     return Axiom(variables, values if exists.op == "true" else (*values, exists), body, chosen)

@@ -56,11 +56,13 @@ class SetV:
     """A set or quorum, by its membership predicate. `object`: the element that represents the set, if there is one.
 
     `members`: patterns with new variables for all its members, if these are known. They may overlap.
+    `parts`: the sets whose union it is, if it is written as one.
     """
 
     contains: Callable[[SymbolicValue], Term]
     object: Term | None = None
     members: Callable[[], Iterator[ValuePattern]] | None = None
+    parts: tuple[SetV, ...] = ()
 
 
 @frozen_by_identity
@@ -482,6 +484,11 @@ class Signature:
             case ((ty.Set(item) | ty.Bag(item)), (SetV(contains) | BagV(contains))):
                 if not has_range(item, self):
                     return t.TRUE
+                if isinstance(value, SetV) and value.parts:
+                    return t.and_(*(fits(type_, part) for part in value.parts))
+                if isinstance(value, SetV) and value.members:
+                    members = ((x.variables, t.implies(x.condition, fits(item, x.value))) for x in value.members())
+                    return t.and_(*itertools.starmap(t.forall, members))
                 return self.every(item, lambda v: t.implies(contains(v), fits(item, v)))
             case ty.Map(key, item), MapV(at):
                 return self.every_key(key, lambda k: fits(item, at(k)))
