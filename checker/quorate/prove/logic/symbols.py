@@ -222,9 +222,12 @@ class Skolem:
 
 @frozen
 class Auxiliary:
-    """A symbol of the encoding in SMT-LIB: an order's relation, its integer limit and whether it has one, or a mark."""
+    """A symbol of the encoding in SMT-LIB: an order's relation, its integer limit and whether it has one, or a mark.
 
-    kind: Literal["le", "top", "ends", "mark"]
+    The other kinds replace nonlinear operations (see `solver.products`).
+    """
+
+    kind: Literal["le", "top", "ends", "mark", "product", "quotient", "remainder"]
     sort: Sort
 
 
