@@ -24,6 +24,9 @@ import sys
 from quorate.language.load import load
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.support.processes import collect_garbage_rarely
+
+collect_garbage_rarely()  # as the command does
 
 def stop(now):
     if now.latest is not None and now.latest.how not in ("frame", "form", "refinement"):

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
-from dataclasses import replace
+from contextlib import closing
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import cast
@@ -127,8 +128,8 @@ def _proof(
     try:
         with options.profile.phase("witness"):
             has_start = starts.exist({})
-            remarks = remarks_on(obligations, tuple(discharger.checks.values()), starts) if has_start else Remarks()
-        results = _run(discharger, obligations, progress, partial(_explore, spec, options))
+        remarks = _Remarking(discharger, starts, has_start)
+        results = _run(discharger, obligations, progress, partial(_explore, spec, options), remarks.seek)
     except _False as false:
         return _violated(spec, false.properties, options, clock.seconds), Accepted()
     finally:
@@ -137,7 +138,7 @@ def _proof(
     results, rechecks = _for_other_solvers(results, discharger)
     with options.profile.phase("kernel"):
         accepted = accept(obligations, results, known.proofs, _Witnesses(starts, has_start))
-    found = verdict(obligations, remarks, results, accepted)
+    found = verdict(obligations, remarks.on(accepted), results, accepted)
     found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), discharger.cut)
     if (not options.portfolio and not accepted.complete) or (options.is_abstract and not accepted.safe):
         return found, accepted
@@ -163,6 +164,28 @@ def _proof(
             *advice,
         ),
     ), accepted
+
+
+@dataclass
+class _Remarking:
+    """The search for the remarks. It can take seconds, so the first answers do not wait for it."""
+
+    discharger: Discharger
+    starts: Starts
+    has_start: bool
+    found: Remarks | None = None
+
+    def seek(self) -> None:
+        plan, checks = self.discharger.plan, tuple(self.discharger.checks.values())
+        with self.discharger.options.profile.phase("witness"):
+            self.found = remarks_on(plan, checks, self.starts) if self.has_start else Remarks()
+
+    def on(self, accepted: Accepted) -> Remarks:
+        """The remarks. If the proof was cut short before them, a property that it has proved still needs them."""
+        if self.found is None and accepted.proved:
+            with closing(Discharger(self.discharger.plan, self.discharger.options, HintCache(None))) as self.discharger:
+                self.seek()
+        return self.found or Remarks()
 
 
 def _refused(plan: ProofPlan) -> tuple[ObligationResult, ...]:
@@ -372,6 +395,7 @@ def _run(
     plan: ProofPlan,
     progress: Callable[[ProofProgress], None],
     doubtful: Callable[[], None],
+    before_scopes: Callable[[], None] = lambda: None,
 ) -> tuple[Discharged, ...]:
     """The results of all obligations. Progress is reported after each result, and several times a second."""
     decided, stated = 0, [o for o in plan.obligations if o.kind != "refused"]
@@ -388,7 +412,7 @@ def _run(
         discharger.cut = second.cut
         return found
 
-    results = discharger.run(stated, report, report, doubtful)
+    results = discharger.run(stated, report, report, doubtful, before_scopes)
     return reconsidered(plan, results, again) if discharger.options.portfolio and not discharger.cut else results
 
 

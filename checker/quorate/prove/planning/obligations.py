@@ -39,6 +39,7 @@ from quorate.prove.planning.transitions import (
     DEFINEDNESS_IN_VERDICTS,
     Condition,
     ObligationKind,
+    Prefixes,
     Transition,
     clause_name,
     placed,
@@ -174,6 +175,7 @@ class _Planner:
     ) -> None:
         self.spec = spec = e.spec
         self.e, self.wanted, self.left_out = e, wanted, {refusal.form for refusal in refusals}
+        self.forms: dict[int, tuple[Part, object]] = {}  # by identity, so it keeps the part alive
         self.refused = unprovable(self.e.analysis, refusals)
         self.starts = {start_of(r.name) for r in spec.refinements}  # they only have to be true initially
         self.inherited = {
@@ -196,6 +198,7 @@ class _Planner:
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
         self.found: list[Obligation] = []
+        self.prefixes: Prefixes = {}
         self.own_axioms: dict[str, tuple[Assumption, ...]] = {}
         """The axioms that only the obligations of one property get."""
         self.partial: dict[tuple[str, int], Assumption] = {}
@@ -239,7 +242,9 @@ class _Planner:
         )
 
     def has(self, part: Part) -> bool:
-        return not self.left_out or canonical_form(part) not in self.left_out
+        if self.left_out and id(part) not in self.forms:
+            self.forms[id(part)] = part, canonical_form(part)
+        return not self.left_out or self.forms[id(part)][1] not in self.left_out
 
     def step(self, path: Path) -> Transition:
         """The transition of a path. One that is left out changes nothing that the remaining properties read."""
@@ -248,7 +253,7 @@ class _Planner:
         with translating(path):
             if path.action in self.unknown_steps:
                 raise NotInLogic("proofs do not know exactly which messages are in transit")
-            return transition(self.e, path, self.state)
+            return transition(self.e, path, self.state, prefixes=self.prefixes)
 
     # --- facts
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass, field
-from typing import Literal
+from dataclasses import dataclass, field, replace
+from typing import Literal, TypeAlias
 
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
@@ -103,16 +103,35 @@ class placed:
             raise Untranslatable([Diagnostic("Q0902", str(error), self.span, hint)]) from error
 
 
+Prefixes: TypeAlias = "dict[tuple[int, ...], tuple[object, _Taking]]"
+"""The translation of each beginning of a path, by the identities of its parts. It keeps the last part alive."""
+
+
 def transition(
-    e: SymbolicEvaluator, path: Path, state: Mapping[str, SymbolicValue], moment: int | None = None
+    e: SymbolicEvaluator,
+    path: Path,
+    state: Mapping[str, SymbolicValue],
+    moment: int | None = None,
+    prefixes: Prefixes | None = None,
 ) -> Transition:
-    """The transition for a path from a state. Its parameters and choices are constants of the `moment` in a run."""
-    taking = _Taking(e, moment, Environment({}, state.__getitem__))
-    for binder in path.parameters:
-        taking.parameter(binder)
-    for item in path.items:
-        with placed(item.span):
-            taking.add_item(item)
+    """The transition for a path from a state. Its parameters and choices are constants of the `moment` in a run.
+
+    Calls for the same state and moment can share `prefixes`, because the paths of an action begin alike.
+    """
+    taking, prefixes = _Taking(e, moment, Environment({}, state.__getitem__)), {} if prefixes is None else prefixes
+    prefix: tuple[int, ...] = ()
+    parts: tuple[ir.Binder | Item, ...] = (*path.parameters, *path.items)
+    for part in parts:
+        if (prefix := (*prefix, id(part))) not in prefixes:
+            taking = taking.copy()
+            if isinstance(part, ir.Binder):
+                taking.parameter(part)
+            else:
+                with placed(part.span):
+                    taking.add_item(part)
+            prefixes[prefix] = part, taking
+        taking = prefixes[prefix][1]
+    taking = taking.copy()
     written: dict[str, SymbolicValue] = {}
     for update in path.updates:
         with placed(update.span):
@@ -137,6 +156,16 @@ class _Taking:
     named: Counter[str] = field(default_factory=Counter)
     parameters: Counter[str] = field(default_factory=Counter)
     latest: dict[str, tuple[ir.Expr, SymbolicValue]] = field(default_factory=dict)
+
+    def copy(self) -> _Taking:
+        return replace(
+            self,
+            facts=[*self.facts],
+            checks=[*self.checks],
+            named=self.named.copy(),
+            parameters=self.parameters.copy(),
+            latest={**self.latest},
+        )
 
     def add_item(self, item: Item) -> None:
         match item:

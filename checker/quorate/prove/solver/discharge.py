@@ -5,6 +5,7 @@ The results do not depend on the number of threads or on their timing.
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
 from dataclasses import field
@@ -111,17 +112,19 @@ class Discharger:
         report: Callable[[Discharged], None] = lambda _: None,
         waiting: Callable[[], None] = lambda: None,
         doubtful: Callable[[], None] = lambda: None,
+        before_scopes: Callable[[], object] = lambda: None,
     ) -> tuple[Discharged, ...]:
         """The results in the order of the obligations. After an interrupt or timeout the rest is unknown, see `cut`.
 
         `report` is called with each result, and `waiting` several times a second. `doubtful` is called once, when an
-        obligation may be false; it can end the run by an exception.
+        obligation may be false; it can end the run by an exception. `before_scopes` is called after the first answers,
+        while no obligation has used the `checks`.
         """
         ordered = list(obligations)
         self.is_small, self.doubt = sum(not o.decided for o in ordered) <= _BATCH, once(doubtful)
         schedule = _Schedule(self, report, waiting)
         try:
-            schedule.run(ordered)
+            schedule.run(ordered, before_scopes)
         except limits.STOPS as stop:
             self.cut = limits.cause_of(stop)
         finally:
@@ -237,12 +240,16 @@ class _Schedule:
         self.idle: LifoQueue[SolverProcess] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
-        self.pool: Threads[list[Discharged | None]] = Threads(self.idle.qsize())
+        self.pool: Threads[None] = Threads(self.idle.qsize())
+        self.arrived: deque[Discharged] = deque()
+        """The results of the threads that are not recorded yet."""
 
-    def run(self, obligations: list[Obligation]) -> None:
+    def run(self, obligations: list[Obligation], before_scopes: Callable[[], object]) -> None:
         self.record(Discharged(o, "proved", how=o.decided) for o in obligations if o.decided)
         works = [ObligationWork(o, steps(self.options.timeout)) for o in obligations if not o.decided]
-        works = self.run_phase(phases.CORE_REUSE, self.run_phase(phases.DIRECT, works))
+        works = self.run_phase(phases.DIRECT, works)
+        before_scopes()
+        works = self.run_phase(phases.CORE_REUSE, works)
         hard, screens = list[ObligationWork](), self.options.hasty or self.options.is_abstract
         if screens and works and 2 in self.discharger.cheap_scopes:
             works = self.run_phase(phases.SCREENING, works)  # true ones with sums can be slow, as in ewd998_messages
@@ -284,7 +291,8 @@ class _Schedule:
         while asked:
             for future in self.pool.finished(asked):
                 asked.remove(future)
-                self.record(filter(None, future.result()))
+                future.result()
+            self.record(self.arrived.popleft() for _ in range(len(self.arrived)))
             self.waiting()
             if asked:
                 self.options.total.check_time()
@@ -295,17 +303,17 @@ class _Schedule:
             self.results[result.obligation] = result
             self.report(result)
 
-    def run_batch(
-        self, phase: Phase, turn: AbstractContextManager[None], works: list[ObligationWork]
-    ) -> list[Discharged | None]:
-        """The results of a phase. Batches use a finite check in turn, because it learns from each query."""
+    def run_batch(self, phase: Phase, turn: AbstractContextManager[None], works: list[ObligationWork]) -> None:
+        """Run a phase. Batches use a finite check in turn, because it learns from each query."""
         discharger = self.discharger
         with turn:
             models = [discharger.counterexample(work, phase.scope) for work in works]
         options, fresh = self.options, not discharger.is_small
         session = QuerySession(discharger.writer, self.idle.get(), options.seed, fresh, options.in_vain)
         try:
-            return [discharger.decide(phase, session, *each) for each in zip(works, models, strict=True)]
+            for work, model in zip(works, models, strict=True):
+                if found := discharger.decide(phase, session, work, model):
+                    self.arrived.append(found)
         finally:
             self.idle.put(session.child)
 
