@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from enum import IntEnum
 
 from quorate.infer.clauses.core import LANES, CCircuit, CConditions, CPacking, CPart, CTable, core, integers
-from quorate.infer.clauses.gates import GateList
+from quorate.infer.clauses.gates import MOST_REGISTERS, GateList
 from quorate.infer.clauses.tables import Slots, Subsets, Tables, Tabulated
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import Instance
@@ -54,14 +54,16 @@ class LoadedCircuit:
         owners = (bisect.bisect(self.tables.ends, table) for table in range(len(keys)))
         tables = zip(owners, self.tables.values, map(len, keys), keys, strict=True)
         listed = (CTable * len(keys))(*itertools.starmap(CTable, tables))
-        self._numbers = array("i")
-        self._struct = CCircuit(None, listed, len(keys), len(self.tables.domains))
+        self._numbers, self._inputs = array("i"), array("Q")
+        self._struct = CCircuit(None, None, listed, len(keys), len(self.tables.domains))
 
     @property
     def struct(self) -> CCircuit:
         """The circuit with all gates that were made so far."""
         self._numbers.extend(itertools.chain.from_iterable(self.gates.listed[len(self._numbers) // 4 :]))
-        self._struct.gates = self._numbers.buffer_info()[0]
+        new = range(len(self._inputs), len(self.gates.listed))
+        self._inputs.extend(self.gates.inputs(gate) % (1 << MOST_REGISTERS) for gate in new)
+        self._struct.gates, self._struct.inputs = self._numbers.buffer_info()[0], self._inputs.buffer_info()[0]
         return self._struct
 
 

@@ -36,7 +36,11 @@ class CTable(Structure):
 
 
 class CCircuit(Structure):
-    _fields_ = (("gates", c_void_p), ("tables", POINTER(CTable)), *_integers("table_count domain_count"))
+    _fields_ = (
+        *((name, c_void_p) for name in ("gates", "inputs")),
+        ("tables", POINTER(CTable)),
+        *_integers("table_count domain_count"),
+    )
 
 
 class CPart(Structure):
@@ -151,6 +155,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "free_block": (None, c_void_p),
     "sample": (c_bool, POINTER(CSampling)),
     "refuting_block": (c_int32, POINTER(CSamples), POINTER(CTemplate), POINTER(CCube), c_int32, c_int32),
+    "satisfying": (None, POINTER(CSamples), POINTER(CTemplate), POINTER(CCube), c_void_p, c_int32, c_char_p),
     "open_samples": (c_bool, POINTER(CSamples)),
     "close_samples": (None, POINTER(CSamples)),
     "close_template": (None, POINTER(CTemplate)),

@@ -9,6 +9,7 @@ from typing import Any, TypeAlias
 
 from quorate.infer.clauses.tables import Subsets, Tables, Tabulated, Untabulated, is_scalar
 from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import UnionDecl
 from quorate.support.frozen import frozen_by_identity
 
@@ -33,10 +34,12 @@ class Gate(IntEnum):
     ADD = 10
     SUBTRACT = 11
     MULTIPLY = 12
-    BIT = 13  # number, position
-    SELECT = 14
-    SOME = 15  # register, domain, body
-    SUM = 16  # register, domain, body
+    QUOTIENT = 13  # rounded down; 0 unless the divisor is positive
+    BIT = 14  # number, position
+    SELECT = 15
+    SOME = 16  # register, domain, body
+    SUM = 17  # register, domain, body
+    GREATEST = 18  # register, domain, body: the greatest element for which it is true, or else 0
 
 
 Wires: TypeAlias = Any
@@ -84,7 +87,7 @@ class GateList:
     """A growing circuit. A gate is its position in `listed`, and equal gates are made only once."""
 
     def __init__(self, tables: Tables) -> None:
-        self.tables, self.spec = tables, tables.spec
+        self.tables, self.spec, self.analysis = tables, tables.spec, Analysis(tables.spec)
         self._numbers: dict[tuple[int, int, int, int], int] = {}
         self.listed: list[tuple[int, int, int, int]] = []
         self._free = MOST_HOLES

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock
 from quorate.infer.clauses.core import (
+    LANES,
     MOST_COST,
     CCube,
     CFamily,
@@ -112,7 +113,7 @@ class CubeSearch:
         self._arrange(self._samples.block_count + 1)
 
     def _arrange(self, searched: int) -> None:
-        self._samples.blocks = (ctypes.c_void_p * len(self.blocks))(*(block.address for block in self.blocks))
+        self._samples.blocks = _addresses(self.blocks)
         self._samples.block_count = searched
 
     def confirms(self, cube: EmptyCube) -> bool:
@@ -123,6 +124,13 @@ class CubeSearch:
         if samples.block_count <= found < end:
             self.prefer(self.blocks[found])
         return found == end
+
+    def violations(self, cube: EmptyCube, blocks: Sequence[StateBlock]) -> int:
+        """A bit for each state of these blocks that satisfies the cube."""
+        self._samples.circuit = ctypes.pointer(self._circuit.struct)
+        bits, addresses = ctypes.create_string_buffer(len(blocks) * LANES // 8), _addresses(blocks)
+        core().satisfying(self._samples, self._templates[cube.template], cube.literals, addresses, len(blocks), bits)
+        return int.from_bytes(bits.raw, "little")
 
     def rounds(self, asked: CubeQuery, tick: Callable[[], None]) -> Iterator[CostRound]:
         """The cubes for growing bounds, until the work is spent. A round includes the cubes of earlier ones."""
@@ -176,6 +184,10 @@ class CubeSearch:
             holes = len(self._vocabulary.families[family].pattern.phrase.holes)
             facts.append(CubeLiteral(family, tuple(result.variable[i][:holes]), result.cube.literal[i] % 2 == 1))
         return EmptyCube(template, tuple(facts), template.cost + result.cost, CCube.from_buffer_copy(result.cube))
+
+
+def _addresses(blocks: Sequence[StateBlock]) -> ctypes.Array[ctypes.c_void_p]:
+    return (ctypes.c_void_p * len(blocks))(*(block.address for block in blocks))
 
 
 def _close(library: ctypes.CDLL, samples: CSamples, templates: Sequence[CTemplate]) -> None:

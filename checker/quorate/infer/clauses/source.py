@@ -6,7 +6,8 @@ import itertools
 import random
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
+from typing import TypeAlias
 
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.quantities import Quantities
@@ -24,7 +25,7 @@ from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances, stores_integers
 from quorate.infer.clauses.sampling import InstanceSample, interpreted_sample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
-from quorate.infer.clauses.strength import is_among, strongest
+from quorate.infer.clauses.strength import strongest, telling
 from quorate.infer.clauses.tables import Tables, Untabulated
 from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import Wiring
@@ -35,7 +36,7 @@ from quorate.interpret.interpreter import Interpreter, State, reads
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import can_be_lemma
-from quorate.language.traverse import reached
+from quorate.language.traverse import reached, subterms
 from quorate.search.engine import Unavailable
 from quorate.source import SpecError
 from quorate.support import plurals
@@ -82,6 +83,9 @@ LARGE_SPEC_NODES = 400
 LARGE_SPEC_INSTANCES = 2
 """The number of instances of such a spec."""
 
+_Key: TypeAlias = str
+"""The `key` of the clause that negates a cube."""
+
 
 class ObservedState:
     """A state of any instance, prepared for searches."""
@@ -113,11 +117,12 @@ class ClauseSource:
         stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
         self._doublings = 0
-        self._made: dict[str, Conjecture] = {}
-        self._cubes: dict[Conjecture, EmptyCube] = {}
+        self._cubes: dict[_Key, EmptyCube] = {}
+        self._conjecture, self._violations = cache(self._made), cache(self._violations_of)
+        self._length = cache(lambda key: sum(1 for _ in subterms(self._conjecture(key).formula)))
+        self._of_cube = cache(lambda key: self._search.violations(self._cubes[key], self._mutated))
         self._confirmed: dict[Conjecture, bool] = {}
         self._gates: dict[Conjecture, int | None] = {}
-        self._violated: dict[Conjecture, int] = {}
         self._sample(FIRST_STATES // len(self._samples))
         self._screen = self._search.blocks[:SCREEN_BLOCKS]
         self._mutated = [block for each in self._samples[:2] for block in each.mutated(MUTATED_STATES)]
@@ -217,8 +222,8 @@ class ClauseSource:
         return self._confirmed[conjecture]
 
     def _is_true_in_sample(self, conjecture: Conjecture) -> bool:
-        if conjecture in self._cubes:
-            return self._search.confirms(self._cubes[conjecture])
+        if conjecture.key in self._cubes:
+            return self._search.confirms(self._cubes[conjecture.key])
         gate = self._gate(conjecture)
         return gate is None or not any(any(block.violations(gate)) for block in self._search.blocks)
 
@@ -248,13 +253,13 @@ class ClauseSource:
         gate = self._gate(conjecture)
         return not self.holds(conjecture, observed) if gate is None else any(observed.block.violations(gate))
 
-    def _violations(self, conjecture: Conjecture) -> int:
+    def _violations_of(self, conjecture: Conjecture) -> int:
         """A bit for each mutated state in which the clause is false."""
-        if conjecture not in self._violated:
-            gate = self._gate(conjecture)
-            bits = b"" if gate is None else b"".join(block.violations(gate) for block in self._mutated)
-            self._violated[conjecture] = int.from_bytes(bits, "little")
-        return self._violated[conjecture]
+        if conjecture.key in self._cubes:
+            return self._of_cube(conjecture.key)
+        gate = self._gate(conjecture)
+        bits = b"" if gate is None else b"".join(block.violations(gate) for block in self._mutated)
+        return int.from_bytes(bits, "little")
 
     # --- derived clauses
 
@@ -317,10 +322,11 @@ class ClauseSource:
         costs, exhausted = self._best(CubeQuery(variants, work, extra_costs, latest), most, without)
         if not exhausted and (not costs or len(others) >= 2):
             plain = CubeQuery(variants, work, extra_costs, latest, PLAIN_LITERAL_COST)
-            costs = self._best(plain, most, {*without, *costs}, work_divisor=1)[0] | costs
+            costs = self._best(plain, most, {*without, *map(self._conjecture, costs)}, work_divisor=1)[0] | costs
         if not costs and not exhausted and (latest or variants.count > 1):
             costs, exhausted = self._best(CubeQuery(observed.block, work // 2, extra_costs), most, without)
-        plain_forms = (form for each in self._strongest(costs, most) for form in plainly(each, self.survives))
+        clauses = map(self._conjecture, self._strongest(costs, most))
+        plain_forms = (form for each in clauses for form in plainly(each, self.survives))
         best = [each for each in plain_forms if each not in without and not self.holds(each, observed)]
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self.excludes(c, o))) for c in best)
         return Exclusions(tuple(found), exhausted and len(best) < most)
@@ -335,39 +341,43 @@ class ClauseSource:
 
     def _best(
         self, query: CubeQuery, most: int, without: Collection[Conjecture], work_divisor: int = WORK_DIVISOR
-    ) -> tuple[dict[Conjecture, int], bool]:
-        """Clauses with their costs, and whether there are no others."""
-        costs: dict[Conjecture, int] = {}
+    ) -> tuple[dict[_Key, int], bool]:
+        """Clauses with their costs, and whether there are no others. Only the best cubes are turned into formulas."""
+        costs: dict[_Key, int] = {}
         cubes: list[EmptyCube] = []
+        known = {clause.key for clause in without}
+        equivalent, is_last = telling(map(self._violations, without)), False
         for each in self._search.rounds(query, self._tick):
             room = None if each.is_last else len(cubes) + CUBES_PER_CLAUSE * most
             cubes = sorted(each.cubes, key=lambda cube: cube.cost)[:room]
-            made = ((self._conjecture(cube), cube.cost) for cube in cubes)
-            costs |= {clause: cost for clause, cost in made if not is_among(clause, without, self._violations)}
-            costs = self._strongest(costs, most)
+            made = ((self._key(cube), cube.cost) for cube in cubes)
+            costs |= {key: cost for key, cost in made if key not in known and self._of_cube(key) not in equivalent}
+            costs, is_last = self._strongest(costs, most), each.is_last
             divisor = work_divisor * (WORK_DIVISOR if costs and each.bound >= min(costs.values()) + COST_SPREAD else 1)
-            if each.is_last or len(costs) >= most or (costs and divisor * each.work >= query.work):
-                return costs, each.is_last
-        return costs, False
+            if is_last or len(costs) >= most or (costs and divisor * each.work >= query.work):
+                break
+        return costs, is_last
 
-    def _strongest(self, costs: dict[Conjecture, int], most: int) -> dict[Conjecture, int]:
+    def _strongest(self, costs: dict[_Key, int], most: int) -> dict[_Key, int]:
         """The best of the clauses that are true in the whole sample, except those that others imply."""
         while True:
-            best = dict(itertools.islice(strongest(costs, self._violations).items(), most))
+            best = dict(itertools.islice(strongest(costs, self._of_cube, self._length).items(), most))
             self._tick()
-            if not (false := [clause for clause in best if not self.survives(clause)]):
+            if not (false := [key for key in best if not self.survives(self._conjecture(key))]):
                 return best
-            costs = {clause: cost for clause, cost in costs.items() if clause not in false}
+            costs = {key: cost for key, cost in costs.items() if key not in false}
 
     def _tick(self) -> None:
         self._progress("searching for clauses")
 
-    def _conjecture(self, cube: EmptyCube) -> Conjecture:
-        vocabulary, types = self._vocabulary, cube.template.types
-        facts = vocabulary.canonical(types, cube.facts)
+    def _key(self, cube: EmptyCube) -> _Key:
+        facts = self._vocabulary.canonical(cube.template.types, cube.facts)
         key = " ".join(f"{'+' if f.is_true else '-'}{f.family}:{''.join(map(str, f.variables))}" for f in facts)
-        if key not in self._made:
-            cost = cube.template.cost + sum(vocabulary.families[f.family].pattern.costs[f.is_true] for f in facts)
-            self._made[key] = Conjecture(key, vocabulary.formula(types, facts), cost / 10)
-            self._cubes[self._made[key]] = cube
-        return self._made[key]
+        self._cubes.setdefault(key, cube)
+        return key
+
+    def _made(self, key: _Key) -> Conjecture:
+        vocabulary, cube = self._vocabulary, self._cubes[key]
+        facts = vocabulary.canonical(cube.template.types, cube.facts)
+        cost = cube.template.cost + sum(vocabulary.families[f.family].pattern.costs[f.is_true] for f in facts)
+        return Conjecture(key, vocabulary.formula(cube.template.types, facts), cost / 10)

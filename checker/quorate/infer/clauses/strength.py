@@ -5,10 +5,8 @@ The states are sampled ones with random changes. A wrong guess only drops a cand
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
-
-from quorate.infer.clauses.conjectures import Conjecture
-from quorate.language.traverse import subterms
+from collections.abc import Callable, Iterable, Mapping
+from typing import TypeVar
 
 LEAST_VIOLATIONS = 6
 """The search draws no conclusion about a clause that fewer states violate."""
@@ -16,20 +14,20 @@ LEAST_VIOLATIONS = 6
 STRONGER_COST = 6
 """A clause replaces a weaker one if it costs at most this much more."""
 
-Violations = Callable[[Conjecture], int]
-"""A bit for each state in which a clause is false."""
+T = TypeVar("T")
 
 
-def strongest(costs: Mapping[Conjecture, int], violations: Violations) -> dict[Conjecture, int]:
+def strongest(costs: Mapping[T, int], violations: Callable[[T], int], length: Callable[[T], int]) -> dict[T, int]:
     """The clauses that no other one of about their cost implies, the cheapest first, each with its cost.
 
+    `violations` has a bit for each state in which a clause is false.
     Of equivalent clauses, the shortest stays. A clause takes over the cost of those that it replaces.
     """
-    kept: dict[Conjecture, int] = {}
+    kept: dict[T, int] = {}
     for clause in sorted(costs, key=costs.__getitem__):
         own = violations(clause)
         stronger = [other for other in kept if _is_within(own, violations(other))]
-        if all(violations(other) == own and _length(clause) < _length(other) for other in stronger):
+        if all(violations(other) == own and length(clause) < length(other) for other in stronger):
             weaker = [
                 k
                 for k in kept
@@ -39,14 +37,9 @@ def strongest(costs: Mapping[Conjecture, int], violations: Violations) -> dict[C
     return dict(sorted(kept.items(), key=lambda pair: pair[1]))
 
 
-def is_among(clause: Conjecture, others: Collection[Conjecture], violations: Violations) -> bool:
-    """Whether the clause is equivalent to one of the others."""
-    own = violations(clause)
-    return clause in others or (own.bit_count() >= LEAST_VIOLATIONS and own in map(violations, others))
-
-
-def _length(clause: Conjecture) -> int:
-    return sum(1 for _ in subterms(clause.formula))
+def telling(violations: Iterable[int]) -> set[int]:
+    """The violations that are so many that another clause with the same ones counts as equivalent."""
+    return {each for each in violations if each.bit_count() >= LEAST_VIOLATIONS}
 
 
 def _is_within(part: int, whole: int) -> bool:

@@ -106,11 +106,17 @@ class Analysis(Totality):
         values = {b.uid: argument for b, argument in zip(definition.parameters, call.arguments, strict=True)}
         return substitute(freshened(definition.body), values)
 
-    def inlined(self, expr: ir.Expr) -> ir.Expr:
-        """The expression with all calls replaced by the bodies of definitions."""
+    def is_arithmetic(self, name: str) -> bool:
+        """Whether a definition computes an integer from integers and constants."""
+        definition = self.definitions[name]
+        types = {ty.erased(definition.type), *(ty.erased(each.type) for each in definition.parameters)}
+        return bool(definition.parameters) and types == {ty.Int()} and not self.definition_reads(name)
+
+    def inlined(self, expr: ir.Expr, is_kept: Callable[[str], bool] = lambda _: False) -> ir.Expr:
+        """The expression with the calls replaced by the bodies of definitions, except those that are kept."""
 
         def unfold(e: ir.Expr) -> ir.Expr:
-            return self.inlined(self.unfolded(e)) if isinstance(e, ir.Call) else e
+            return self.inlined(self.unfolded(e), is_kept) if isinstance(e, ir.Call) and not is_kept(e.name) else e
 
         return bottom_up(expr, unfold)
 

@@ -34,12 +34,19 @@ class Quantities:
         self._parts = list(self._read())
         integers = [each for each in self._parts if each.term.type == ty.Int()]
         self.numbers = [each for each in integers if each.term.variables or terms.analysis.reads(each.term.expr)]
+        self.indices = {each.term for each in self.numbers if operators.usage.is_index(each.term.expr)}
+        """The numbers that name places. They are not added up, and no size or sum bounds them."""
+        self._amounts = [each for each in self.numbers if each.term not in self.indices]
+        self._keys = [*dict.fromkeys(key for each in self._parts for key in _numeric_keys(each.term))]
         self.entries = [each for number in self.numbers for each in self._for_each_tag(number)]
         self.constants = [each.term for each in integers if each not in self.numbers and not each.guards]
+        self.numbers += map(Guarded, self._keys)
+        self.indices.update(self._keys)
         self.sizes = [
             terms.of(ir.SizeOf(ty.Sort(s.name), type=ty.Int(), span=spec.span)) for s in spec.sorts if not s.single
         ]
-        self.tests = [Guarded(test, each.guards) for each in self._parts for test in self._tests(each.term)]
+        tested = (each for each in self._parts if not _tests_any_number(each.term))
+        self.tests = [Guarded(test, each.guards) for each in tested for test in self._tests(each.term)]
 
     def _key(self, type_: ty.Type, beside: list[Term]) -> Term:
         is_single = ty.show(type_) in self._terms.spec.fixed_sizes
@@ -139,7 +146,7 @@ class Quantities:
         sets = [terms.of(terms.make.read(v)) for v in self._operators.messages.values() if isinstance(v.type, ty.Set)]
         sets += [each.term for each in self._parts if isinstance(each.term.type, ty.Set) and not each.guards]
         yield from (terms.of(ir.Size(each.expr, type=ty.Int(), span=terms.spec.span)) for each in sets)
-        for number, guards in self.numbers:
+        for number, guards in self._amounts:
             yield from (self._total(x, guards, number) for x in number.variables if x.type not in flying)
         yield from self._filtered(self._filters())
 
@@ -164,7 +171,7 @@ class Quantities:
     def _filtered(self, filters: Sequence[tuple[Term, ...]]) -> Iterator[Term]:
         for tests in filters:
             yield from (self._total(x, tests) for x in tests[-1].variables if not isinstance(x.type, ty.Enum))
-        for tests, (number, guards) in product(filters, self.numbers):
+        for tests, (number, guards) in product(filters, self._amounts):
             yield from (self._total(x, (*tests, *guards), number) for x in number.variables if x in tests[-1].variables)
 
     def _total(self, x: Term, tests: tuple[Term, ...], number: Term | None = None) -> Term:
@@ -184,6 +191,17 @@ class Quantities:
         so_far, zero = make.binder(ty.Int()), make.constant(ty.Int(), 0)
         body = terms.computed(terms.of(make.local(so_far)), "+", terms.replaced(number, bound)).expr
         return terms.of(ir.Fold("sum", (binder, so_far), zero, where, body, type=ty.Int(), span=make.span))
+
+
+def _numeric_keys(term: Term) -> Iterator[Term]:
+    """The variables that are keys of maps, and numbers. A counter can tell how far such a map is filled."""
+    entries = (x for x in term.subterms() if x.operation is ir.At and isinstance(x.parts[0].type, ty.Map))
+    return (x.parts[1] for x in entries if x.parts[1] in term.variables and x.parts[1].type == ty.Int())
+
+
+def _tests_any_number(term: Term) -> bool:
+    """Whether a formula has a number that is not a key. A quantity would share that variable only by chance."""
+    return term.operation in (ir.Call, ir.Quantified) and any(x.type == ty.Int() for x in term.variables)
 
 
 def _is_flying(test: Term) -> bool:

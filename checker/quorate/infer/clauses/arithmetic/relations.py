@@ -51,7 +51,7 @@ class Relations:
     """The relations of one spec. A *world* is the rows with equal constants and sizes. `tick` is called often."""
 
     def __init__(self, terms: Terms, found: Quantities, columns: Columns, tick: Callable[[], None]) -> None:
-        self._terms, self._columns, self._tick = terms, columns, tick
+        self._terms, self._columns, self._tick, self._indices = terms, columns, tick, found.indices
         self._levels, self._offset = cache(self._sum_levels), cache(self._fit)
         constants = [x for x in (*found.constants, *found.sizes) if columns.of(x)]
         self._worlds = [columns.where(terms.true)]
@@ -196,6 +196,7 @@ class Relations:
         """Premises, each with its guards, and a form with at most one total. More premises get simpler forms."""
         every = forms_of((x for x in self._guards if x not in self._flying), *range(1, _LONGEST_BOUND + 1))
         wanted = (f for f in every if all(x in self._numbers for _, x in f[:-1] or f))
+        wanted = (f for f in wanted if f[-1][1] in self._numbers or all(x not in self._indices for _, x in f))
         forms = list(islice((f for f in wanted if len({*f}) == len(f)), _MOST_FORMS))
         pairs = [f for f in forms if len(f) <= 2]
         differences = [f for f in pairs if sum(sign for sign, _ in f) == 0 and f[-1][1] in self._numbers]

@@ -7,7 +7,7 @@ from dataclasses import field
 
 from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.steps import Write
-from quorate.infer.clauses.derivation.terms import Term, Terms
+from quorate.infer.clauses.derivation.terms import Location, Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen_by_identity
@@ -54,16 +54,16 @@ class Anchors:
     def __init__(self, terms: Terms) -> None:
         self._terms = terms
         self._declared = {terms.of(terms.make.read(each)): each for each in terms.spec.variables}
-        self._places: dict[tuple[Term, int, bool], tuple[Term, Term | None]] = {}
-        self._anchors: dict[tuple[Term, int, bool], dict[tuple[Term, ...], Anchor]] = {}
+        self._places: dict[tuple[Location, bool], tuple[Term, Term | None]] = {}
+        self._anchors: dict[tuple[Location, bool], dict[tuple[Term, ...], Anchor]] = {}
 
     def of(self, write: Write) -> Anchor | None:
         """The anchor of a write; None if it leaves nothing behind, or if the writes of its entries cover it."""
-        terms, (variable, keys) = self._terms, write.place.entry()
+        terms, (location, _) = self._terms, write.place.location()
         is_blank = write.value.is_literal and not is_tag(write.value) and not isinstance(write.value.type, ty.Int)
         if not write.adds and (is_blank or isinstance(write.place.type, ty.Map | ty.Set)):
             return None
-        if (kind := (variable, len(keys), write.adds)) not in self._places:
+        if (kind := (location, write.adds)) not in self._places:
             self._places[kind] = self._place(*kind)
         place, member = self._places[kind]
         parts = components(terms, member or place, write.value)
@@ -79,22 +79,24 @@ class Anchors:
 
     def matching(self, place: Term, member: Term | None = None) -> Iterator[tuple[Anchor, dict[Term, Term]]]:
         """The anchors for an entry or for its member, each with the values of its variables."""
-        variable, keys = place.entry()
-        for anchor in self._anchors.get((variable, len(keys), member is not None), {}).values():
+        location, keys = place.location()
+        for anchor in self._anchors.get((location, member is not None), {}).values():
             yield anchor, dict(zip(anchor.variables, (*keys, *([member] if member else [])), strict=True))
 
-    def _place(self, variable: Term, keys: int, adds: bool) -> tuple[Term, Term | None]:
-        place, type_ = variable, self._declared[variable].type
-        for _ in range(keys):
-            key, type_ = ty.component_types(type_)
-            place = self._terms.at(place, self._terms.variable(key))
-        return place, self._terms.variable(ty.component_types(type_)[0]) if adds else None
+    def _place(self, location: Location, adds: bool) -> tuple[Term, Term | None]:
+        terms, place, type_ = self._terms, location.variable, self._declared[location.variable].type
+        for name in location.path:
+            if name is None:
+                key, type_ = ty.component_types(type_)
+                place = terms.at(place, terms.variable(key))
+            else:
+                assert isinstance(type_, ty.Record | ty.Message)
+                place, type_ = terms.field(place, name), dict(ty.fields(terms.spec, type_))[name]
+        return place, terms.variable(ty.component_types(type_)[0]) if adds else None
 
     def _not_initial(self, place: Term) -> list[Term]:
-        terms, (variable, keys) = self._terms, place.entry()
+        terms, variable = self._terms, place.location()[0].variable
         if (initial := self._declared[variable].initial) is None:
             return []
-        start = terms.of(initial)
-        for key in keys:
-            start = terms.at(start, key)
+        start = terms.replaced(place, {variable: terms.of(initial)})
         return [terms.compare(place, "!=", start)] if start.operation is ir.Const else []

@@ -64,10 +64,15 @@ def _is_balance(bound: Term) -> bool:
     return has_copies or sum(x.operation in (ir.Size, ir.Fold) for x in parts(bound)) > 1
 
 
-def _has_only_totals(term: Term) -> bool:
-    if term.operation in ("==", "+"):
-        return all(map(_has_only_totals, term.parts))
-    return term.operation in (ir.Size, ir.Fold)
+def _has_only_totals(claim: Term) -> bool:
+    """The length of a sequence is a total beside one that counts its items."""
+
+    def parts(term: Term) -> list[Term]:
+        return [x for part in term.parts for x in parts(part)] if term.operation in ("==", "+") else [term]
+
+    totals = [x for x in parts(claim) if x.operation in (ir.Size, ir.Fold)]
+    lengths = {x for total in totals for x in total.subterms() if x.operation is ir.Length}
+    return all(x in totals or x in lengths for x in parts(claim))
 
 
 class _Derivation:

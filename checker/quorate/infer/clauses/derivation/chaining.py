@@ -17,7 +17,7 @@ class Site:
 
     def __init__(self, step: Step, write: Write, anchor: Anchor) -> None:
         self.step, self.anchor, self.terms = step, anchor, step.terms
-        terms, written = step.terms, (*write.place.entry()[1], write.value)
+        terms, written = step.terms, (*write.place.location()[1], write.value)
         variables = dict.fromkeys(x for each in (*written, *write.conditions) for x in each.variables)
         one = {x: step.unknown(terms.binders[x].type) for x in variables if x in terms.universals}
         tests = [terms.replaced(each, one) for each in write.conditions]

@@ -24,6 +24,7 @@ _HOPS = 2  # the equations that are used within each other
 _LASTING = (
     *(ir.Const, ir.NoneValue, ir.Read, ir.At, ir.FieldOf, ir.Lift, ir.Unwrap, ir.Construct, ir.Length, ir.Prefix),
     *(ir.Not, ir.And, ir.Or, ir.Quantified, ir.SetOf, ir.SetLiteral, ir.Size, ir.SizeOf, ir.SentMatch, ir.Binary),
+    *(ir.Divide, ir.Call),
 )
 """The operations that a lemma can have. The others describe a change, or cannot be tested in the sample."""
 

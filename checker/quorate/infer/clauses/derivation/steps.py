@@ -62,7 +62,9 @@ class Step:
 
     def _term(self, expr: ir.Expr, values: dict[Term, Term] | None = None) -> Term:
         terms = self.terms
-        found = terms.replaced(terms.of(terms.analysis.inlined(expr)), values or self._values)
+        found = terms.replaced(
+            terms.of(terms.analysis.inlined(expr, terms.analysis.is_arithmetic)), values or self._values
+        )
         return found if found.size <= _LARGEST else self.unknown(found.type)
 
     def _bind(
@@ -156,6 +158,8 @@ class Step:
                 while whole.operation is ir.WithAt and whole.parts[1] is key:  # it is overwritten
                     whole = whole.parts[0]
                 inner = [Write(conditions, terms.at(place, key), entry), Write(conditions, place, whole)]
+            case Term(ir.WithField, (whole, entry), expr=ir.WithField(field=name)):
+                inner = [Write(conditions, terms.field(place, name), entry), Write(conditions, place, whole)]
             case Term(type=ty.Map(keys)):
                 yield from () if value.operation is ir.MapOf else (write,)
                 key = terms.universal(keys, (*conditions, place))

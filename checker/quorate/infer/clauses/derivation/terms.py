@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from itertools import count
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
@@ -51,6 +51,21 @@ class Term:
             return self, ()
         whole, keys = self.parts[0].entry()
         return whole, (*keys, self.parts[1])
+
+    def location(self) -> tuple[Location, tuple[Term, ...]]:
+        """Like `entry`, but fields can come between the keys."""
+        if not isinstance(self.expr, ir.At | ir.FieldOf):
+            return Location(self, ()), ()
+        (variable, path), keys = self.parts[0].location()
+        step = self.expr.field if isinstance(self.expr, ir.FieldOf) else None
+        return Location(variable, (*path, step)), (*keys, *self.parts[1:])
+
+
+class Location(NamedTuple):
+    """A part of a variable, whatever its keys are. The `path` has the name of each field, and None for each key."""
+
+    variable: Term
+    path: tuple[str | None, ...]
 
 
 def _side(term: Term) -> tuple[object, ...]:
@@ -129,8 +144,12 @@ class Terms:
 
     def fields(self, record: Term) -> list[Term]:
         assert isinstance(record.type, ty.Record | ty.Message)
-        layout = ty.fields(self.spec, record.type)
-        return [self.of(ir.FieldOf(record.expr, name, type=type_, span=self.make.span)) for name, type_ in layout]
+        return [self.field(record, name) for name, _ in ty.fields(self.spec, record.type)]
+
+    def field(self, record: Term, name: str) -> Term:
+        assert isinstance(record.type, ty.Record | ty.Message)
+        type_ = dict(ty.fields(self.spec, record.type))[name]
+        return self.of(ir.FieldOf(record.expr, name, type=type_, span=self.make.span))
 
     def record(self, type_: ty.Type, fields: Iterable[Term]) -> Term:
         return self.of(ir.Construct(tuple(each.expr for each in fields), type=type_, span=self.make.span))

@@ -127,9 +127,7 @@ class Atoms:
         for term in terms:
             by_type[ty.erased(_item(term.type))].append(term)
         fitting = cache(lambda type_, place: self._fitting(type_, place, by_type[ty.erased(_item(type_))], most))
-        return [
-            (o, [fitting(b.type, place) for b, place in zip(o.parameters, o.places, strict=True)]) for o in operators
-        ]
+        return [(o, [*map(fitting, self._operators.argument_types(o), o.places)]) for o in operators]
 
     def _fitting(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> _ByCost:
         """The terms that can be in a place, by what they cost there."""

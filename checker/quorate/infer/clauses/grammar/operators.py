@@ -11,6 +11,7 @@ from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import copies_of, counted, on_link, positions
 from quorate.language.ir import build
 from quorate.language.traverse import everything, free, subterms
@@ -42,7 +43,8 @@ class Operators:
     """
 
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
-        self.spec, self._tables, self._make, self._usage = tables.spec, tables, make, usage
+        self.spec, self._tables, self._make, self.usage = tables.spec, tables, make, usage
+        self._analysis = Analysis(self.spec)
         named = tables.roots.keys() - {p.asserted for p in self.spec.properties}
         self._stored = [v for v in tables.variables if v.name in named and v.kind not in _UNWRITTEN]
         sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set | ty.Bag)]
@@ -116,14 +118,24 @@ class Operators:
             return False
         return all(part.name in self._names for part in parts if isinstance(part, ir.Read | ir.Call))
 
+    def argument_types(self, operator: Operator) -> list[ty.Type]:
+        """A number must have the range of its parameter, unless a definition computes all its keys from it."""
+        types = [each.type for each in operator.parameters]
+        if not isinstance(operator.expr, ir.Call):
+            return types
+        parts = subterms(self._analysis.inlined(operator.expr, self._analysis.is_arithmetic))
+        keys = [each.key for each in parts if isinstance(each, ir.At) and isinstance(each.key.type, ty.Int)]
+        is_computed = bool(keys) and all(isinstance(each, ir.Divide | ir.Call) for each in keys)
+        return [ty.Int() if is_computed and isinstance(each, ty.Range) else each for each in types]
+
     def _is_long(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""
         return len(ty.fields(self.spec, kind)) > 2 and not ty.union(self.spec, kind)
 
     def _with_heads(self, path: Operator) -> Operator:
-        uses = [use for part in subterms(path.expr) for use in self._usage.places(part)]
+        uses = [use for part in subterms(path.expr) for use in self.usage.places(part)]
         places = {key.uid: place for place, key in reversed(uses) if isinstance(key, ir.Local)}
-        head = "" if isinstance(path.expr, ir.Const | ir.Construct) else next(iter(self._usage.heads(path.expr)), "?")
+        head = "" if isinstance(path.expr, ir.Const | ir.Construct) else next(iter(self.usage.heads(path.expr)), "?")
         ordered = tuple(places.get(binder.uid, "?") for binder in path.parameters)
         return replace(path, head=head, places=ordered)
 

@@ -38,8 +38,13 @@ class Quotations:
         self._parts += [(p, IN_STEP) for p in everything((spec.actions, spec.procedures)) if isinstance(p, ir.Expr)]
 
     def terms(self) -> Iterator[Operator]:
+        """A size that is only compared with a literal is not among them. Solvers find it far harder as a number."""
+        tests = (part for part, _ in self._parts if isinstance(part, ir.Binary) and part.type == ty.Bool())
+        bounded = {
+            id(each.left) for each in tests if isinstance(each.left, ir.Size) and isinstance(each.right, ir.Const)
+        }
         for part, _ in self._parts:
-            if isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int):
+            if isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int) and id(part) not in bounded:
                 yield from (replace(each, head="?") for each in self._quoted(part, NUMBER))
             elif isinstance(part, ir.Construct) and ty.union(self._operators.spec, part.type):
                 yield from self._quoted(part, CONSTRUCTED)

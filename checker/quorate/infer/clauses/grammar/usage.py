@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.infer.clauses.grammar.phrases import Head
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.traverse import children, everything
 
 _COMPARISONS = ("==", "!=", "<", "<=", ">", ">=", "subset")
 
@@ -18,6 +18,7 @@ class Usage:
     def __init__(self, spec: ir.Spec) -> None:
         self._spec = spec
         self._related: set[tuple[Head, Head]] = set()
+        self._copies: set[tuple[Head, Head]] = set()
         self._named: dict[int, list[ir.Expr]] = {}
         self._definitions = {each.name: each for each in spec.definitions}
         parts = list(everything((spec.actions, spec.procedures, spec.definitions, spec.properties)))
@@ -37,6 +38,28 @@ class Usage:
             if isinstance(part, ir.Node):
                 for place, argument in self.places(part):
                     self._relate(place, argument)
+        keys = (each.key for each in parts if isinstance(each, ir.At | ir.WithAt))
+        stored = {head for key in keys for head in self._operands(key) if head not in {c.name for c in spec.constants}}
+        self._indices = self._with_copies(stored)
+
+    def is_index(self, number: ir.Expr) -> bool:
+        """Whether a number names a place, and is not an amount: the spec computes a key from it or from a copy."""
+        return not self._indices.isdisjoint(self.heads(number))
+
+    def _operands(self, number: ir.Expr) -> list[Head]:
+        """The heads of the numbers from which an expression is computed."""
+        match number:
+            case ir.Binary() | ir.Divide() | ir.Call() if isinstance(number.type, ty.Int):
+                return [head for part in children(number) for head in self._operands(part)]
+            case ir.Local(uid=uid):
+                return [head for value in self._named.get(uid, ()) for head in self._operands(value)]
+            case _:
+                return self.heads(number) if isinstance(number.type, ty.Int) else []
+
+    def _with_copies(self, heads: set[Head]) -> set[Head]:
+        while more := {target for target, source in self._copies if source in heads} - heads:
+            heads |= more
+        return heads
 
     def are_related(self, a: Head, b: Head) -> bool:
         return a == b or (a, b) in self._related or (b, a) in self._related
@@ -113,6 +136,9 @@ class Usage:
                     self._assign(f"{target}.{name}", part)
             case _:
                 self._relate(target, value)
+                self._copies.update((target, head) for head in self.heads(value))
+                if isinstance(value, ir.Append):
+                    self._copies.update((f"{target}[]", head) for head in self.heads(value.item))
                 if isinstance(value.type, ty.Map | ty.Seq):
                     for head in self.heads(value):
                         self._related.add((f"{target}[]", f"{head}[]"))

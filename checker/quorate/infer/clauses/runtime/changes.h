@@ -27,7 +27,7 @@ static Cell random_value(const Block *block, int32_t domain, uint64_t random)
 #define TRIES_PER_CHANGE 64 /* so that the loop ends if few tables can change */
 #define CLEAR_ONE_IN 8      /* of the changes clear a table, which single changes would almost never do */
 
-/* Give a cell a random value, or clear a table: once in some states, and often in others. */
+/* Give a cell a random value, or clear a table: once in some states, and often in others. The block must be new. */
 void mutate(const Circuit *circuit, Block *block, uint64_t seed)
 {
     for (int32_t lane = 0; lane < block->count && circuit->table_count; lane++)
@@ -57,6 +57,7 @@ void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent,
           const Conditions *conditions, uint64_t seed, uint64_t clear_odds, uint64_t work)
 {
     Evaluation e = {.circuit = circuit, .block = block, .lane = lane};
+    free(block->loops), block->loops = NULL;
     size_t tables = (size_t)circuit->table_count;
     for (size_t t = 0; t < tables; t++)
         for (size_t k = 0; k < entries_of(circuit, block, t); k++) *cell_of(block, t, k, lane) = *cell_of(block, t, k, parent);

@@ -15,13 +15,15 @@
 #define LANE_WORDS (LANES / 64)
 #define MOST_KEYS 6     /* of a table */
 #define MOST_REGISTERS 64 /* the holes of an atom, then the variables of its quantifiers */
+#define LOOP_SLOTS 512    /* of the cache of a block */
 #define EACH_LANE for (int i = 0; i < LANES; i++)
 
 typedef int8_t Cell;
 
 /* See `Gate` in gates.py. */
 enum {
-    CONSTANT, REGISTER, ELEMENTS, LEAST, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, BIT, SELECT, SOME, SUM
+    CONSTANT, REGISTER, ELEMENTS, LEAST, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, QUOTIENT, BIT, SELECT,
+    SOME, SUM, GREATEST
 };
 
 typedef struct {
@@ -36,6 +38,12 @@ typedef struct {
     int32_t keys, domain[MOST_KEYS];
 } Table;
 
+/* The result of a loop, for one choice of the registers that it reads. Many atoms and clauses share their loops. */
+typedef struct {
+    uint64_t hash;
+    Cell lanes[LANES];
+} Loop;
+
 /* Up to LANES states of one instance. Cell k of a table in state i is `cells[(first[table] + k) * stride + i]`. */
 typedef struct {
     int32_t count, stride; /* the stride is 1 for a single state, and LANES otherwise */
@@ -43,11 +51,13 @@ typedef struct {
     int32_t *filled;       /* the same as `size`, but without the slots that were empty at first */
     size_t *first;
     Cell *cells;
+    Loop *loops;    /* a cache, or NULL if the cells can change */
     int32_t number; /* in the cache of atoms, or 0; with the address as its key, the counted work would vary */
 } Block;
 
 typedef struct {
     const Gate *gates;
+    const uint64_t *inputs; /* for each gate, a bit for each register that it reads */
     const Table *tables;
     int32_t table_count, domain_count;
 } Circuit;
@@ -59,6 +69,9 @@ typedef struct {
     int32_t lane;  /* for `value_in_lane` */
     int32_t registers[MOST_REGISTERS];
 } Evaluation;
+
+/* The division is that of floats, which a compiler can vectorise. The offset makes it round down. */
+HOT Cell divided(Cell a, Cell b) { return b > 0 ? (Cell)((int)((float)(a + 128 * b) / (float)b) - 128) : 0; }
 
 static int value_in_lane(Evaluation *e, int32_t number)
 {
@@ -87,13 +100,15 @@ static int value_in_lane(Evaluation *e, int32_t number)
     case ADD: return (Cell)(value_in_lane(e, g->a) + value_in_lane(e, g->b));
     case SUBTRACT: return (Cell)(value_in_lane(e, g->a) - value_in_lane(e, g->b));
     case MULTIPLY: return (Cell)(value_in_lane(e, g->a) * value_in_lane(e, g->b));
+    case QUOTIENT: return divided((Cell)value_in_lane(e, g->a), (Cell)value_in_lane(e, g->b));
     case BIT: return value_in_lane(e, g->a) >> (value_in_lane(e, g->b) & 7) & 1;
     case SELECT: return value_in_lane(e, value_in_lane(e, g->a) ? g->b : g->c);
     default: {
         int32_t outer = e->registers[g->a], total = 0;
         for (int32_t k = 0; k < block->size[g->b] && !(total && g->operation == SOME); k++) {
             e->registers[g->a] = block->low[g->b] + k;
-            total += value_in_lane(e, g->c);
+            int body = value_in_lane(e, g->c);
+            total = g->operation != GREATEST ? total + body : body ? block->low[g->b] + k : total;
         }
         e->registers[g->a] = outer;
         return (Cell)total;
@@ -115,11 +130,15 @@ LANEWISE(lanes_and, a[i] & b[i])
 LANEWISE(lanes_or_and, out[i] | (a[i] & -b[i]))
 LANEWISE(lanes_equal, a[i] == b[i])
 LANEWISE(lanes_equal_to, a[i] == b[0])
+LANEWISE(lanes_set_to, a[i] ? b[0] : out[i])
 LANEWISE(lanes_less, a[i] < b[i])
 LANEWISE(lanes_add, a[i] + b[i])
 LANEWISE(lanes_subtract, a[i] - b[i])
 LANEWISE(lanes_multiply, a[i] * b[i])
+LANEWISE(lanes_quotient, divided(a[i], b[i]))
 LANEWISE(lanes_bit, a[i] >> (b[i] & 7) & 1)
+
+static void lanes_add_to(Cell *restrict out, const Cell *restrict a) { EACH_LANE out[i] = (Cell)(out[i] + a[i]); }
 
 static bool is_zero(const Cell *a)
 {
@@ -153,6 +172,33 @@ static const Cell *look_up(Evaluation *e, int32_t table, const int32_t *domain, 
     return out;
 }
 
+static const Cell *loop(Evaluation *e, const Gate *g, Cell *out)
+{
+    int32_t outer = e->registers[g->a];
+    Cell buffer[LANES];
+    memset(out, 0, LANES);
+    for (int32_t k = 0; k < e->block->size[g->b]; k++) {
+        Cell element = (Cell)(e->registers[g->a] = e->block->low[g->b] + k);
+        const Cell *body = values(e, g->c, buffer);
+        if (g->operation == SOME) lanes_or_and(out, body, body);
+        else if (g->operation == SUM) lanes_add_to(out, body);
+        else lanes_set_to(out, body, &element);
+    }
+    e->registers[g->a] = outer;
+    return out;
+}
+
+static const Cell *known_loop(Evaluation *e, int32_t number, Cell *out)
+{
+    uint64_t hash = mix(1, (uint64_t)number);
+    FOR_EACH_BIT(r, e->circuit->inputs[number]) hash = mix(hash, (uint64_t)e->registers[r]);
+    Loop *known = &e->block->loops[hash % LOOP_SLOTS];
+    if (known->hash == hash) return memcpy(out, known->lanes, LANES);
+    memcpy(known->lanes, loop(e, &e->circuit->gates[number], out), LANES);
+    known->hash = hash;
+    return out;
+}
+
 static const Cell *values(Evaluation *e, int32_t number, Cell *out)
 {
     const Gate *gates = e->circuit->gates, *g = &gates[number];
@@ -160,18 +206,7 @@ static const Cell *values(Evaluation *e, int32_t number, Cell *out)
     e->work += 3;
     if (g->operation <= LEAST) return memset(out, value_in_lane(e, number), LANES);
     if (g->operation == LOAD) return look_up(e, g->a, e->circuit->tables[g->a].domain, g->b, 0, out);
-    if (g->operation >= SOME) {
-        int32_t outer = e->registers[g->a];
-        memset(second, 0, LANES);
-        for (int32_t k = 0; k < e->block->size[g->b]; k++) {
-            e->registers[g->a] = e->block->low[g->b] + k;
-            const Cell *body = values(e, g->c, first);
-            if (g->operation == SOME) lanes_or_and(second, body, body);
-            else memcpy(second, lanes_add(out, second, body), LANES);
-        }
-        e->registers[g->a] = outer;
-        return memcpy(out, second, LANES);
-    }
+    if (g->operation >= SOME) return e->block->loops ? known_loop(e, number, out) : loop(e, g, out);
     if (g->operation == EQUAL && gates[g->a].operation <= REGISTER) {
         one = (Cell)value_in_lane(e, g->a);
         return lanes_equal_to(out, values(e, g->b, first), &one);
@@ -187,6 +222,7 @@ static const Cell *values(Evaluation *e, int32_t number, Cell *out)
     case ADD: return lanes_add(out, a, b);
     case SUBTRACT: return lanes_subtract(out, a, b);
     case MULTIPLY: return lanes_multiply(out, a, b);
+    case QUOTIENT: return lanes_quotient(out, a, b);
     case BIT: return lanes_bit(out, a, b);
     default: {
         Cell third[LANES], otherwise[LANES];

@@ -182,6 +182,7 @@ typedef struct {
     int32_t order[MOST_VARIABLES], variables; /* those that the cube uses */
     int32_t due[MOST_LITERALS];               /* the number of variables after which a literal can be evaluated */
     int32_t choice[MOST_VARIABLES];
+    Lanes *all; /* NULL, or it collects the states of all witnesses */
 } Witness;
 
 static Witness witness_of(Samples *s, const Template *t, const Cube *cube)
@@ -210,6 +211,10 @@ static bool complete(Witness *w, int32_t chosen, Lanes lanes)
         uint64_t any = 0;
         for (int i = 0; i < LANE_WORDS; i++) any |= lanes.word[i] &= own.word[i];
         if (!any) return false;
+    }
+    if (chosen == w->variables && w->all) {
+        for (int i = 0; i < LANE_WORDS; i++) w->all->word[i] |= lanes.word[i];
+        return false;
     }
     if (chosen == w->variables) {
         int i = 0;
@@ -311,6 +316,13 @@ int32_t refuting_block(Samples *s, const Template *t, const Cube *cube, int32_t 
     Witness w = witness_of(s, t, cube);
     while (first < end && !is_in_block(&w, s->blocks[first])) first++;
     return first;
+}
+
+/* For each block, add to `found` the states that satisfy a cube. */
+void satisfying(Samples *s, const Template *t, const Cube *cube, Block *const *blocks, int32_t count, Lanes *found)
+{
+    Witness w = witness_of(s, t, cube);
+    for (int32_t i = 0; i < count; i++) w.all = &found[i], is_in_block(&w, blocks[i]);
 }
 
 bool open_samples(Samples *s)

@@ -132,7 +132,7 @@ static size_t entries_of(const Circuit *circuit, const Block *block, size_t tabl
 
 void free_block(Block *block)
 {
-    if (block) free(block->cells);
+    if (block) free(block->cells), free(block->loops);
     free(block);
 }
 
@@ -154,6 +154,7 @@ Block *new_block(const Circuit *circuit, const Packing *packing, const uint64_t 
         cells += entries_of(circuit, block, t);
     }
     if (!(block->cells = calloc(cells + 1, (size_t)block->stride))) return free_block(block), NULL;
+    block->loops = count > 1 ? calloc(LOOP_SLOTS, sizeof *block->loops) : NULL;
     unpack_states(packing, states, block);
     return block;
 }
