@@ -10,7 +10,6 @@ from quorate.infer.search.goals import Goals
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.prove.prove import planned
 from quorate.prove.solver.finite_scope import scope
-from quorate.prove.solver.profile import Profile
 
 from tests.prove.proving import spec
 
@@ -33,7 +32,7 @@ step Silent
 
 
 def search_for(text):
-    return closing(Strengthening(Goals(planned(spec(text))), mock.Mock, Profile(), lambda _: None))
+    return closing(Strengthening(Goals(planned(spec(text))), mock.Mock, lambda _: None))
 
 
 def test_clauses_that_only_need_each_other_are_removed_together():
@@ -70,6 +69,6 @@ def test_a_time_limit_can_end_the_grounding_of_a_goal(monkeypatch):
     monkeypatch.setattr(scopes, "_SLICE", 1e-6)
     goals, calls = Goals(plan := planned(spec(ALARM))), []
     (goal,) = (goals.of_obligation(o) for o in plan.obligations if o.action == "ring")
-    with closing(scopes.ScopeSolver(goals, scope(plan, 2), Profile(), calls.append)) as solver:
+    with closing(scopes.ScopeSolver(goals, scope(plan, 2), calls.append)) as solver:
         assert solver.follows(goal, []) is False
     assert set(calls) == {goal}

@@ -59,7 +59,7 @@ def test_slots_give_the_same_answers_with_fewer_clauses(lemmas: str, failures: i
             outcome = few.decide(o.facts, o.goal, smallest=False)
             assert type(outcome) is type(whole.decide(o.facts, o.goal, smallest=False))
             if isinstance(outcome, FiniteModel):
-                found += confirmed(of, o, outcome, few) is not None
+                found += confirmed(of, o, outcome, few.grounder) is not None
         assert found == failures
         assert whole.is_exact and not few.is_exact
         assert 2 * len(few.grounder.circuit.clauses) < len(whole.grounder.circuit.clauses)

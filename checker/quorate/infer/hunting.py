@@ -11,6 +11,8 @@ from quorate.verdict import Verdict
 
 _SHARE = 1 / 5
 _FIRST_TURN = 1.0  # seconds; a shorter turn would only compile
+HEAD_START = 30.0
+"""The seconds for which a search that has not failed runs alone. Its sample of states already shows most violations."""
 
 
 class HuntInTurns:

@@ -15,6 +15,7 @@ from functools import partial
 from quorate.failed_proofs.growing import ROUNDS
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
+from quorate.infer.hunting import HEAD_START
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage
 from quorate.infer.search.fallbacks import Additions, Fallbacks
 from quorate.infer.search.goals import Goals, InductionGoal
@@ -75,6 +76,7 @@ class _Session:
         self.clauses: ClauseSource | None = None
         self.failing: _Failing = ()
         self.stuck = self.obligation = ""
+        self.has_failed = False
         self.undecided: tuple[str, ...] = ()
 
     def result(self, cut: Cut) -> Repair:
@@ -103,7 +105,7 @@ class _Session:
             self.obligation = search.purpose(goal) or self.obligation
         self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation)
         self.verifier.tick()
-        if stage == "searching":
+        if stage == "searching" and (self.has_failed or self.clock.seconds > HEAD_START):
             self.verifier.hunt()
 
     def of_proof(self) -> ir.Spec:
@@ -162,11 +164,11 @@ class _Session:
         if not failing:
             return
         self.explore(failing, _STATES_BEFORE, 0)
-        goals, profile = Goals(self.verifier.plan(base)), self.options.profile
+        goals = Goals(self.verifier.plan(base))
         if not goals.plan.constraints.assumed:
             self.verifier.find_false_ranges(failing, _STATES_BEFORE)
         self.verifier.start_hunt(failing)
-        search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.note_goal(search, goal))
+        search: Strengthening = Strengthening(goals, self.source, lambda goal: self.note_goal(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search, [str(line.name) for line in self.verifier.dropped])
             search.offer([*self.known, *self.rest_of_false()])
@@ -197,7 +199,7 @@ class _Session:
                     earlier = own if len(undecided) > 1 else earlier
                     steps += [fallbacks.try_larger_scopes, fallbacks.conclude, fallbacks.narrow]
                     if patch is not None and len(undecided) <= _AVOIDING_ROUNDS:
-                        steps.append(partial(fallbacks.avoid, names=patch.names))
+                        steps += (partial(each, names=patch.names) for each in (fallbacks.restore, fallbacks.avoid))
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
@@ -237,7 +239,7 @@ class _Session:
                 search.reduce()
                 self.enter("searching")
                 return
-            self.stuck = o.name
+            self.stuck, self.has_failed = o.name, True
             if number == 0:
                 self.explore(failing, _STATES_AFTER, ROUNDS)
                 self.verifier.postpone_ranges(failing, o.place.line)

@@ -115,7 +115,7 @@ def _support(
         if goal.origin is not o or turn.is_late:
             raise _Enough
 
-    with closing(Strengthening(goals, source, options.profile, working)) as search:
+    with closing(Strengthening(goals, source, working)) as search:
         search.require([o])
         for scope in ScopeSizes(goals.plan).first():
             search.add_scope(scope)

@@ -167,7 +167,6 @@ class Verifier:
             return
         names = {*suspects(self.spec, failing), *lost(self.verdict)} - self.false.keys()
         self.hunting = HuntInTurns(self.searches, sorted(names), has_false_lemma=bool(self.false))
-        self.hunt()
 
     def hunt(self, *, at_end: bool = False) -> None:
         """Give the hunt a turn if one is due. Raises WrongProtocol and ObligationsChanged."""

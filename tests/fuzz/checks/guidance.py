@@ -26,7 +26,7 @@ def hints_prove_nothing_false(case: Case) -> Finding | None:
                 case.skip("an obligation has no hints")
                 continue
             model = check.decide(o.unguided.facts, o.unguided.goal, smallest=False)
-            is_false = isinstance(model, FiniteModel) and confirmed(plan, o.unguided, model, check) is not None
+            is_false = isinstance(model, FiniteModel) and confirmed(plan, o.unguided, model, check.grounder) is not None
             if is_false and session.first_proof(ObligationWork(o, steps(0.1)), QUERIES) is not None:
                 return Finding("", o.kind, f"`{o.name}` is proved with its hints, but has a counterexample")
     return None

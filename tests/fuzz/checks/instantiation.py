@@ -26,7 +26,7 @@ def answers(case: Case) -> Iterator[tuple[Obligation, bool, bool]]:
         session = QuerySession(QueryWriter(plan, Profile()), check.child)
         for o in (o.unguided or o for o in plan.obligations if not o.decided):
             model = check.decide(o.facts, o.goal, smallest=False)
-            is_false = isinstance(model, FiniteModel) and confirmed(plan, o, model, check) is not None
+            is_false = isinstance(model, FiniteModel) and confirmed(plan, o, model, check.grounder) is not None
             yield o, session.prove(ObligationWork(o, limit), o.facts, QUERY, limit) is not None, is_false
 
 

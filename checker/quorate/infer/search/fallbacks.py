@@ -6,11 +6,13 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search.goals import InductionGoal
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import Strengthening
 from quorate.infer.text.patch import Premises
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import ObligationKind
+from quorate.prove.solver.premise_selection import states_existence
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Status
 
@@ -107,22 +109,36 @@ class Fallbacks:
                 own = tuple(fact for fact in o.hypotheses if fact.source == o.about)
                 self.search.require([replace(o, hypotheses=own, named=True)], instead_of=[o])
 
+    def restore(self, failing: Sequence[ObligationResult], names: Sequence[str]) -> None:
+        """Take back the clauses that the reduction has dropped, if an undecided obligation may need an induction.
+
+        A clause that says that an element exists can lead from each element to a lesser one. In a finite scope, such a
+        descent ends, so other clauses seem needless. `names` has the lemma of each clause.
+        """
+        search, hard = self.search, self._goals(failing, names)
+        used = (p for goal in hard for p in search.support(goal) if isinstance(p, Conjecture))
+        if any(states_existence(search.goals.formula(clause)) for clause in used):
+            search.restore(hard[0])
+
     def avoid(self, failing: Sequence[ObligationResult], names: Sequence[str]) -> None:
         """Reject the costliest clause on which an undecided obligation rests. `names` has the lemma of each clause.
 
         Such an obligation may be true in all finite scopes, but only by an induction over the elements.
         """
-        search, labels = self.search, {(o.property, o.action) for o in failing}
-        lemmas = dict(zip(search.needed(), names, strict=True))
-        hard = [
-            goal
-            for goal in search.goals_of(lemmas)
-            if (goal.origin.about if isinstance(goal.origin, Obligation) else lemmas[goal.origin], goal.action)
-            in labels
-        ]
+        search, hard = self.search, self._goals(failing, names)
         used = {p for goal in hard for p in search.support(goal) if isinstance(p, Conjecture)}
         suspects = used or {goal.origin for goal in hard if isinstance(goal.origin, Conjecture)}
         search.reject(search.pools.by_cost(suspects)[-1:])
+
+    def _goals(self, results: Sequence[ObligationResult], names: Sequence[str]) -> list[InductionGoal]:
+        labels = {(o.property, o.action) for o in results}
+        lemmas = dict(zip(self.search.needed(), names, strict=True))
+        return [
+            goal
+            for goal in self.search.goals_of(lemmas)
+            if (goal.origin.about if isinstance(goal.origin, Obligation) else lemmas[goal.origin], goal.action)
+            in labels
+        ]
 
     def _obligations(self, results: Collection[ObligationResult]) -> list[Obligation]:
         """The obligations of the same properties and actions, unless they are narrowed. Names change with the text."""

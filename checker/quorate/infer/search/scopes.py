@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
+from quorate.infer.search.sat import SatSolver
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
@@ -15,14 +16,12 @@ from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, Uninterpreted
 from quorate.prove.logic.terms import Term, subterms
 from quorate.prove.logic.values import NotInLogic
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
+from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
-from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.slots import with_slots
+from quorate.prove.solver.slots import grounder_of, with_slots
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
 
-_SECONDS = 2.0  # of work for one query; the prover decides the goals that need more
 _SLICE = 0.5  # seconds of work for grounding, after which a time limit can end it
 
 
@@ -32,15 +31,14 @@ class ScopeSolver:
     While it grounds a large goal, it calls `working`, which may raise.
     """
 
-    def __init__(
-        self, goals: Goals, scope: FiniteScope, profile: Profile, working: Callable[[InductionGoal], None]
-    ) -> None:
+    def __init__(self, goals: Goals, scope: FiniteScope, working: Callable[[InductionGoal], None]) -> None:
         self.goals, self.scope, self.working = goals, scope, working
-        self.check = FiniteCheck(scope if scope.slots else with_slots(scope, goals.plan.spec), _SECONDS, profile)
+        self.grounder = grounder_of(scope if scope.slots else with_slots(scope, goals.plan.spec))
+        self._sat = SatSolver(self.grounder.circuit)
         self._grounded: dict[InductionGoal, list[int]] = {}
 
     def close(self) -> None:
-        self.check.close()
+        self._sat.close()
 
     def decide(
         self, goal: InductionGoal, premises: Sequence[Premise], free: int = 0
@@ -49,40 +47,36 @@ class ScopeSolver:
 
         The first `free` ones are equally good. The result is None if the solver cannot decide the goal.
         """
-        fixed, optional = self._fixed(goal), self._literals(goal, map(self.goals.formula, premises))
-        answer = self.check.solve([*fixed, *optional[:free]], model=free == len(premises))
-        low, high = free, free
-        if answer["answer"] == "sat" and free < len(premises):
-            answer, low, high = self.check.solve([*fixed, *optional]), free + 1, len(premises)
-        if answer["answer"] == "sat":
-            return FiniteModel(self.scope, frozenset(answer.get("model", ())))
-        if answer["answer"] != "unsat":
-            return None
-        core = set(answer["core"])
+        sat, fixed, optional = self._sat, self._fixed(goal), self._literals(goal, map(self.goals.formula, premises))
+        answer, low, high = sat.is_satisfiable([*fixed, *optional[:free]]), free, free
+        if answer and free < len(premises):
+            answer, low, high = sat.is_satisfiable([*fixed, *optional]), free + 1, len(premises)
+        if answer is not False:
+            return FiniteModel(self.scope, sat.true_variables()) if answer else None
+        core = sat.core()
         while low < (high := max((i + 1 for i in range(high) if optional[i] in core), default=0)):
             middle = (low + high) // 2  # bisect for the shortest prefix that suffices
-            answer = self.check.solve([*fixed, *optional[:middle]], model=False)
-            if answer["answer"] == "unsat":
-                core, high = set(answer["core"]), middle
+            if sat.is_satisfiable([*fixed, *optional[:middle]]) is False:
+                core, high = sat.core(), middle
             else:
                 low = middle + 1
         used = [x for x in dict.fromkeys(optional) if x in core and x not in fixed]
         if len(costly := [x for x in used if x not in optional[:free]]) > 1:
             kept = [*fixed, *optional[:free], costly[-1]]  # the bisection has shown that the last one is needed
-            few = self.check.solve([*kept, *costly[:-1]], smallest=True, kept=kept, model=False).get("smallest", [])
-            used = self.check.solve(few, model=False).get("core", used)
-        return frozenset(premises[optional.index(x)] for x in used if x not in fixed)
+            core = sat.minimized(kept, costly[:-1], core)
+        return frozenset(premises[optional.index(x)] for x in core.intersection(optional).difference(fixed))
 
     def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool | None:
         """Whether the goal follows; None if the solver cannot decide it."""
-        given = [*self._fixed(goal), *self._literals(goal, map(self.goals.formula, premises))]
-        answer = self.check.solve(given, model=False)["answer"]
-        return {"unsat": True, "sat": False}.get(answer)
+        answer = self._sat.is_satisfiable(
+            [*self._fixed(goal), *self._literals(goal, map(self.goals.formula, premises))]
+        )
+        return None if answer is None else not answer
 
     def state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
         """The state with these values in a counterexample; None if they are not values of their types."""
         plan = self.goals.plan
-        decoder = Decoder(plan.spec, plan.evaluator, Structure(model, self.check.grounder))
+        decoder = Decoder(plan.spec, plan.evaluator, Structure(model, self.grounder))
         try:
             instance = decoder.instance()
             state = decoder.state(instance, {name: values(name) for name in plan.state})
@@ -106,7 +100,7 @@ class ScopeSolver:
         earlier: Counter[Sort] = Counter()
         for term in dict.fromkeys(subterms(goal.formula)):
             if isinstance(term.name, Uninterpreted) and not term.args and isinstance(term.sort, ty.Sort | ty.Quorum):
-                values = self.check.grounder.scalar(term, {})
+                values = self.grounder.scalar(term, {})
                 yield from (-literal for element, literal in values.items() if element > earlier[term.sort])
                 earlier[term.sort] += 1
 
@@ -115,7 +109,7 @@ class ScopeSolver:
 
     def _literal(self, goal: InductionGoal, formula: Term) -> int:
         """Each slice keeps the subformulas that it has finished. Slices grow, so that one of them finishes all."""
-        grounder, seconds = self.check.grounder, 0.0
+        grounder, seconds = self.grounder, 0.0
         while True:
             with suppress(TooCostly), grounder.limited(seconds := seconds + _SLICE):
                 return grounder.literal(formula)

@@ -21,7 +21,6 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue
 from quorate.prove.planning.transitions import transition
 from quorate.prove.solver.finite_scope import FiniteModel
-from quorate.prove.solver.profile import Profile
 from quorate.source import SpecError
 
 _STEPS = 4  # so that each element of a sort can take part in a step of its own
@@ -32,7 +31,7 @@ _State = Mapping[str, SymbolicValue]
 class ShortRuns:
     """The runs of at most a few steps, in all worlds of one scope."""
 
-    def __init__(self, goals: Goals, profile: Profile, working: Callable[[InductionGoal], None]) -> None:
+    def __init__(self, goals: Goals, working: Callable[[InductionGoal], None]) -> None:
         self.goals, self.plan = goals, goals.plan
         symbol, variables = self.plan.evaluator.signature.symbol, self.plan.spec.variables
         later = ({v.name: symbol(v.type, Stored(v.name, i + 1)) for v in variables} for i in range(_STEPS))
@@ -40,7 +39,7 @@ class ShortRuns:
         steps = (self._step(i, *pair) for i, pair in enumerate(pairwise(self.states), start=1))
         self.facts = (*(fact.formula for fact in (*self.plan.axioms, *self.plan.initial)), *steps)
         scope = ScopeSizes(self.plan).largest(self.facts)
-        self.solver = None if scope is None else ScopeSolver(goals, scope, profile, working)
+        self.solver = None if scope is None else ScopeSolver(goals, scope, working)
 
     def close(self) -> None:
         if self.solver is not None:

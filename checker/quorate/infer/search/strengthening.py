@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
+from functools import cache
 from itertools import product
 
 from quorate.infer.clauses.conjectures import Conjecture
@@ -26,7 +27,6 @@ from quorate.prove.failures.counterexample import confirmed
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
-from quorate.prove.solver.profile import Profile
 from quorate.support.frozen import frozen
 
 
@@ -49,10 +49,9 @@ class Strengthening:
         self,
         goals: Goals,
         source: Callable[[], ClauseSource],
-        profile: Profile,
         working: Callable[[InductionGoal], None],
     ) -> None:
-        self.goals, self.source, self.profile, self.working = goals, source, profile, working
+        self.goals, self.source, self.working = goals, source, working
         self.roots: dict[InductionGoal, Obligation] = {}
         """The goals of the obligations of the spec, each with its obligation."""
         self.solvers: list[ScopeSolver] = []
@@ -63,6 +62,9 @@ class Strengthening:
         """For each premise, the goal that has made it needed."""
         self._runs: ShortRuns | None = None
         self.counterexamples = self._effort = 0
+        self._dropped: set[Conjecture] | None = None
+        """The clauses that reductions have dropped; None before the first one."""
+        self._is_restored = False
 
     def close(self) -> None:
         for solver in self.solvers:
@@ -77,13 +79,13 @@ class Strengthening:
         """
         plan, left, found = self.goals.plan, list(obligations), list[Obligation]()
         for scope in (solver.scope for solver in self.solvers):
-            with closing(ScopeSolver(self.goals, scope, self.profile, self.working)) as solver:
+            with closing(ScopeSolver(self.goals, scope, self.working)) as solver:
                 for o in left:
                     goal = self.goals.of_obligation(o)
                     self.working(goal)
                     premises = [] if o.named else self.needed()
                     model = None if o in found else solver.decide(goal, premises, len(premises))
-                    if isinstance(model, FiniteModel) and (not surely or confirmed(plan, o, model, solver.check)):
+                    if isinstance(model, FiniteModel) and (not surely or confirmed(plan, o, model, solver.grounder)):
                         found.append(o)
         return found
 
@@ -93,7 +95,7 @@ class Strengthening:
 
     def add_scope(self, scope: FiniteScope) -> None:
         if all(solver.scope != scope for solver in self.solvers):
-            self.solvers.append(ScopeSolver(self.goals, scope, self.profile, self.working))
+            self.solvers.append(ScopeSolver(self.goals, scope, self.working))
 
     def offer(self, clauses: Iterable[Conjecture]) -> None:
         """Add clauses to the pool of the first scope."""
@@ -168,6 +170,9 @@ class Strengthening:
             goal, solver = next(self._open(needed), (None, None))
             if goal is None or solver is None:
                 return None
+            if solver is not self.solvers[0] and self._dropped is None:
+                self._reduce(self.solvers[:1])  # each clause costs far more in the larger scopes
+                continue
             self.working(goal)
             if (model := self._find_support(goal, solver, needed)) is None:
                 continue
@@ -280,7 +285,7 @@ class Strengthening:
         source.visit(observed.instance)
         is_new = clause not in self.pools.failures
         if isinstance(clause, Conjecture) and is_new and source.is_shallow and source.survives(clause):
-            self._runs = self._runs or ShortRuns(self.goals, self.profile, self.working)
+            self._runs = self._runs or ShortRuns(self.goals, self.working)
             if (world := self._runs.world_against(clause)) is not None:
                 source.visit(world)
         self._reject_false()
@@ -340,25 +345,35 @@ class Strengthening:
 
     def reduce(self) -> None:
         """After a successful attempt, do without each clause that the obligations do not need, the costliest first."""
-        essential = set[Conjecture]()
-        for clause in reversed(self.pools.by_cost(self.needed())):
-            if clause in self.needed() and not self._remove(clause, essential):
-                essential.add(clause)
+        self._reduce(self.solvers)
 
-    def _remove(self, clause: Conjecture, essential: set[Conjecture]) -> bool:
+    def _reduce(self, solvers: Sequence[ScopeSolver]) -> None:
+        essential, before = set[Conjecture](), self.pools.by_cost(self.needed())
+        for clause in () if self._is_restored else reversed(before):
+            if clause in self.needed() and not self._remove(clause, essential, solvers):
+                essential.add(clause)
+        self._dropped = {*(self._dropped or ()), *before}.difference(self.needed())
+
+    def restore(self, goal: InductionGoal) -> None:
+        """Let a goal rest on the dropped clauses too, and reduce no more."""
+        if clauses := (self._dropped or set()) - self.pools.rejected:
+            self.supports[goal, self.solvers[0]] |= clauses
+            self._is_restored = True
+
+    def _remove(self, clause: Conjecture, essential: set[Conjecture], solvers: Sequence[ScopeSolver]) -> bool:
         """Remove a clause and, as in Houdini, all that fail without it. False if an obligation would fail too.
 
         The first user of each clause is tried first, as it most likely needs it.
         """
         rest, gone, supports = self.pools.by_cost(set(self.needed()) - {clause}), [clause], dict(self.supports)
         usable = self._usable(whole := self.goals.implied(clause), rest)
-        implied = {solver: solver.decide(whole, usable, len(usable)) for solver in self.solvers}
-        pairs = [(goal, solver) for solver in self.solvers for goal in self.goals_of(rest)]
+        implied = cache(lambda solver: solver.decide(whole, usable, len(usable)))
+        pairs = [(goal, solver) for solver in solvers for goal in self.goals_of(rest)]
         while users := [pair for pair in pairs if not supports[pair].isdisjoint(gone)]:
             goal, solver = pair = first if (first := self.askers[gone[-1]]) in users else users[0]
             self.working(goal)
             is_named = isinstance(goal.origin, Obligation) and goal.origin.named
-            if isinstance(found := implied[solver], frozenset) and not is_named and len(gone) == 1:
+            if not is_named and len(gone) == 1 and isinstance(found := implied(solver), frozenset):
                 supports[pair] = found | (supports[pair] - {clause})
             elif isinstance(found := self._cheapest(goal, solver, rest), frozenset):
                 supports[pair] = found

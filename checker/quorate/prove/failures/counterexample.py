@@ -37,7 +37,7 @@ from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
-from quorate.prove.solver.grounding import YES, FiniteScope
+from quorate.prove.solver.grounding import YES, FiniteScope, Grounder
 from quorate.search.answer import End
 from quorate.search.interpreted.search import Limits, Watch, search
 from quorate.source import SpecError
@@ -65,13 +65,13 @@ class Counterexample:
 
 
 def state_of(
-    plan: ProofPlan, model: FiniteModel, check: FiniteCheck, values: Mapping[str, SymbolicValue], *, initial: bool
+    plan: ProofPlan, model: FiniteModel, grounder: Grounder, values: Mapping[str, SymbolicValue], *, initial: bool
 ) -> tuple[Interpreter, State] | None:
     """The state that the values represent in a structure, if it satisfies the assumptions, and is `initial` if asked.
 
     A scope has only some integers, so a map can have entries outside of their range at the other keys.
     """
-    spec, decoder = plan.spec, Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+    spec, decoder = plan.spec, Decoder(plan.spec, plan.evaluator, Structure(model, grounder))
     if initial and not is_start_known(spec):
         return None
     try:
@@ -97,12 +97,12 @@ def _has_empty_range(instance: Instance, type_: ty.Type) -> bool:
     return any(low > high for low, high in map(instance.worlds[0].domains.bounds, ranges))
 
 
-def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> Counterexample | None:
+def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, grounder: Grounder) -> Counterexample | None:
     """The counterexample that a structure represents, if the interpreter confirms it."""
     values, initial = (plan.start, bool(_clauses(plan, o))) if o.initial else (plan.state, False)
-    if (found := state_of(plan, model, check, values, initial=initial)) is None:
+    if (found := state_of(plan, model, grounder, values, initial=initial)) is None:
         return None
-    (interpreter, state), decoder = found, Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
+    (interpreter, state), decoder = found, Decoder(plan.spec, plan.evaluator, Structure(model, grounder))
     try:
         if not satisfies_premises(plan, o, interpreter, state):
             return None
@@ -205,7 +205,7 @@ def failure(
 ) -> InductionFailure | None:
     """A small counterexample, derived from a structure; None if the interpreter confirms none in its scope."""
     scope = with_all_sets(plan, replace(model.scope, slots={}))
-    if (found := confirmed(plan, o, model, check)) is None:
+    if (found := confirmed(plan, o, model, check.grounder)) is None:
         if (another := _another(plan, o, scope, check.grounding)) is None:
             return None
         found, model, check = another
@@ -260,7 +260,7 @@ def _another(
         return None
     with closing(FiniteCheck(scope, _SECOND_TRY, grounding=grounding)) as check:
         model = check.decide((*o.facts, *exact), o.goal, smallest=False)
-        if isinstance(model, FiniteModel) and (found := confirmed(plan, o, model, check)):
+        if isinstance(model, FiniteModel) and (found := confirmed(plan, o, model, check.grounder)):
             return found, model, check
     return None
 
@@ -291,7 +291,7 @@ def _fewest(
         return None, 0.0
     with closing(FiniteCheck(scope, seconds, grounding=grounding)) as check:
         model = check.smallest((*o.facts, *exact_premises(plan, o, scope)), o.goal)
-        found = None if model is None else confirmed(plan, o, model, check)
+        found = None if model is None else confirmed(plan, o, model, check.grounder)
         smallest = None if model is None or found is None else (found, _relevant(plan, o, model, check))
         return smallest, check.grounder.circuit.count / LITERALS_PER_SECOND + check.spent / PER_SECOND
 

@@ -23,11 +23,11 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.grounding import YES, FiniteScope, Grounder, instances
+from quorate.prove.solver.grounding import YES, FiniteScope, instances
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.slots import SlotGrounder
+from quorate.prove.solver.slots import SlotGrounder, grounder_of
 from quorate.support.frozen import frozen
 from quorate.support.work import TooCostly
 
@@ -83,7 +83,7 @@ class FiniteCheck:
         self.scope, self.grounding = scope, grounding
         self.too_large: set[Term] = set()
         self.steps = steps(seconds)
-        self.grounder = SlotGrounder(scope) if scope.slots or scope.rows else Grounder(scope)
+        self.grounder = grounder_of(scope)
         self.profile = profile or Profile()
         self.child = SolverProcess(self.profile)
         self.given = 0

@@ -22,7 +22,7 @@ class Relevance:
         self.clauses = tuple(clauses)
         whole = {f.name: with_axioms(f.formula) for f in self.clauses}
         self.symbols = {name: _symbols(formula) for name, formula in whole.items()}
-        self.universal = frozenset(f.name for f in self.clauses if not _states_existence(negation_normal(f.formula)))
+        self.universal = frozenset(f.name for f in self.clauses if not states_existence(f.formula))
         """The clauses without existential quantifiers. They never introduce new elements, so a query can have many."""
         self.near = cache(self._near)
 
@@ -43,5 +43,6 @@ def _symbols(formula: Term) -> frozenset[Symbol]:
     )
 
 
-def _states_existence(formula: Term) -> bool:
-    return any(x.op in ("exists", *t.TOTALS) or isinstance(x.name, Choice) for x in t.subterms(formula))
+def states_existence(formula: Term) -> bool:
+    parts = t.subterms(negation_normal(formula))
+    return any(x.op in ("exists", *t.TOTALS) or isinstance(x.name, Choice) for x in parts)

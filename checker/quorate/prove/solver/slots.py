@@ -55,6 +55,10 @@ def with_slots(scope: FiniteScope, spec: ir.Spec) -> FiniteScope:
     return replace(scope, slots=dict.fromkeys(sets, count))
 
 
+def grounder_of(scope: FiniteScope) -> Grounder:
+    return SlotGrounder(scope) if scope.slots or scope.rows else Grounder(scope)
+
+
 class SlotGrounder(Grounder):
     """Grounds the relations of large sets by their slots, if the scope has any."""
 
