@@ -197,7 +197,7 @@ def test_sets_that_are_equal_only_if_empty_are_called_empty():
 
 
 def test_definitions_that_clauses_cannot_call_are_named():
-    text = LOCK + "define held = (sum n in Node: if holds[n] then 1 else 0) % 2\n"
+    text = LOCK + "define held = fold i in 0..1 from n = 0: if free then n + i else n\n"
     assert ClauseGrammar(circuit_of(text).gates).left_out == ["held"]
 
 
@@ -208,8 +208,24 @@ def test_instances_are_as_large_as_the_assumptions_allow_and_satisfy_them():
     assert len(instance.worlds) == 2 and all(interpreter.holds(assumed, state) for state in interpreter.initial())
 
 
-def test_each_atom_is_defined_and_has_the_value_that_the_interpreter_gives_it():
-    circuit, chance = circuit_of(VALUES), random.Random(0)
+NUMBERS = """
+spec Numbers
+sort Node
+state place: Map[Node, -4..4] = [n in Node -> -3]
+state marks: Map[0..2, Bool] = [i in 0..2 -> false]
+define lap(x in Int) = max k in -4..4 where k * 3 <= x or k == -4
+define is_marked(x in -4..4) = marks[x % 3] == (x / 3 % 2 == 0)
+action move(n in Node, x in -4..4)
+    place[n] := x
+    marks[x % 3] := not is_marked(lap(x))
+instance two
+    Node = 2
+"""
+
+
+@pytest.mark.parametrize("text", [VALUES, NUMBERS], ids=["values", "numbers"])
+def test_each_atom_is_defined_and_has_the_value_that_the_interpreter_gives_it(text):
+    circuit, chance = circuit_of(text), random.Random(0)
     grammar, spec = ClauseGrammar(circuit.gates), circuit.tables.spec
     interpreter = Interpreter(instantiate(spec, spec.instances[0]))
     states = list(interpreter.initial())
@@ -218,7 +234,7 @@ def test_each_atom_is_defined_and_has_the_value_that_the_interpreter_gives_it():
     packed = [packed_state(circuit.tables, interpreter.instance, state) for state in states]
     blocks = [[StateBlock(circuit, packing, count * state) for count in (1, 2)] for packing, state in packed]
     truths = set()
-    for number in chance.sample(range(len(grammar.families)), 300):
+    for number in chance.sample(range(len(grammar.families)), min(300, len(grammar.families))):
         holes = grammar.families[number].pattern.phrase.holes
         formula = grammar.formula(holes, [CubeLiteral(number, tuple(range(len(holes))), chance.random() < 0.5)])
         gate = Wiring(circuit.gates, {}).of(formula)

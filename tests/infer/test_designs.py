@@ -3,6 +3,7 @@
 import pytest
 import quorate
 from quorate.infer.repair import repair
+from quorate.language.load import load
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
@@ -11,7 +12,7 @@ from quorate.verdict import Outcome, Status
 from bench.inference import DESIGNS, files
 from tests.edits import replaced
 from tests.infer.test_lemma_search import OPTIONS
-from tests.prove.proving import spec
+from tests.prove.proving import SPECS, spec
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -72,7 +73,7 @@ def test_the_lemmas_of_a_design_prove_none_of_its_mutants(name):
         assert fails_an_obligation(replaced(found.patch.text if keeps_lemmas else text, edit)), edit
 
 
-def fails_an_obligation(text):
+def fails_an_obligation(text, path=SPECS / "test.spec"):
     open_ = []
 
     def stop_at_first(progress):
@@ -81,5 +82,20 @@ def fails_an_obligation(text):
             raise KeyboardInterrupt
 
     only_induction = Budget(shrink=0.0, explore=0.0, suggest=0.0)
-    prove(spec(text), ProofOptions(explore=0.0, cache=False, jobs=1, timeout=1.0, budget=only_induction), stop_at_first)
+    options = ProofOptions(explore=0.0, cache=False, jobs=1, timeout=1.0, budget=only_induction)
+    prove(spec(text, str(path)), options, stop_at_first)
     return bool(open_)
+
+
+@pytest.mark.rotating
+@pytest.mark.parametrize(
+    ("name", "edit"),
+    [
+        ("disruptor", ("r.finished >= next - slots", "r.finished >= next - slots - 1")),
+        ("write_through_cache", (":= memory[request.address]", ":= main[request.address]")),
+    ],
+)
+def test_the_lemmas_of_a_classic_are_found_and_do_not_prove_its_mutant(name, edit):
+    found = repair(load(SPECS / "classic" / f"{name}.spec").spec, OPTIONS)
+    assert all(p.status is Status.HOLDS for p in found.verdict.properties if p.kind != "liveness")
+    assert fails_an_obligation(replaced(found.patch.text, edit), SPECS / "classic" / "test.spec")

@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from quorate.cli import run
 from quorate.language.load import load
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
+from quorate.prove.reporting.remarks import remarks_on
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
 from quorate.support.budget import Stopped
@@ -118,6 +120,15 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
     Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}" + unproved)
     verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False, portfolio=portfolio), stop)
     assert bool(verdict.cut) == portfolio
+    assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
+
+
+def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
+    calls = iter([remarks_on, mock.Mock(side_effect=KeyboardInterrupt), remarks_on])  # the abstract spec comes first
+    monkeypatch.setattr("quorate.prove.prove.remarks_on", lambda *given: next(calls)(*given))
+    Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}")
+    verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False))
+    assert verdict.cut == "interrupted"
     assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
 
 
