@@ -124,7 +124,7 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
 
 
 def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    calls = iter([remarks_on, mock.Mock(side_effect=KeyboardInterrupt), remarks_on])  # the abstract spec comes first
+    calls = iter([mock.Mock(side_effect=KeyboardInterrupt), remarks_on])
     monkeypatch.setattr("quorate.prove.prove.remarks_on", lambda *given: next(calls)(*given))
     Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}")
     verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False))

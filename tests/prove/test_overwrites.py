@@ -74,12 +74,20 @@ state number: 0..2 = any
 state keys: Set[Key] = any
 state row: Row = any
 state rows: Map[Key, Row] = any
+define second(a in Int, b in Int) = b
+define with_key(s in Set[Key], k in Key) = s union {k}
 """
 LOGS = ("ops", "tail(ops)", "ops[number..]", "ops[..number]", "append(ops, Op(key, number, true))")
 TESTS = ("o.on", "o.key == key", "o.n < number", "o.key in keys")
 WRITES = {  # `<keys>` is another write to the same place, and `<row k>` one to its entry
     "number": ("o.n", "2 / o.n"),
-    "keys": ("{o.key}", "<keys> union {o.key}", "{key} union <keys>", "<keys> minus {o.key, key}"),
+    "keys": (
+        "{o.key}",
+        "with_key(<place>, o.key)",
+        "<keys> union {o.key}",
+        "{key} union <keys>",
+        "<keys> minus {o.key, key}",
+    ),
     "row": ("Row(o.n, {})", "Row(none, {o.key})"),
     "rows": ("updated(<rows>, key, Row(o.n, keys))", "updated(<rows>, o.key, <row o.key>)", "[k# in Key -> <row k#>]"),
 }
@@ -92,7 +100,7 @@ def update(chance, kind, place, depth):
     if chance.random() < 0.4:
         both = [update(chance, kind, place, depth - 1) for _ in range(2)]
         return f"(if {chance.choice(TESTS)} then {both[0]} else {both[1]})"
-    text = chance.choice(WRITES[kind]).replace("#", str(depth))
+    text = chance.choice(WRITES[kind]).replace("#", str(depth)).replace("<place>", place)
     text = text.replace(f"<{kind}>", update(chance, kind, place, depth - 1))
     for key in ("o.key", f"k{depth}"):
         text = text.replace(f"<row {key}>", update(chance, "row", f"{place}[{key}]", depth - 1))
@@ -117,6 +125,7 @@ def test_random_folds_agree_with_the_interpreter(number):
     [
         "(fold o in ops from a = 0: a + o.n) < 9",
         "(fold o in ops from a = 0: if a < o.n then o.n else a) < 9",
+        "(fold o in ops from a = 1: second(2 / a, o.n)) < 9",
         "(fold o in ops from a = rows: updated(a, o.key, a[key])) == rows",
         "(fold o in ops from a = rows: [k in Key -> a[o.key]]) == rows",
         "(fold o in ops from a = keys: keys minus a) == keys",

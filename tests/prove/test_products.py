@@ -14,7 +14,7 @@ from quorate.prove.solver.strategies import ENCODINGS
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
-from tests.prove.proving import spec, verdict
+from tests.prove.proving import failed, spec, verdict
 
 RING = """
 spec Ring
@@ -78,3 +78,10 @@ def test_the_laws_do_not_prove_its_mutants(text, edit):
 def test_a_multiple_is_found_by_division(claim, is_true):
     text = "spec S\nconstant top: Int\nassume top > 9\nstate n: 0..top = any\naction reset\n    n := 1\n"
     assert (verdict(f"{text}invariant P\n    {claim}\n").assurance is Assurance.PROVED) is is_true
+
+
+@pytest.mark.parametrize(("kind", "has_key"), [("max", "x < 2"), ("min", "x != 2")])
+def test_the_neighbour_of_a_choice_can_be_a_member_whatever_its_key_is(kind, has_key):
+    step = f"action pick_one\n    c := {kind} x in 0..3 by (if {has_key} then x else none)\n"
+    text = f"spec S\nstate c: 0..3 = 0\n{step}invariant Zero\n    c == 0\n"
+    assert failed(verdict(text)) == ["Zero by pick_one"]

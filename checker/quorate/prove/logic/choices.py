@@ -353,7 +353,7 @@ def _axiom(chosen: Chosen) -> Axiom:
         if s.variables == (s.rank.key,) and s.rank.key.sort == t.INT and not may_be_unbounded(s):
             # Instances for which a solver has no term: the neighbour of the choice, and the ends of the range.
             neighbour = t.arithmetic("add" if s.rank.kind == "max" else "sub", values[0], t.integer(1))
-            extreme = t.and_(extreme, t.not_(_at(s, [neighbour]).member))
+            extreme = t.and_(extreme, _is_extreme(_at(s, [neighbour]), best.rank))
             ends = (*_limits(s, "min"), *_limits(s, "max"))
             any_member = t.and_(any_member, *(t.implies(_at(s, [end]).member, exists) for end in ends))
         body = t.and_(any_member, t.implies(exists, t.and_(body, extreme)))

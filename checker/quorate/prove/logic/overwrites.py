@@ -40,7 +40,7 @@ def replayed(e: SymbolicEvaluator, fold: ir.Fold, env: Environment) -> SymbolicV
         raise NotInLogic("proofs support `fold` only over a range or a sequence whose positions are numbers")
     if e.spec.rankings and endless_orders(e.spec):
         raise NotInLogic("proofs do not support `fold` beside an order that has no end in a proof of liveness")
-    writes = _Writes(e, accumulator).test(e.analysis.inlined(fold.body), build.use(accumulator))
+    writes = _Writes(e, accumulator).test(fold.body, build.use(accumulator))
     initial = e.value(fold.initial, env)
 
     def at(position: Term) -> Environment:
@@ -105,6 +105,8 @@ class _Writes:
             case ir.If(condition, then, otherwise) if is_new(condition):
                 a, b = self.test(then, place), self.test(otherwise, place)
                 return lambda env, path: t.ite(e.truth(condition, env), a(env, path), b(env, path))
+            case ir.Call(arguments=arguments) if all(is_new(each) or _is_same(each, place) for each in arguments):
+                return self.test(e.analysis.unfolded(expr), place)
             case ir.LetIn(binder, value, body) if is_new(value):
                 inner = self.test(body, place)
                 return lambda env, path: inner(env.bind(binder.uid, e.value(value, env)), path)

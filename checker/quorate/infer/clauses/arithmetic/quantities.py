@@ -194,7 +194,7 @@ class Quantities:
 
 
 def _numeric_keys(term: Term) -> Iterator[Term]:
-    """The variables that are keys of maps, and numbers. A counter can tell how far such a map is filled."""
+    """The variables that are keys of maps, and numbers. Such a map is often filled up to a counter."""
     entries = (x for x in term.subterms() if x.operation is ir.At and isinstance(x.parts[0].type, ty.Map))
     return (x.parts[1] for x in entries if x.parts[1] in term.variables and x.parts[1].type == ty.Int())
 
