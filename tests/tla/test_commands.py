@@ -91,8 +91,8 @@ def test_a_proof_names_each_setting_that_the_import_fixed(quorate):
         ("x \\in [1..N -> BOOLEAN]", False, []),
         ("x \\in [S -> {Cardinality(S)}]", False, ["size(S) == 2"]),
         ("x = 0 \\/ x = N", False, ["N == 2"]),
-        ("x \\in Both", False, ["size(S) == 2"]),
-        ("x \\in {a} \\cup 3..N", False, ["N == 2"]),
+        ("x \\in Both", False, ["size(S) == 2", "a_is_in_S", "b_is_in_S"]),
+        ("x \\in {a} \\cup 3..N", False, ["N == 2", "a_is_in_S"]),
     ],
 )
 def test_a_setting_is_fixed_if_another_value_would_lose_initial_states(init, unbounded, fixed, tmp_path):
@@ -146,6 +146,23 @@ def test_the_elements_that_a_spec_names_differ(constants, init, settings, tmp_pa
     spec = importer.Import(importer.Request(path, is_kept=True)).loaded.spec
     assert {"assume a != b", "assume b != a"} & {*spec.source.lines}
     assert {each.name for each in spec.constants} <= {"a", "b", "F", "L", "M"}
+
+
+@pytest.mark.parametrize(
+    ("text", "settings", "assumed"),
+    [
+        ("Votes == Cardinality(T)\nASSUME N > Votes - 5 /\\ N <= Votes", "T = {a, b}", []),
+        ("Votes == Cardinality(T)\nASSUME N > Votes - 5", "T = {1, 2}", ["T_is_as_configured", "N > Votes - 5"]),
+        ("Inv == FALSE", "T = 1 Inv = TRUE INVARIANT Inv", ["Inv_2 == true"]),
+        ("Inv == FALSE\nGood == x = x", "T = 1 Inv <- Good INVARIANT Inv", ["Inv_is_Good"]),
+        ("Prop == [](x = 9)\nGood == [](x = x)", "T = 1 Prop <- Good PROPERTY Prop", ["Prop_is_Good"]),
+    ],
+)
+def test_a_proof_lists_each_setting_that_is_not_a_parameter(text, settings, assumed, tmp_path):
+    text = f"CONSTANTS N, S, T\nVARIABLE x\n{text}\nInit == x = N\nNext == UNCHANGED x"
+    path = written(tmp_path, f"{text}\n-- CONSTANTS N = 2 S = {{a, b}} {settings}")
+    lines = importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    assert {line.removeprefix("assume ") for line in lines if line.startswith("assume")} == {*assumed}
 
 
 @pytest.mark.parametrize("claim", ["(x :> 1)[x] = 1", "(<<x>> :> 1)[<<x>>] = 1"])

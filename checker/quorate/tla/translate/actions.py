@@ -170,8 +170,7 @@ class Actions:
                 return parts
             case Op.ANGLE:
                 return [parts[0], closure.derived(Op.NOT, parts[1].expr)]
-            case Op.CALL | Op.BOUND if (following := closure.behind()) is not None:
-                formulas.parameters.fix([closure.expr.data] * getattr(closure.expr.data, "setting", False))
+            case Op.CALL | Op.BOUND if (following := formulas.parameters.behind(closure)) is not None:
                 return [following]
             case Op.IF:
                 return [parts[1 if formulas.formula(parts[0]) is TRUE else 2]]

@@ -55,7 +55,6 @@ class Calls:
         definition, _ = call.operator()
         if parameter := self._parameters.term(definition):
             return parameter
-        self._parameters.fix([definition] * definition.setting)
         body = call.entered()
         is_costly = not definition.parameters and not call.is_unlisted() and self._parameters.values.is_costly(call)
         if (definition.is_recursive or is_costly) and (folded := self.folded(call)):

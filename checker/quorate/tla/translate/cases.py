@@ -75,11 +75,9 @@ class _Splitter:
     def _inner(self, action: Closure) -> Closure | None:
         if action.op in (Op.AND, Op.OR) and len(action.parts) == 1:
             return action.parts[0]
-        if action.op is Op.CALL:
-            if (definition := action.operator()[0]).is_recursive:
-                return None
-            self._formulas.parameters.fix([definition] * definition.setting)
-        return action.behind()
+        if action.op is Op.CALL and action.operator()[0].is_recursive:
+            return None
+        return self._formulas.parameters.behind(action)
 
     def _main(self, parts: list[Closure], case: Case) -> int | None:
         """The conjunct that decides what the step is, if the others only guard it, or if it is the whole step."""

@@ -58,7 +58,7 @@ class Conjunct:
     def parts(self, formulas: Formulas) -> Iterator[Conjunct]:
         """Its conjuncts, with quantifiers only around fairness conditions."""
         formula = self.formula
-        if (following := formula.behind()) is not None:
+        if (following := formulas.parameters.behind(formula)) is not None:
             formulas.spend(formula.expr.span)
             yield from Conjunct(following, self.bounds, (*self.names, formula.expr.data.name)).parts(formulas)
         elif formula.op is Op.AND:

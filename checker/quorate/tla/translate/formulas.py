@@ -250,7 +250,6 @@ class Formulas(Context):
         unfolds = (is_lazy or function.is_constant) and not function.expr.facts.recursions
         whole = function.unfolded() if unfolds else function
         if whole.op is Op.FUNCTION and (is_lazy or whole is function or whole.parts[0].is_unlisted()):
-            self.parameters.fix_others(function)
             return logic.shared(self.term(key), partial(self._entry, whole), "key")
         return functions.applied(self.ty, self.term(function), self.term(key))
 

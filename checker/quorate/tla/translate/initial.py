@@ -56,7 +56,6 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
     while todo:
         closure = todo.pop()
         if closure.op is Op.AND or (closure.level is Level.STATE and _is_plain_call(closure)):
-            formulas.parameters.fix([closure.expr.data] * getattr(closure.expr.data, "setting", False))
             todo += closure.parts[::-1] if closure.op is Op.AND else [closure.behind() or closure]
             continue
         variable = closure.parts[0].variable() if closure.op in (Op.EQUAL, Op.IN) else None
@@ -200,8 +199,6 @@ def _choice(formulas: Formulas, place: Term, choices: Closure) -> Term:
     """`place \\in choices` in a form that is solved without trying all values of the type of the place."""
     ty, among = formulas.ty, formulas.parameters.unfolded(choices)
     member, parts = place.type[0] if len(place.type) == 1 else None, among.parts
-    if choices.is_unlisted():
-        formulas.parameters.fix_others(choices)
     match among.op, member:
         case Op.FILTER, _ if parts[0].is_unlisted():
             return logic.conjunction(

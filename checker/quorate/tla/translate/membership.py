@@ -23,7 +23,6 @@ def member(formulas: Context, item: Term, among: Closure) -> Term:
     if among.op is Op.CALL and isinstance(definition, Definition):
         if formulas.parameters.term(definition):
             return sets.contains(ty, formulas.set(among), item)
-        formulas.parameters.fix([definition] * definition.setting)
         if not among.expr.facts.free and not among.expr.args and among.level is Level.CONSTANT:
             inside = among.entered()
             return logic.helper(

@@ -19,8 +19,8 @@ from quorate.tla.values import Function, ModelValue, Value
 class Parameters:
     """A set of model values becomes a sort. A number, a Boolean or a value made of sorts becomes a constant.
 
-    With `symmetric`, only these sets become sorts. `fixed` has the settings on whose values the spec
-    depends in other ways, and `inhabited` the ranges that must not be empty.
+    With `symmetric`, only these sets become sorts. `fixed` has all other settings, and the parameters on whose values
+    the spec depends in other ways. `inhabited` has the ranges that must not be empty.
     """
 
     def __init__(self, model: Model, ty: Types, symmetric: frozenset[Value] | None) -> None:
@@ -34,6 +34,7 @@ class Parameters:
         self.sorts = {each.word: each for each in self._sort_named.values()}
         ty.sorts = {name: elements(sort) for name, sort in self.sorts.items()}
         self._sort_of = {item: name for name, sort in self.sorts.items() for item in elements(sort)}
+        self.fix(each for each in self._settings if not self._parameter(each))
 
     @property
     def numbers(self) -> list[int]:
@@ -104,9 +105,10 @@ class Parameters:
         """The expression behind all calls, except those of parameters."""
         return closure.unfolded({each for each in closure.settings if self.term(each)})
 
-    def fix_others(self, closure: Closure) -> None:
-        """Fixes the settings in an expression that are not parameters, before it is unfolded."""
-        self.fix(each for each in closure.settings if not self.term(each))
+    def behind(self, closure: Closure) -> Closure | None:
+        """Like `Closure.behind`. A parameter is then fixed, since its value takes its place."""
+        self.fix(each for each in self._settings if each is closure.expr.data)
+        return closure.behind()
 
     def evaluated(self, closure: Closure) -> Value | None:
         """The value of a constant expression. To use it fixes the constants that it depends on."""
@@ -124,13 +126,12 @@ class Parameters:
     def _as_configured(self, setting: Definition) -> Term | None:
         value, parameter = self._settings[setting], self.term(setting)
         if value == ModelValue(setting.name):
-            return None
+            return _stated(f"{setting.name}_is_in_{self._sort_of[value]}") if value in self._sort_of else None
         if parameter and parameter.form is Form.WHOLE and parameter.data.word == setting.name:
             return logic.equality(self._ty, sets.size(parameter), number(len(parameter.data.value)))
         if parameter and parameter.form is Form.CONSTANT and value is not None:
             return logic.equality(self._ty, parameter, self.literal(value))
-        word = f"{setting.name}_is_{setting.body.data.name if setting.body.op is Op.CALL else 'as_configured'}"
-        return Term(Form.NAMED, BOOL, (TRUE,), Name(word, None, local=False))
+        return _stated(f"{setting.name}_is_{setting.body.data.name if setting.body.op is Op.CALL else 'as_configured'}")
 
     def literal(self, value: Value) -> Term:
         ty, ordered = self._ty, self._model.order.sorted
@@ -169,6 +170,11 @@ class Parameters:
 def elements(sort: Constant) -> frozenset[Value]:
     assert isinstance(sort.value, frozenset)
     return sort.value
+
+
+def _stated(word: str) -> Term:
+    """A true formula with this name."""
+    return Term(Form.NAMED, BOOL, (TRUE,), Name(word, None, local=False))
 
 
 def _whole(sort: Constant) -> Term:

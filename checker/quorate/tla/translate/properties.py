@@ -62,7 +62,7 @@ class Property:
 def invariant(formulas: Formulas, name: str, formula: Closure) -> Property:
     if formula.level is Level.TEMPORAL or (formula.level is Level.ACTION and formulas.formula(formula).next):
         raise BadConfiguration(f"`{name}` is not about one state", formula.expr.span, "list it under `PROPERTY`")
-    body = formula.behind() or formula
+    body = formulas.parameters.behind(formula) or formula
     parts = body.parts if body.op is Op.AND and not formulas.ty.cautious else [body]
     goals = [Goal(Literal(Mode.ALWAYS, formulas.formula(each)), each.expr.span) for each in parts]
     return Property(Kind.INVARIANT, name, name, formula.expr.span, goals)

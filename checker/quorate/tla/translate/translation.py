@@ -171,13 +171,15 @@ class _Pass:
         parameters = self._result.parameters
         for body in (each.body for each in self._model.assumptions):
             for part in (Closure(each, {}) for each in (body.args if body.op is Op.AND else [body])):
-                fixed = parameters.fixed.copy()
+                fixed, helpers = parameters.fixed.copy(), self._result.ty.helpers.copy()
                 with suppress(Refusal):
                     if any(parameters.term(each) for each in part.settings) and not part.expr.facts.recursions:
                         term = self._formulas.formula(part)
                         is_useful = term is not TRUE and term.type and parameters.fixed.keys() == fixed.keys()
                         self._result.assumptions += [(term, part.expr.span)] if is_useful else []
-                parameters.fixed = fixed
+                if parameters.fixed.keys() != fixed.keys():  # a cached term would hide that it fixes them
+                    parameters.fixed, self._result.ty.helpers = fixed, helpers
+                    self._formulas.calls.forget()
         self._result.fixed = parameters.fixed_formulas()
         ends = (logic.comparison("<=", *each.term.unnamed.args) for each in parameters.inhabited)
         self._result.fixed += (each for each in ends if any(part.literal is None for part in each.args))
