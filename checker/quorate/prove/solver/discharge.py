@@ -249,6 +249,7 @@ class _Schedule:
         works = [ObligationWork(o, steps(self.options.timeout)) for o in obligations if not o.decided]
         works = self.run_phase(phases.DIRECT, works)
         before_scopes()
+        self.options.total.check_time()
         works = self.run_phase(phases.CORE_REUSE, works)
         hard, screens = list[ObligationWork](), self.options.hasty or self.options.is_abstract
         if screens and works and 2 in self.discharger.cheap_scopes:
