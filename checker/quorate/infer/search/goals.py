@@ -14,7 +14,7 @@ from quorate.prove.counting.first_order import has_count
 from quorate.prove.counting.sums import as_integers
 from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import SymbolicValue

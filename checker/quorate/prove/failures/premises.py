@@ -16,7 +16,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.symbols import Element, Objects, Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SetV

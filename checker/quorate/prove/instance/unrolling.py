@@ -23,7 +23,8 @@ from quorate.prove.instance.integers import named
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, item_type, repetition
+from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.evaluate import SymbolicEvaluator, item_type, repetition
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import (
     Element,

@@ -16,7 +16,8 @@ from quorate.prove.liveness.ranking import FiniteSets
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value, inside
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue
 from quorate.support.frozen import frozen

@@ -22,7 +22,7 @@ from quorate.prove.liveness.ranking import FiniteSets, unrestricted
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.symbols import FairParameter, Parameter, Quantified, SampleElement
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, ValuePattern

@@ -12,7 +12,8 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.terms import Term
 from quorate.support.frozen import frozen
 

@@ -8,32 +8,46 @@ The parts are the entries of maps, the fields of records, and whether a set has 
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import TYPE_CHECKING, TypeAlias
+from collections.abc import Callable, Mapping
+from typing import Protocol, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import free
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import choice
+from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.symbols import FieldName
 from quorate.prove.logic.terms import Rank, Term
-from quorate.prove.logic.values import MapV, NotInLogic, RecordV, SetV, SymbolicValue, as_term, choose
-
-if TYPE_CHECKING:
-    from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.values import MapV, NotInLogic, RecordV, SetV, Signature, SymbolicValue, as_term, choose
 
 _Step: TypeAlias = SymbolicValue | FieldName
 _Path: TypeAlias = tuple[_Step, ...]
 """The keys and fields that lead to a part. The last step may be an element of a set."""
 
-_Test: TypeAlias = Callable[["Environment", _Path], Term]
+_Test: TypeAlias = Callable[[Environment, _Path], Term]
 """The formula stating that a step writes the part at a path."""
 
 
-def replayed(e: SymbolicEvaluator, fold: ir.Fold, env: Environment) -> SymbolicValue:
+class _Evaluator(Protocol):
+    """What a fold needs of the evaluator of its parts."""
+
+    spec: ir.Spec
+    analysis: Analysis
+    signature: Signature
+
+    @property
+    def constants(self) -> Mapping[str, SymbolicValue]: ...
+    def value(self, expr: ir.Expr, env: Environment) -> SymbolicValue: ...
+    def truth(self, expr: ir.Expr, env: Environment) -> Term: ...
+    def member(self, binder: ir.Binder, value: SymbolicValue, env: Environment) -> Term: ...
+    def contains(self, expr: ir.Expr, env: Environment) -> Callable[[SymbolicValue], Term]: ...
+
+
+def replayed(e: _Evaluator, fold: ir.Fold, env: Environment) -> SymbolicValue:
     """The last value of the accumulator. Raises NotInLogic for any other fold."""
     element, accumulator = fold.binders
     if not isinstance(element.type, ty.Int | ty.Range) or fold.where is not None:
@@ -88,7 +102,7 @@ def _part(value: SymbolicValue, path: _Path) -> SymbolicValue:
 class _Writes:
     """The allowed forms of a body."""
 
-    def __init__(self, e: SymbolicEvaluator, accumulator: ir.Binder) -> None:
+    def __init__(self, e: _Evaluator, accumulator: ir.Binder) -> None:
         self.e, self.accumulator = e, accumulator
 
     def is_new(self, expr: ir.Expr) -> bool:

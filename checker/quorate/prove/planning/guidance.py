@@ -21,7 +21,8 @@ from quorate.language import types as ty
 from quorate.language.traverse import expressions, leading, reached, statements
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import Folded, Quantified
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, as_term

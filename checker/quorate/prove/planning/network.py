@@ -9,7 +9,8 @@ from quorate.language import types as ty
 from quorate.language.analyses.transit import flying, recorded
 from quorate.language.ir import build
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.queues import ONE, ZERO, QueueV
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import MapV, Signature, SymbolicValue

@@ -23,7 +23,8 @@ from quorate.language.traverse import everything
 from quorate.prove.counting.thresholds import Threshold
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, range_ends
+from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.evaluate import SymbolicEvaluator, range_ends
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, RangeEnds, SymbolicValue, has_range

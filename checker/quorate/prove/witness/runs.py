@@ -26,7 +26,7 @@ from quorate.language.ir import build
 from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.prove.kernel import Lack
 from quorate.prove.liveness.ends import Ends, conditions_of, premise_of
-from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import stated
