@@ -91,8 +91,8 @@ def test_a_proof_names_each_setting_that_the_import_fixed(quorate):
         ("x \\in [1..N -> BOOLEAN]", False, []),
         ("x \\in [S -> {Cardinality(S)}]", False, ["size(S) == 2"]),
         ("x = 0 \\/ x = N", False, ["N == 2"]),
-        ("x \\in Both", False, ["size(S) == 2", "a_is_in_S", "b_is_in_S"]),
-        ("x \\in {a} \\cup 3..N", False, ["N == 2", "a_is_in_S"]),
+        ("x \\in Both", False, ["a != b", "size(S) == 2", "a_is_as_configured", "b_is_as_configured"]),
+        ("x \\in {a} \\cup 3..N", False, ["N == 2", "a_is_as_configured"]),
     ],
 )
 def test_a_setting_is_fixed_if_another_value_would_lose_initial_states(init, unbounded, fixed, tmp_path):
@@ -100,6 +100,32 @@ def test_a_setting_is_fixed_if_another_value_would_lose_initial_states(init, unb
     path = written(tmp_path, text + "\n-- CONSTANTS N = 2 S = {a, b} a = a b = b")
     source = importer.Import(importer.Request(path, is_kept=True, unbounded=unbounded)).loaded.spec.source
     assert [line.removeprefix("assume ") for line in source.lines if line.startswith("assume")] == fixed
+
+
+_ORDER = (
+    "RECURSIVE Ord(_)\nOrd(T) == IF T = {} THEN <<>> ELSE LET n == CHOOSE m \\in T: TRUE IN <<n>> \\o Ord(T \\ {n})\n"
+)
+
+
+@pytest.mark.parametrize(
+    ("init", "settings", "line"),
+    [
+        ("x = IF c \\in S THEN 0 ELSE 1", "c = a d = d", "constant c: S"),
+        ("x = IF c \\subseteq S THEN 0 ELSE 1", "c = {a} d = d", "constant c: Set[S]"),
+        ("x = IF c = d THEN 0 ELSE 1", "c = 3 d = d", "constant c: Int"),
+        ("x = (a \\in d)", "c = c d = {a, nil}", "assume a_is_as_configured"),
+        ("x = Ord(S)[1]", "c = a d = d", "assume elements_are_ordered_as_configured"),
+        (
+            "x \\in 0..(IF c = CHOOSE n \\in S: TRUE THEN 1 ELSE 5)",
+            "c = a d = d",
+            "assume elements_are_ordered_as_configured",
+        ),
+    ],
+)
+def test_a_spec_states_what_decided_a_test_in_the_translation(init, settings, line, tmp_path):
+    text = f"CONSTANTS S, a, c, d\nVARIABLE x\n{_ORDER}Init == {init}\nNext == UNCHANGED x"
+    path = written(tmp_path, f"{text}\n-- CONSTANTS S = {{a, b}} a = a {settings}")
+    assert line in importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
 
 
 def test_a_definition_stays_a_formula_of_its_constants(tmp_path):

@@ -78,6 +78,8 @@ class Constants:
         self._order, self._work = order, 0
         self._results: dict[Definition, tuple[Value, int]] = {}
         self._failed: set[object] = set()
+        self.has_used_order = False
+        """Whether a value may depend on the order of values other than numbers, which the configuration decides."""
 
     def value(self, closure: Closure) -> Value | None:
         if closure.is_constant and closure.expr not in self._failed:
@@ -152,10 +154,13 @@ class Constants:
                 return tuple(item for item in _of_kind(value(parts[0]), _SEQ) if truth(parts[1].applied(known(item))))
             case Op.CHOOSE:
                 fitting = (item for item in self._ascending(parts[0]) if truth(closure.inside(known(item))))
-                return next(itertools.chain(fitting, iter(_fail, None)))
+                chosen = next(itertools.chain(fitting, iter(_fail, None)))
+                self.has_used_order |= not isinstance(chosen, int)
+                return chosen
             case Op.FOLD:
                 result = value(parts[1])
                 for item in self._order.sorted(self._set(parts[2])):
+                    self.has_used_order |= not isinstance(item, int)
                     result = value(parts[0].applied(known(item), known(result)))
                 return result
         return self._bound(closure, parts) if closure.expr.binds else self._listed(op, data, self._operands(op, parts))

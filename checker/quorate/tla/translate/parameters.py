@@ -121,12 +121,17 @@ class Parameters:
         formulas: dict[Definition, Term | None] = {}
         while new := [each for each in self._settings if each in self.fixed and each not in formulas]:
             formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
-        return [*filter(None, map(formulas.get, self._settings))]
+        order = [_stated("elements_are_ordered_as_configured")] if self.sorts and self.values.has_used_order else []
+        return [*filter(None, map(formulas.get, self._settings)), *order]
+
+    def used(self) -> dict[Constant, Type]:
+        """The constants that were translated. Their types can decide a test, and so leave no term that names them."""
+        return {each.data: each.type for each in self._terms.values() if each and each.form is Form.CONSTANT}
 
     def _as_configured(self, setting: Definition) -> Term | None:
         value, parameter = self._settings[setting], self.term(setting)
         if value == ModelValue(setting.name):
-            return _stated(f"{setting.name}_is_in_{self._sort_of[value]}") if value in self._sort_of else None
+            return _stated(f"{setting.name}_is_as_configured") if value in self._sort_of else None
         if parameter and parameter.form is Form.WHOLE and parameter.data.word == setting.name:
             return logic.equality(self._ty, sets.size(parameter), number(len(parameter.data.value)))
         if parameter and parameter.form is Form.CONSTANT and value is not None:
@@ -139,6 +144,7 @@ class Parameters:
             case int():
                 return truth(value) if isinstance(value, bool) else number(value)
             case ModelValue(name) if value in self._sort_of:
+                self.fix(each for each, own in self._settings.items() if each.name == name and own == value)
                 element = Term(Form.CONSTANT, (Sort(self._sort_of[value]),), data=Constant(name, value, None))
                 return self._elements.setdefault(value, element)
             case str() | ModelValue():

@@ -84,6 +84,7 @@ class _Writer:
         state = self._section(lambda: self._state(types))
         body = self._section(lambda: self._behaviour([*actions], properties))
         assumptions = self._section(self._assumptions)
+        self._expressions.constants |= translation.parameters.used()
         instance = self._section(lambda: self._instance(sorts))
         constants = self._section(lambda: self._constants(sorts)) + self._section(self._distinct_elements)
         parts = [self._section(self._head), constants + assumptions, self._section(self._declarations), state]
