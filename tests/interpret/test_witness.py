@@ -142,3 +142,10 @@ invariant I
             => i < 2)
 """
     assert why(text) == [("forall i in 0..3: (i == x => i < 2)", {"i": "2"}, [])]
+
+
+@pytest.mark.parametrize("operand", ["if x > 0 then x else 0", "sum i in 0..x: i", "max i in 0..3 where i <= x"])
+def test_an_operand_that_would_take_in_the_comparison_keeps_its_parentheses(operand: str) -> None:
+    text = f"state x: 0..3 = 0\naction a\n    x := 2\ninvariant I\n    ({operand}) < 2\n"
+    [(_, _, [(fact, _, _)])] = why(text)
+    assert fact == f"({operand}) >= 2"

@@ -277,8 +277,8 @@ class _Reasons:
                 varying = [side for side in (left, right) if _depends_on_state(side)]
                 if not varying or (len(varying) == 1 and verdict and sign == "=="):
                     return
-                sides = (self.text(left, env), sign if verdict else _OPPOSITE[sign], self.text(right, env))
-                values = tuple((self.text(side, env), self.shown(side, env)) for side in varying)
+                sides = (self._operand(left, env), sign if verdict else _OPPOSITE[sign], self._operand(right, env))
+                values = tuple((self._operand(side, env), self.shown(side, env)) for side in varying)
                 found.facts.append(_stated(" ".join(sides), values, expr))
             case ir.SentMatch(fields=fields) if verdict and None in fields:
                 found.facts.append(Clause(self.text(expr, env), self._message(expr, env), place(expr.span)))
@@ -290,6 +290,11 @@ class _Reasons:
                 found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
             case _:
                 pass
+
+    def _operand(self, expr: ir.Expr, env: Env) -> str:
+        """In parentheses if it begins with a keyword whose last part would take in what follows."""
+        shown = self.text(expr, env)
+        return f"({shown})" if re.match(r"(if|let|fold|sum|max|min|choose|forall|exists|not) ", shown) else shown
 
     def _message(self, expr: ir.SentMatch, env: Env) -> tuple[tuple[str, ShownValue], ...]:
         """The first message that matches, for a pattern with `_`."""
