@@ -128,6 +128,12 @@ def test_a_spec_states_what_decided_a_test_in_the_translation(init, settings, li
     assert line in importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
 
 
+def test_the_order_of_model_values_is_assumed_without_a_sort_too(tmp_path):
+    text = f"CONSTANTS a, b\nVARIABLE x\n{_ORDER}Init == x = Ord({{a, b}})[1]\nNext == UNCHANGED x"
+    source = importer.Import(importer.Request(written(tmp_path, f"{text}\n-- CONSTANTS a = a b = b"), is_kept=True))
+    assert "assume elements_are_ordered_as_configured" in source.loaded.spec.source.lines
+
+
 def test_a_definition_stays_a_formula_of_its_constants(tmp_path):
     text = "CONSTANTS S, L\nVARIABLE x\nMine == {L}\nInit == x = Mine\nNext == x' = S\n-- CONSTANTS S = {a, b} L = a"
     spec = importer.Import(importer.Request(written(tmp_path, text), is_kept=True)).loaded.spec

@@ -121,7 +121,7 @@ class Parameters:
         formulas: dict[Definition, Term | None] = {}
         while new := [each for each in self._settings if each in self.fixed and each not in formulas]:
             formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
-        order = [_stated("elements_are_ordered_as_configured")] if self.sorts and self.values.has_used_order else []
+        order = [_stated("elements_are_ordered_as_configured")] if self.values.has_used_order else []
         return [*filter(None, map(formulas.get, self._settings)), *order]
 
     def used(self) -> dict[Constant, Type]:
