@@ -41,6 +41,7 @@ def test_clauses_that_only_need_each_other_are_removed_together():
         Fallbacks(search)
         search.require(o for o in search.goals.plan.obligations if not o.decided)
         search.offer(Conjecture(name, formulas[cost], cost) for cost, name in enumerate("abc"))
+        search._dropped = set()  # otherwise the attempt itself reduces the clauses
         assert search.attempt(Attempt(0, 1, 1)) is None and len(search.needed()) == 3
         search.reduce()
         assert [each.key for each in search.needed()] == ["c"] and search.is_closed
@@ -61,6 +62,7 @@ def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
         Fallbacks(search)
         search.require(o for o in search.goals.plan.obligations if not o.decided)
         search.offer(pool)
+        search._dropped = set()  # otherwise the attempt itself reduces the clauses
         assert search.attempt(Attempt(0, 1, 1)) is None and search.needed() == pool
         assert not search._bypass(c) and search._bypass(a) and search.needed() == [c]
 

@@ -240,7 +240,12 @@ FORMULAS = {
     "clause_is_taken_as_total": fault(OFFERS, Analysis.total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
     "negated_iff": fault(OFFERS, normal_forms.negation_normal, "t.or_(a, b), t.or_", "a, t.or_"),
     "else_ends_the_step": fault(OFFERS, _Lowering.choice, "choice.otherwise + rest", "choice.otherwise"),
-    "check_assumes_later_guards": fault(STEPS, transitions._Taking.check, "tuple(self.facts)", "self.facts"),
+    "check_assumes_later_guards": fault(
+        STEPS,
+        transitions.transition,
+        "tuple(taking.checks)",
+        "tuple(replace(each, facts=tuple(taking.facts)) for each in taking.checks)",
+    ),
     "first_assignment_wins": fault(STEPS, transitions._Taking.assign, " and known[0] == expr", ""),
     "definition_reads_old_state": fault(STEPS, _Lowering._opened, "e.name) & written", "e.name) <= written"),
     "choices_share_a_symbol": fault(STEPS, transitions._Taking.parameter, "(binder.name, count,", "(binder.name, 1,"),
