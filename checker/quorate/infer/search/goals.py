@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import field
 from functools import cache, cached_property
 from typing import TypeAlias
@@ -14,17 +14,14 @@ from quorate.prove.counting.first_order import has_count
 from quorate.prove.counting.sums import as_integers
 from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.environment import Environment
+from quorate.prove.logic.environment import Environment, SymbolicState
 from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
-from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.support.frozen import frozen_by_identity
 
 Premise: TypeAlias = Conjecture | str
 """A formula that a goal may use besides its facts: a new clause, or a property that its `proof` does not name yet."""
-
-SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
 
 
 @frozen_by_identity

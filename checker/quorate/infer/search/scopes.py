@@ -6,12 +6,13 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 
-from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
+from quorate.infer.search.goals import Goals, InductionGoal, Premise
 from quorate.infer.search.sat import SatSolver
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
+from quorate.prove.logic.environment import SymbolicState
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, Uninterpreted
 from quorate.prove.logic.terms import Term, subterms

@@ -11,11 +11,12 @@ from contextlib import suppress
 from itertools import pairwise
 
 from quorate.infer.clauses.conjectures import Conjecture
-from quorate.infer.search.goals import Goals, InductionGoal, SymbolicState
+from quorate.infer.search.goals import Goals, InductionGoal
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.interpret.instance import Instance
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.environment import SymbolicState
 from quorate.prove.logic.symbols import Stored
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue

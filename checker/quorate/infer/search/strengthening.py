@@ -18,12 +18,13 @@ from itertools import product
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
-from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
+from quorate.infer.search.goals import Goals, InductionGoal, Premise
 from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.short_runs import ShortRuns
 from quorate.infer.search.supports import GoalInScope, Supports
 from quorate.prove.failures.counterexample import confirmed
+from quorate.prove.logic.environment import SymbolicState
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope

@@ -1,4 +1,4 @@
-"""What the names of an expression stand for while it becomes a formula."""
+"""The values of names while an expression becomes a formula."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ _Test: TypeAlias = Callable[[Environment, _Path], Term]
 
 
 class _Evaluator(Protocol):
-    """What a fold needs of the evaluator of its parts."""
+    """The evaluator for the parts of a fold."""
 
     spec: ir.Spec
     analysis: Analysis
