@@ -1,6 +1,8 @@
 """An exception of a caller's callback or signal handler must not leave a search running on freed memory."""
 
+import sys
 import threading
+from itertools import count
 
 import pytest
 from quorate.native.library import in_thread
@@ -11,3 +13,28 @@ def test_the_search_has_ended_when_the_exception_arrives():
     with pytest.raises(ZeroDivisionError):
         in_thread(lambda: ended.append(stopped.wait(60)), lambda: 1 / 0, 0.01, lambda _: stopped.set())
     assert ended == [True]
+
+
+@pytest.mark.parametrize("moment", range(24))
+def test_an_interrupt_at_any_moment_of_the_wait_stops_the_function(moment):
+    """Python raises it when a function begins, or when one of C returns."""
+    stopped, causes, results, passed = threading.Event(), [], [], count()
+
+    def interrupt(frame, event, _):
+        if event in ("call", "c_return") and next(passed) == moment:
+            raise KeyboardInterrupt
+
+    def stop(cause):
+        causes.append(cause)
+        stopped.set()
+
+    def watch():
+        if not causes:
+            sys.setprofile(interrupt)
+
+    def wait():
+        results.append(in_thread(lambda: stopped.wait(60), watch, 0.001, stop))
+
+    (waiting := threading.Thread(target=wait, daemon=True)).start()
+    waiting.join(60)
+    assert (results, causes) == ([True], ["interrupted"])

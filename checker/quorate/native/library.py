@@ -168,19 +168,23 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
     """
     result: list[_T] = []
     errors: list[BaseException] = []
-    done = threading.Event()  # not `join`: if interrupted, Python 3.11 considers the thread ended
+    # An interrupt can leave an `Event` locked for ever. In `join`, it makes Python 3.11 consider the thread ended.
+    running, has_ended = threading.Lock(), False
 
     def run() -> None:
+        nonlocal has_ended
         try:
             result.append(function())
         except BaseException as error:
             errors.append(error)
-        done.set()
+        has_ended = True
+        running.release()
 
+    running.acquire()
     threading.Thread(target=run, daemon=True).start()
-    while not done.is_set():
+    while not has_ended:
         try:
-            if not done.wait(every):
+            while not (has_ended or running.acquire(timeout=every)):
                 watch()
         except STOPS as reason:
             stop(cause_of(reason))
