@@ -126,7 +126,8 @@ class Parameters:
 
     def used(self) -> dict[Constant, Type]:
         """The constants that were translated. Their types can decide a test, and so leave no term that names them."""
-        return {each.data: each.type for each in self._terms.values() if each and each.form is Form.CONSTANT}
+        terms = filter(None, map(self._terms.get, self._settings))  # `_terms` is filled from sets, in a varying order
+        return {each.data: each.type for each in terms if each.form is Form.CONSTANT}
 
     def _as_configured(self, setting: Definition) -> Term | None:
         value, parameter = self._settings[setting], self.term(setting)
