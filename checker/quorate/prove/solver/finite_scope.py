@@ -163,18 +163,12 @@ class FiniteCheck:
         return FiniteModel(self.scope, frozenset(answer["model"])) if answer["answer"] == "sat" else None
 
     def solve(
-        self,
-        assumptions: Sequence[int],
-        smallest: bool = False,
-        kept: Sequence[int] = (),
-        model: bool = True,
-        work: float | None = None,
+        self, assumptions: Sequence[int], smallest: bool = False, model: bool = True, work: float | None = None
     ) -> SolverAnswer:
         """The solver's answer for the assumptions."""
         given, wanted = list(assumptions), self.grounder.variables() if model else []
         limit = self.steps if work is None else min(self.steps, steps(work))
-        request = Solve(op="solve", assumptions=given, smallest=smallest, kept=[*kept], model=wanted, steps=limit)
-        return self.ask(request)
+        return self.ask(Solve(op="solve", assumptions=given, smallest=smallest, model=wanted, steps=limit))
 
     def ask(self, request: Solve | Shrink) -> SolverAnswer:
         limit = patience(self.steps)

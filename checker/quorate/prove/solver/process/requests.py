@@ -63,7 +63,6 @@ class Solve(TypedDict):
     op: Literal["solve"]
     assumptions: list[int]
     smallest: bool
-    kept: list[int]
     model: list[int]
     steps: int
 

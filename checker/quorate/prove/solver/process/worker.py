@@ -168,18 +168,16 @@ class SatSolver:
         self.solver.add(z3.parse_smt2_string(text, ctx=self.solver.ctx))
         return {"answer": "added"}
 
-    def solve(
-        self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]
-    ) -> SolverAnswer:
+    def solve(self, assumptions: list[int], steps: int, smallest: bool, model: list[int]) -> SolverAnswer:
         """Whether the assumptions can be true together: an unsat core, or the values of the variables `model`.
 
-        With `smallest`, the answer also has a core that is minimized with limited work. It always contains `kept`.
+        With `smallest`, the answer also has a core that is minimized with limited work.
         """
         result = self.check(assumptions, steps)
         answer = answer_of(self.solver, result)
         if result == z3.unsat:
             core = self.core(assumptions)
-            answer |= {"core": core, "smallest": self.minimized(core, steps, kept) if smallest else core}
+            answer |= {"core": core, "smallest": self.minimized(core, steps) if smallest else core}
         elif result == z3.sat:
             answer["model"] = self.model(model)
         return answer
@@ -202,14 +200,13 @@ class SatSolver:
 
         return list(filter(is_true, variables))
 
-    def minimized(self, core: list[int], steps: int, kept: list[int]) -> list[int]:
+    def minimized(self, core: list[int], steps: int) -> list[int]:
         """A smaller core: drops assumptions one by one, starting with the last, while the rest is contradictory."""
-        others = [x for x in core if x not in kept]
-        for x in reversed(others):
-            rest = [y for y in others if y != x]
-            if x in others and self.check([*kept, *rest], steps // 20) == z3.unsat:
-                others = self.core(rest)
-        return [*kept, *others]
+        for x in reversed(core):
+            rest = [y for y in core if y != x]
+            if x in core and self.check(rest, steps // 20) == z3.unsat:
+                core = self.core(rest)
+        return core
 
     def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> SolverAnswer:
         """A model of the assumptions in which few facts are true. Facts are made false one by one where possible."""
@@ -256,11 +253,7 @@ class Solvers:
                     answer = self.finite.add(request["clauses"])
                 case "solve":
                     answer = self.finite.solve(
-                        request["assumptions"],
-                        request["steps"],
-                        request["smallest"],
-                        request["kept"],
-                        request["model"],
+                        request["assumptions"], request["steps"], request["smallest"], request["model"]
                     )
                 case "shrink":
                     answer = self.finite.shrink(
