@@ -33,11 +33,11 @@ def probe_steps(
     A run has at most `length` steps, and no state twice. Each step has the highest score of some random ones.
     """
     chance = Random(1)
-    with suppress(TooCostly, RecursionError, SpecError, IndexError):  # the last: there is no initial state
+    with suppress(TooCostly, RecursionError, SpecError):
         metered = MeteredInterpreter(interpreter, Meter(work))
         for number in count():
             run = metered.some_initial(1, chance)
-            while len(run) <= length:
+            while 0 < len(run) <= length:
                 choices = [*dict.fromkeys(each for _, each in metered.expand(run[-1]).steps if each not in run)]
                 if not choices:
                     break
