@@ -347,6 +347,19 @@ def test_an_import_warns_about_weaker_fairness(next_: str, fairness: str, warns:
     assert ("# This may be weaker" in module.loaded.spec.span.source.text) == warns
 
 
+@pytest.mark.parametrize(
+    ("subscript", "outside"),
+    [("<<x, y>>", ""), ("<<x, I!vars>>", ""), ("<<x>>", "y"), ("I!vars", "x"), ("<<x, y = x>>", "y"), ("0", "xy")],
+)
+def test_a_variable_outside_of_the_subscript_gets_a_warning_and_an_assumption(subscript, outside, tmp_path):
+    text = "VARIABLES x, y\nI == INSTANCE One WITH a <- y\nInv == ~y\n"
+    text += f"Spec == x = FALSE /\\ y = FALSE /\\ [][x' = ~x /\\ y' = y]_({subscript})\n"
+    path = written(tmp_path, text + "-- SPECIFICATION Spec INVARIANT Inv\n++ One\nVARIABLE a\nvars == <<a>>")
+    assert [each.code for each in Import(Request(path)).warnings] == ["Q1112"] * len(outside)
+    lines = Import(Request(path, is_kept=True)).loaded.spec.source.lines
+    assert [x for x in lines if x.startswith("assume")] == [f"assume {x}_changes_only_in_steps" for x in outside]
+
+
 # --- guessed ranges ---------------------------------------------------------------------------------
 
 

@@ -100,7 +100,7 @@ class Comparison:
                 is_sound = all(self._reference.is_initial(samples.state(row)) for row in rows)
                 if is_sound and all(self._starts(row, some[0]) for row in samples.outer_initial):
                     return rows
-            expected = samples.all_initial(self._translation.model.behaviour()[0][0].expr.span)
+            expected = samples.all_initial(self._translation.model.behaviour().inits[0].expr.span)
             found = set()
             for state in islice(interpreter.initial(), len(expected) + 1):
                 on_wait.get()("comparing the initial states")

@@ -87,6 +87,12 @@ class Import:
         found = [(each, *_UNCHECKED) for each in self._unchecked]
         found += ((each, *_HIDING) for each in self._model.hiding)
         found += ((each, *_AMBIGUOUS) for each in self._samples.reference.ambiguous)
+        if (subscript := self._model.behaviour().subscript) and (span := subscript.expr.span):
+            for name in self._model.outside_subscript():
+                message = (
+                    f"this subscript seems to lack `{name}`, which is assumed to change only in steps of the action"
+                )
+                found.append((span, "Q1112", message, f"write a tuple of all variables, with `{name}`"))
         weaker = dict.fromkeys(each.span for each in self._translation.fairness if not each.is_exact)
         found += ((each, *_WEAKER) for each in weaker if each and self._request.is_kept)
         return tuple(Diagnostic(code, text, span, hint, severity=Severity.WARNING) for span, code, text, hint in found)
@@ -128,7 +134,7 @@ class Import:
         """An initial value outside of a range would be no error, so the ranges cover all initial states."""
         samples, translation = self._samples, self._translation
         if not translation.start.is_plain:
-            samples.all_initial(self._model.behaviour()[0][0].expr.span)
+            samples.all_initial(self._model.behaviour().inits[0].expr.span)
         constants = translation.parameters.numbers
         ranges = Ranges(translation.ty, map(samples.state, samples.seen), constants, self._slack)
         ranges.cover({name: value} for name, values in translation.start.extremes.items() for value in values)
@@ -198,7 +204,7 @@ class Import:
         except SpecError as error:
             found = [each for each in error.diagnostics if each.span and each.span.source.name.startswith("<transl")]
             if found and found[0].code == "Q0512" and not any(map(self._samples.is_explored, self._samples.initial())):
-                span, message = self._model.behaviour()[0][0].expr.span, "the model has no initial state"
+                span, message = self._model.behaviour().inits[0].expr.span, "the model has no initial state"
                 raise Undefined(message, span, "check `Init`, the constants and the constraints") from None
             if found and found[0].code == "Q0322":
                 message = f"this field is ambiguous in the translation: {found[0].message}"

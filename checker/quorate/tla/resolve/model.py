@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from tree_sitter import Node
 
@@ -31,6 +31,15 @@ _BUILT_IN_NAMES = {
     "FiniteSets": ("Cardinality",),
     "TLC": ("Assert", "ToString", "\\map_to", "\\compose"),
 }
+
+
+class Behaviour(NamedTuple):
+    """The conjuncts of the initial predicate, `Next` and `vars` of `[][Next]_vars`, and the other conjuncts."""
+
+    inits: list[Closure]
+    next: Closure
+    subscript: Closure | None
+    others: list[Closure]
 
 
 class Model(Reader):
@@ -70,11 +79,10 @@ class Model(Reader):
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
         return Closure(self.use(name, (), self.root, found.span), {})
 
-    def behaviour(self) -> tuple[list[Closure], Closure, list[Closure]]:
-        """The conjuncts of the initial predicate, the next-state action, and the other conjuncts of the spec."""
+    def behaviour(self) -> Behaviour:
         config = self.config
         if config.init and config.next:
-            return [self.named(config.init)], self.named(config.next), []
+            return Behaviour([self.named(config.init)], self.named(config.next), None, [])
         if not config.specification:
             hint = "to explore states, add `SPECIFICATION Spec`, or `INIT Init` and `NEXT Next`"
             start = Span(config.source, 1, 1, 1, 1)
@@ -85,7 +93,7 @@ class Model(Reader):
             if part.level <= Level.STATE:
                 inits.append(part)
             elif whole.op is Op.ALWAYS and (box := whole.parts[0].unfolded()).op is Op.BOX:
-                steps.append(box.parts[0])
+                steps.append(box)
             elif part.level is Level.TEMPORAL:
                 others.append(part)
             else:
@@ -94,7 +102,15 @@ class Model(Reader):
         if len(steps) != 1 or not inits:
             message = f"`{config.specification.text}` does not have the form `Init /\\ [][Next]_vars`"
             raise BadConfiguration(message, config.specification.span, "name such a formula, with one `[][…]_vars`")
-        return inits, steps[0], others
+        action, unchanged = steps[0].parts
+        return Behaviour(inits, action, unchanged.parts[0], others)
+
+    def outside_subscript(self) -> list[str]:
+        """The variables that `[][Next]_vars` may let change without `Next`. As in TLC, they do not."""
+        if (subscript := self.behaviour().subscript) is None:
+            return []
+        named = {each.variable() for each in subscript.items()}
+        return [name for name in self.variables if name not in named]
 
     # --- the configuration --------------------------------------------------------------------------
 

@@ -121,7 +121,7 @@ class Parameters:
         formulas: dict[Definition, Term | None] = {}
         while new := [each for each in self._settings if each in self.fixed and each not in formulas]:
             formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
-        order = [_stated("elements_are_ordered_as_configured")] if self.values.has_used_order else []
+        order = [stated("elements_are_ordered_as_configured")] if self.values.has_used_order else []
         return [*filter(None, map(formulas.get, self._settings)), *order]
 
     def used(self) -> dict[Constant, Type]:
@@ -132,12 +132,12 @@ class Parameters:
     def _as_configured(self, setting: Definition) -> Term | None:
         value, parameter = self._settings[setting], self.term(setting)
         if value == ModelValue(setting.name):
-            return _stated(f"{setting.name}_is_as_configured") if value in self._sort_of else None
+            return stated(f"{setting.name}_is_as_configured") if value in self._sort_of else None
         if parameter and parameter.form is Form.WHOLE and parameter.data.word == setting.name:
             return logic.equality(self._ty, sets.size(parameter), number(len(parameter.data.value)))
         if parameter and parameter.form is Form.CONSTANT and value is not None:
             return logic.equality(self._ty, parameter, self.literal(value))
-        return _stated(f"{setting.name}_is_{setting.body.data.name if setting.body.op is Op.CALL else 'as_configured'}")
+        return stated(f"{setting.name}_is_{setting.body.data.name if setting.body.op is Op.CALL else 'as_configured'}")
 
     def literal(self, value: Value) -> Term:
         ty, ordered = self._ty, self._model.order.sorted
@@ -179,7 +179,7 @@ def elements(sort: Constant) -> frozenset[Value]:
     return sort.value
 
 
-def _stated(word: str) -> Term:
+def stated(word: str) -> Term:
     """A true formula with this name."""
     return Term(Form.NAMED, BOOL, (TRUE,), Name(word, None, local=False))
 

@@ -19,7 +19,7 @@ from quorate.tla.translate.context import placed
 from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher, is_liveness
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.initial import Start, initial
-from quorate.tla.translate.parameters import Parameters
+from quorate.tla.translate.parameters import Parameters, stated
 from quorate.tla.translate.properties import Kind, Property
 from quorate.tla.translate.schedule import scheduled
 from quorate.tla.translate.statements import Statement
@@ -90,7 +90,7 @@ class _Pass:
         self._result, self._choices, self._model = result, choices, result.model
         self._variables = frozenset(self._model.variables)
         self._formulas = Formulas(result.ty, result.parameters, self._variables, choices.deepest_action)
-        self._init, self._next, self._temporal = self._model.behaviour()
+        self._init, self._next, _, self._temporal = self._model.behaviour()
         self._whole = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
 
     def behaviour(self) -> None:
@@ -180,6 +180,8 @@ class _Pass:
                 if parameters.fixed.keys() != fixed.keys():  # a cached term would hide that it fixes them
                     parameters.fixed, self._result.ty.helpers = fixed, helpers
                     self._formulas.calls.forget()
+        outside = self._model.outside_subscript()
+        self._result.assumptions += ((stated(f"{name}_changes_only_in_steps"), None) for name in outside)
         self._result.fixed = parameters.fixed_formulas()
         ends = (logic.comparison("<=", *each.term.unnamed.args) for each in parameters.inhabited)
         self._result.fixed += (each for each in ends if any(part.literal is None for part in each.args))
