@@ -224,6 +224,7 @@ PHRASES = (
         r"= *(?:all|any)? *\{", "write the statements on indented lines below, without `=`", before=r"^\s*action [^=]*"
     ),
     Habit(rf"\{{{_LAST}", "a block has no braces: indent its lines", before=r"^\s*(?:if|elif|else|action|role)\b.*"),
+    _same(r"(state|var) +(?=\w+ *:)", "", r"delete `\1`", before=r"^\s*(?:durable|volatile|shared|ghost) +"),
     Habit(r"is +\d", "write `==`: `is` tests the case of an enum"),
     Habit(r"->", "write the type of a map as `Map[K, V]`", before=r"^\s*(?:state|durable|volatile) \w+ *:[^=]*"),
 )

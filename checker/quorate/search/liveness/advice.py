@@ -32,7 +32,9 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     if weak := [step for step, group in steps if group is not None and group not in taken]:
         names, verb, it = _names(interpreter, loop, nearest_first(interpreter, weak, violation))
         hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
-        return f"{names} {verb} enabled again and again, but not always; {hint}"
+        are_slow = all(is_slow(interpreter.spec.actions[step.action]) for step in weak)
+        waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
+        return f"{names} {verb} enabled again and again, but not always{waits}; {hint}"
     unfair = [step for step, group in steps if group is None and step.state not in loop.states]
     if useful := [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]:
         useful = nearest_first(interpreter, useful, violation)

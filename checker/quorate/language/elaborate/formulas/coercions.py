@@ -61,6 +61,8 @@ def conversion(actual: t.Type, wanted: t.Type, text: str) -> str | None:
             t.Set(t.Seq(t.Range() as other)),
         ) if own != other:
             return "only a single sequence is converted: declare both with the same bound"
+        case _, t.Map(key, item) if fits(actual, item):
+            return f"to give each key this value, write `[k in {t.show(key)} -> {text}]`"
         case t.Seq(index), _ if fits(index, wanted):
             return f"for its last position, write `length({text})`"
         case _:
