@@ -195,7 +195,7 @@ WORKS, STABLE = "initially not broken", "assuming no pull\n    eventually always
     ("fair", "more", "claim", "why"),
     [
         ("fair", WORKS, STABLE, ""),
-        ("fair", WORKS, "eventually always on", "the goal stays true after pull: this has a counterexample"),
+        ("fair", WORKS, "eventually always on", "`the goal stays true after pull` has a counterexample"),
         ("fair", "", "initially not broken: eventually on", ""),
         ("fair", "", "initially not on: eventually on", "true from the start"),
         ("fair", "", "initially not broken: always eventually on", "only before `eventually`"),

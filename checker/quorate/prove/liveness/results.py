@@ -63,7 +63,7 @@ def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: S
         what += ", but proofs do not use `fair any`"
     for order, span in Ends(plan.spec).observed.items() if failed.obligation.kind in _ENABLING else ():
         what += f"; the proof must hold if {order} has an end, since line {span.line} can observe that"
-    return f"{failed.obligation.name.removeprefix(f'{p.name}: ')}: this {what}"
+    return f"the obligation `{failed.obligation.name.removeprefix(f'{p.name}: ')}` {what}"
 
 
 def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator[str]:

@@ -34,7 +34,8 @@ def _reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
         # In the monotonic message set, a fair handler would also receive a message that was sent once and lost.
         yield (
             "proofs of liveness do not support a `fair lossy` network; `quorate check` decides it for an instance. "
-            "A proof needs `network lossy, duplicating, reordering` with `fair handlers`, which does not test retries"
+            "A proof needs `network lossy, duplicating, reordering` with `fair handlers`, which does not test retries. "
+            "To have both, see `Requests and replies` in `quorate explain language/liveness`"
         )
     if spec.has_transit or spec.has_abstract_network:
         # A fair run of the declared network need not be a fair run of the monotonic message set.

@@ -266,7 +266,7 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if o.kind == "derived":
         return "no property that `from` could name excludes this state: add a lemma, or remove the `proof`"
     if o.kind in _OF_RANKINGS:
-        return "a lemma must exclude this state, the ranking is wrong, or a step must be `fair`"
+        return "a lemma must exclude this state, the ranking lacks a set or is wrong, or a step must be `fair`"
     if failure.reachable is False:
         larger = f", nor one with {sizes_text(failure.larger)}" if failure.larger else ""
         return (
