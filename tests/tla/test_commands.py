@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate import load
 from quorate.cli import run
 from quorate.source import SpecError
 from quorate.tla import importer
@@ -185,7 +186,11 @@ def test_the_elements_that_a_spec_names_differ(constants, init, settings, tmp_pa
     [
         ("Votes == Cardinality(T)\nASSUME N > Votes - 5 /\\ N <= Votes", "T = {a, b}", []),
         ("Votes == Cardinality(T)\nASSUME N > Votes - 5", "T = {1, 2}", ["T_is_as_configured", "N > Votes - 5"]),
-        ("Inv == FALSE", "T = 1 Inv = TRUE INVARIANT Inv", ["Inv_2 == true"]),
+        ("Inv == FALSE", "T = 1 Inv = TRUE INVARIANT Inv", ["Inv_is_as_configured"]),
+        ("Open == x = 0\nInv == Open", "T = 1 Open = TRUE INVARIANT Inv", ["Open_is_as_configured"]),
+        ("Most == 3\nInv == x < Most", "T = 1 Most = 5 INVARIANT Inv", ["Most_is_replaced"]),
+        ("Nil == 0\nInv == x # Nil", "T = 1 Nil = Nil INVARIANT Inv", ["Nil_is_replaced"]),
+        ("P == 0..2\nInv == x \\notin P", "T = 1 P = {c, d} INVARIANT Inv", ["P_is_replaced"]),
         ("Inv == FALSE\nGood == x = x", "T = 1 Inv <- Good INVARIANT Inv", ["Inv_is_Good"]),
         ("Prop == [](x = 9)\nGood == [](x = x)", "T = 1 Prop <- Good PROPERTY Prop", ["Prop_is_Good"]),
     ],
@@ -510,3 +515,22 @@ Done == <>(x = "done")
     status, output = quorate("check Lock.tla", module, "SPECIFICATION Spec\nPROPERTY Done\nCHECK_DEADLOCK FALSE\n")
     assert status == 1 and note in " ".join(output.split())
     assert "`fair" not in output and "`strongly" not in output
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "action",
+    [
+        "RECURSIVE Go(_)\nGo(i) == IF i < N THEN Go(i + 1) ELSE x' = (i < 9) /\\ y' = y\nNext == Go(0)",
+        "Next == IF N < 9 THEN UNCHANGED <<x, y>> ELSE y' = y",
+        "Next == y' = y /\\ IF N < 9 THEN x' = x ELSE x' = Head(<<>>)",
+        'Ask == [type |-> "ask"]\nNext == \\E m \\in y : (N > 8 \\/ m.type = "ask") '
+        '/\\ y\' = y \\cup {[type |-> "reply", to |-> m]} /\\ x\' = (m.type = "ask")',
+    ],
+)
+def test_no_invariant_is_proved_where_the_translation_lacks_steps(action, tmp_path):
+    text = f'CONSTANT N\nVARIABLES x, y\nInit == x = TRUE /\\ y = {{[type |-> "ask"]}}\n{action}\nInv == x'
+    path = written(tmp_path, f"{text}\n-- CONSTANT N = 2 INVARIANT Inv")
+    (tmp_path / "main.spec").write_text(importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.text)
+    verdict = load(tmp_path / "main.spec").prove()
+    assert [each.status.value for each in verdict.properties if each.name == "Inv"] == ["unknown"]

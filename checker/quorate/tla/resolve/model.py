@@ -105,6 +105,12 @@ class Model(Reader):
         action, unchanged = steps[0].parts
         return Behaviour(inits, action, unchanged.parts[0], others)
 
+    @property
+    def replaced_definitions(self) -> list[Definition]:
+        """The settings that are not those of declared constants."""
+        declared = {each.span for each in self._constants.values()}
+        return [setting for place, setting in self._replaced.items() if place not in declared]
+
     def outside_subscript(self) -> list[str]:
         """The variables that `[][Next]_vars` may let change without `Next`. As in TLC, they do not."""
         if (subscript := self.behaviour().subscript) is None:

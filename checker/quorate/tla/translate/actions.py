@@ -123,13 +123,13 @@ class Actions:
                 message = f"within `ENABLED`, this recursion may be more than {self._deepest} calls deep"
                 raise Unsupported(message, span, "write out the guards of the action")
             if depth > self._deepest and not self._is_initial:
-                self._test(block, Verb.ASSERT, FALSE, span)
+                self._test(block, Verb.GUESS, FALSE, span)
             elif closure.op is Op.AND or (assigns and block.assigned != self._variables):
                 todo += (_Conjunct(each, depth) for each in reversed(self._apply(self._conjunct, closure, block)))
             else:
                 self._apply(self._guard, closure, block)
         if is_last and not self._is_hypothetical and not block.is_dead and block.assigned != self._variables:
-            self._test(block, Verb.ASSERT, FALSE, span)
+            self._test(block, Verb.GUESS, FALSE, span)
         return block
 
     def _is_run(self, guard: Closure) -> bool:
@@ -146,7 +146,7 @@ class Actions:
             if not conditions or self._is_initial or self._is_hypothetical:  # folding could drop the assertion
                 raise
         block.statements[count:], block.assigned, block.is_dead = [], assigned, is_dead
-        self._test(block, Verb.ASSERT, logic.conjunction(conditions), closure.expr.span)
+        self._test(block, Verb.GUESS, logic.conjunction(conditions), closure.expr.span)
         return self._apply(rule, narrower, block)
 
     def _can_change(self, closure: Closure, block: _Block) -> bool:
@@ -240,7 +240,7 @@ class Actions:
 
     def _add(self, block: _Block, statement: Statement) -> None:
         if not all(each.type for each in statement.terms):
-            statement, block.is_dead = Statement(Verb.ASSERT, statement.span, (FALSE,)), True
+            statement, block.is_dead = Statement(Verb.GUESS, statement.span, (FALSE,)), True
         elif statement.name is not None and not statement.name.type:
             never = logic.if_empty(statement.terms[0], FALSE)
             statement, block.is_dead = Statement(Verb.REQUIRE, statement.span, (never,)), True
@@ -316,5 +316,5 @@ def _assigned_by_one(forall: Closure) -> Closure:
 def _is_disabled(statements: Sequence[Statement]) -> bool:
     is_false = bool(statements) and statements[-1].verb is Verb.REQUIRE and statements[-1].terms == (FALSE,)
     return is_false and not any(
-        x.verb is Verb.ASSERT or any(each.can_fail for each in x.terms) for x in nested(statements)
+        x.verb in (Verb.ASSERT, Verb.GUESS) or any(each.can_fail for each in x.terms) for x in nested(statements)
     )

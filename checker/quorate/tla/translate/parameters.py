@@ -84,6 +84,8 @@ class Parameters:
         type_ = BOOL if isinstance(value, bool) else INT if isinstance(value, int) else self._of_sorts(value)
         if value is None or not type_ or not definition.setting:
             return None
+        if type_ == BOOL and definition in self._model.replaced_definitions:
+            return None  # it can be a formula or an action that the configuration switches off
         term = Term(Form.CONSTANT, type_, data=Constant(definition.name, value, definition.span))
         return self._elements.setdefault(value, term) if value == ModelValue(definition.name) else term
 
@@ -117,12 +119,14 @@ class Parameters:
         return value
 
     def fixed_formulas(self) -> list[Term]:
-        """The formulas that a proof assumes and lists, one for each fixed setting."""
+        """The formulas that a proof assumes and lists, for each fixed setting and each replaced definition."""
         formulas: dict[Definition, Term | None] = {}
         while new := [each for each in self._settings if each in self.fixed and each not in formulas]:
             formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
         order = [stated("elements_are_ordered_as_configured")] if self.values.has_used_order else []
-        return [*filter(None, map(formulas.get, self._settings)), *order]
+        named = {setting for setting, formula in formulas.items() if formula and formula.form is Form.NAMED}
+        replaced = (stated(f"{x.name}_is_replaced") for x in self._model.replaced_definitions if x not in named)
+        return [*filter(None, map(formulas.get, self._settings)), *replaced, *order]
 
     def used(self) -> dict[Constant, Type]:
         """The constants that were translated. Their types can decide a test, and so leave no term that names them."""

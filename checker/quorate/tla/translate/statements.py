@@ -16,6 +16,7 @@ class Verb(Enum):
 
     REQUIRE = auto()  # a condition
     ASSERT = auto()  # a condition
+    GUESS = auto()  # a condition, without which the module has steps that the translation lacks
     LET = auto()  # the value of its name
     PICK = auto()  # the choices for its name
     ASSIGN = auto()  # a value for its variable; after scheduling, first the place
