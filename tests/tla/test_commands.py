@@ -7,7 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate import load
 from quorate.cli import run
 from quorate.source import SpecError
 from quorate.tla import importer
@@ -517,7 +516,6 @@ Done == <>(x = "done")
     assert "`fair" not in output and "`strongly" not in output
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "action",
     [
@@ -528,9 +526,8 @@ Done == <>(x = "done")
         '/\\ y\' = y \\cup {[type |-> "reply", to |-> m]} /\\ x\' = (m.type = "ask")',
     ],
 )
-def test_no_invariant_is_proved_where_the_translation_lacks_steps(action, tmp_path):
+def test_a_proof_lists_that_the_translation_may_lack_steps(action, tmp_path):
     text = f'CONSTANT N\nVARIABLES x, y\nInit == x = TRUE /\\ y = {{[type |-> "ask"]}}\n{action}\nInv == x'
     path = written(tmp_path, f"{text}\n-- CONSTANT N = 2 INVARIANT Inv")
-    (tmp_path / "main.spec").write_text(importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.text)
-    verdict = load(tmp_path / "main.spec").prove()
-    assert [each.status.value for each in verdict.properties if each.name == "Inv"] == ["unknown"]
+    lines = importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    assert [line for line in lines if line.startswith("assume")] == ["assume translation_lacks_no_step"]

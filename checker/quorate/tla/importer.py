@@ -74,7 +74,7 @@ class Import:
             self._model.behaviour()
             self._samples.explore(request.without)
             self._choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
-            self._style = Style(request.unbounded, self._choices.symmetric is not None, request.is_kept)
+            self._style = Style(request.unbounded, has_unique_choices=self._choices.symmetric is not None)
             self._translate()
             self._settle()
 

@@ -22,7 +22,7 @@ from quorate.tla.translate.initial import Start, initial
 from quorate.tla.translate.parameters import Parameters, stated
 from quorate.tla.translate.properties import Kind, Property
 from quorate.tla.translate.schedule import scheduled
-from quorate.tla.translate.statements import Statement
+from quorate.tla.translate.statements import Statement, Verb, nested
 from quorate.tla.translate.terms import TRUE, Term
 from quorate.tla.translate.types import Types
 from quorate.tla.values import Value
@@ -182,6 +182,9 @@ class _Pass:
                     self._formulas.calls.forget()
         outside = self._model.outside_subscript()
         self._result.assumptions += ((stated(f"{name}_changes_only_in_steps"), None) for name in outside)
+        if any(each.verb is Verb.GUESS for _, statements in self._result.actions for each in nested(statements)):
+            # A failed proof can still prove some properties, but the missing steps could violate any of them.
+            self._result.assumptions.append((stated("translation_lacks_no_step"), None))
         self._result.fixed = parameters.fixed_formulas()
         ends = (logic.comparison("<=", *each.term.unnamed.args) for each in parameters.inhabited)
         self._result.fixed += (each for each in ends if any(part.literal is None for part in each.args))

@@ -47,14 +47,10 @@ _SET_OPERATORS = {Form.UNION: ("union", P.SUM), Form.MINUS: ("minus", P.SUM), Fo
 
 @frozen
 class Style:
-    """`unbounded`: numbers have no guessed ranges. `has_unique_choices`: `CHOOSE` is symmetric; a tie fails.
-
-    A spec that `is_kept` can be proved, also for other constants.
-    """
+    """`unbounded`: numbers have no guessed ranges. `has_unique_choices`: `CHOOSE` is symmetric; a tie fails."""
 
     unbounded: bool = False
     has_unique_choices: bool = False
-    is_kept: bool = False
 
 
 OLD = "old("

@@ -67,7 +67,6 @@ class _Writer:
         self._expressions = Expressions(translation.ty, self._names, ranges, style)
         self._scope, self._types, self._comments = self._expressions.scope, self._expressions.types, Comments(texts)
         self._lines: list[_Line] = []
-        self._is_kept, self._unknown_step = style.is_kept, ""
 
     def written(self) -> Written:
         translation, names, model = self._translation, self._names, self._model
@@ -201,7 +200,6 @@ class _Writer:
                 parameters = [self._expressions.binding(*each) for each in case.parameters]
                 self._add(listed(parameters, f"action {name}(", ")") if parameters else f"action {name}", case.span)
                 self._block(statements, 1)
-        self._unknown_step_procedure()
         self._add("")
         alone: set[int] = set()
         for fairness in translation.fairness:
@@ -209,16 +207,6 @@ class _Writer:
         for name, property_ in properties.items():
             self._add("")
             self._property(name, property_)
-
-    def _unknown_step_procedure(self) -> None:
-        """Without it, a proof would report the invariants that a step does not affect before its assertion fails."""
-        if self._unknown_step:
-            self._add("")
-            self._add("# If the assertion before a call is false, the module may have steps that this spec lacks.")
-            self._add("# They could change any variable, so these assignments make each proof depend on the assertion.")
-            self._add(f"procedure {self._unknown_step}")
-            for name in (self._names.value(("variable", each), each) for each in self._model.variables):
-                self._add(f"{name} := {name}", None, 1)
 
     def _block(self, statements: Sequence[Statement], depth: int) -> None:
         with self._scope.block():
@@ -257,15 +245,9 @@ class _Writer:
                         "else" if number == last else f"{'el' * (number > 1)}if {choice} == {number}", None, depth
                     )
                     self._block(block, depth + 1)
-            case Verb.GUESS, _:
-                self._add(Group("assert ", expressions.formula(terms[0])), span, depth, whole=True)
-                if self._is_kept:
-                    self._unknown_step = self._unknown_step or self._names.invented("unknown_step")
-                    self._add(f"{self._unknown_step}()", span, depth)
             case _:
-                self._add(
-                    Group(f"{statement.verb.name.lower()} ", expressions.formula(terms[0])), span, depth, whole=True
-                )
+                word = "require " if statement.verb is Verb.REQUIRE else "assert "
+                self._add(Group(word, expressions.formula(terms[0])), span, depth, whole=True)
 
     def _shared(self, term: Term) -> Term:
         """Definitions get the costly values that `let` has named as arguments."""
