@@ -38,3 +38,16 @@ def test_an_interrupt_at_any_moment_of_the_wait_stops_the_function(moment):
     (waiting := threading.Thread(target=wait, daemon=True)).start()
     waiting.join(60)
     assert (results, causes) == ([True], ["interrupted"])
+
+
+def test_the_function_never_begins_after_an_interrupt_while_its_thread_starts(monkeypatch):
+    has_begun, start = threading.Event(), threading.Thread.start
+
+    def interrupted(thread):
+        start(thread)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(threading.Thread, "start", interrupted)
+    with pytest.raises(KeyboardInterrupt):
+        in_thread(has_begun.set, lambda: None, 0.01, lambda _: None)
+    assert not has_begun.wait(0.1)

@@ -9,6 +9,7 @@ import ctypes
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
+from queue import SimpleQueue
 from typing import TypeVar
 
 from quorate.search.answer import End
@@ -170,9 +171,11 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
     errors: list[BaseException] = []
     # An interrupt can leave an `Event` locked for ever. In `join`, it makes Python 3.11 consider the thread ended.
     running, has_ended = threading.Lock(), False
+    may_begin: SimpleQueue[None] = SimpleQueue()  # only once an interrupt would stop the function
 
     def run() -> None:
         nonlocal has_ended
+        may_begin.get()
         try:
             result.append(function())
         except BaseException as error:
@@ -184,6 +187,7 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
     threading.Thread(target=run, daemon=True).start()
     while not has_ended:
         try:
+            may_begin.put(None)
             while not (has_ended or running.acquire(timeout=every)):
                 watch()
         except STOPS as reason:
