@@ -13,6 +13,7 @@ from pathlib import Path
 from threading import Timer
 
 import pytest
+import quorate
 from quorate.cli.output import progress
 from quorate.cli.output.console import Console
 from quorate.native import build, engine
@@ -47,7 +48,7 @@ def driver(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     script.write_text(f"#!/bin/sh\nsleep 600 &\necho $! > {number}.new\nmv {number}.new {number}\nwait\n")
     script.chmod(0o755)
     monkeypatch.setattr(build, "find_compiler", lambda: Compiler((str(script),), "a driver"))
-    monkeypatch.setattr(build, "_runtime_object", lambda *_: tmp_path / "runtime.o")
+    monkeypatch.setattr(build, "_compile_search", lambda _: None)
     yield number
     if number.exists() and runs(int(number.read_text())):
         os.kill(int(number.read_text()), signal.SIGKILL)
@@ -156,6 +157,24 @@ def test_background_compilation_falls_back_to_untuned_code(wrapper):
             time.sleep(0.01)
         assert compilation.result().answer() == 42
     assert build.kept(ANSWER).answer() == 42 and build.compiler_notes() == ()
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize("rejected", ["-march=native", "nothing"])
+def test_the_search_is_compiled_once_and_at_the_same_time_as_the_first_program(wrapper, tmp_path, rejected):
+    began, log = tmp_path / "began", tmp_path / "log"
+    wrapper(
+        "cc",
+        f'case "$*" in *model.c*) touch {began};; *runtime.c*) echo >> {log}\n'
+        f"for i in $(seq 600); do [ -e {began} ] || sleep 0.1; done; [ -e {began} ] || exit 1;; esac\n"
+        f'case "$*" in *{rejected}*) exit 1;; esac',
+    )
+    for most in (1, 2):
+        spec = quorate.loads(
+            f"spec Up\nstate n: 0..{most} = 0\naction up\n    n := {most}\ninstance i\n    check Deadlock"
+        )
+        assert spec.check(engine="plain").census.states == 2
+    assert log.read_text() == "\n"
 
 
 @pytest.mark.compiler

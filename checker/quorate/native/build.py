@@ -14,8 +14,8 @@ import shlex
 import shutil
 import tempfile
 import threading
-from collections.abc import Callable
-from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext, suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -34,6 +34,7 @@ FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-onc
 TUNED = "-march=native"
 LEAST_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
 STACK_BYTES = 64 << 20  # as in model_thread.h
+_SEARCH_OBJECT, _SEARCH_OPTIONS = "runtime.o", (*FLAGS, "-O2")
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
 
@@ -146,40 +147,47 @@ def build(work: Work, budget: Budget = UNLIMITED) -> ctypes.CDLL:
 class Compilation:
     """A compilation in the background. Raises BuildError if the compiler cannot be started.
 
-    If the compiler fails, it runs again without `TUNED`, which some compilers reject.
+    If the compiler fails, it runs again without `TUNED`, which some compilers reject. If the search is not cached yet,
+    it is compiled at the same time as the program, and linked with it afterwards.
     """
 
     def __init__(self, work: Work) -> None:
         self._work = work
         self._scratch = tempfile.TemporaryDirectory(prefix="quorate-")
         self._place = Path(self._scratch.name)
-        try:
-            self._start(TUNED)
-        except BaseException:
-            self._scratch.cleanup()
-            raise
+        self._files = ["-include", "model.c", str(SOURCES / work.kernel)] if work.kernel else ["model.c"]
+        self._objects: list[str] = []
+        self._is_tuned, self._must_link = True, False
+        with ExitStack() as undo, _starting():
+            undo.enter_context(self._scratch)
+            (self._place / "model.c").write_text(work.source, encoding="ascii")
+            if work.kernel not in (None, WALKER):
+                cached = cache_store().path(_search_name())
+                self._objects, self._must_link = [str(cached or self._place / _SEARCH_OBJECT)], cached is None
+            self._start()
+            undo.callback(processes.end, self._process)
+            if self._must_link:
+                _compile_search(self._place)
+            undo.pop_all()
 
-    def _start(self, *tuning: str) -> None:
-        self._is_tuned = bool(tuning)
-        try:
-            (self._place / "model.c").write_text(self._work.source, encoding="ascii")
-            files = ["model.c"]
-            if kernel := self._work.kernel:
-                files = ["-include", "model.c", str(SOURCES / kernel)]
-                files += [] if kernel == WALKER else [str(_runtime_object(self._place))]
-            command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", *files]
-            self._process = _start_compiler([*command, "-shared", "-o", "model.so"], self._place)
-        except OSError as error:
-            raise BuildError(f"the C compiler cannot be started: {error}") from None
+    def _start(self) -> None:
+        output = ["-c", "-o", "model.o"] if self._must_link else [*self._objects, "-shared", "-o", "model.so"]
+        command = [*_compiler().command, *_options(self._work), *[TUNED] * self._is_tuned, f"-I{SOURCES}"]
+        with _starting():
+            self._process = _start_compiler([*command, *self._files, *output], self._place / "errors")
 
     @property
     def done(self) -> bool:
+        """Whether the last command has ended. Raises BuildError if the next one cannot be started."""
         code = self._process.poll()
         if code and self._is_tuned:
-            with suppress(BuildError):
-                self._start()
-                return False
-        return code is not None
+            self._is_tuned = False
+        elif code == 0 and self._must_link:
+            self._files, self._must_link = ["model.o"], False
+        else:
+            return code is not None
+        self._start()
+        return False
 
     def result(self, budget: Budget = UNLIMITED) -> ctypes.CDLL:
         """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
@@ -244,13 +252,21 @@ class Optimiser:
             self._compilation = None
 
 
-def _start_compiler(command: list[str], scratch: Path) -> processes.Process:
-    """Start the compiler in a directory, where it writes the file `errors`. Raises OSError."""
+@contextmanager
+def _starting() -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise BuildError(f"the C compiler cannot be started: {error}") from None
+
+
+def _start_compiler(command: list[str], log: Path) -> processes.Process:
+    """Start the compiler in the directory of the file that gets its errors. Raises OSError."""
     variables: dict[str, str] = {}
     if _FOR_ZIG in command and not _zig_has_cache():
-        variables["ZIG_GLOBAL_CACHE_DIR"] = str(directory("zig") or scratch)
-    with open(scratch / "errors", "wb") as errors:
-        return processes.start(command, stderr=errors.fileno(), directory=scratch, variables=variables)
+        variables["ZIG_GLOBAL_CACHE_DIR"] = str(directory("zig") or log.parent)
+    with open(log, "wb") as errors:
+        return processes.start(command, stderr=errors.fileno(), directory=log.parent, variables=variables)
 
 
 def _zig_has_cache() -> bool:
@@ -282,23 +298,18 @@ def _options(work: Work) -> list[str]:
     return [*FLAGS, work.level, *(f"-D{name}" for name in work.defines)]
 
 
-def _runtime_object(scratch: Path) -> Path:
-    """The compiled search, which is the same for all programs. Raises BuildError or OSError."""
-    options, store, made = (*FLAGS, "-O2"), cache_store(), scratch / "runtime.o"
-    name = _key(*options) + ".o"
-    if (place := store.path(name)) is not None:
-        return place
-    command = [*_compiler().command, *options, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME), "-o", str(made)]
-    process = _start_compiler(command, scratch)
+def _compile_search(scratch: Path) -> None:
+    """Compile the search, which is the same for all programs, and cache it. Raises BuildError or OSError."""
+    command = [*_compiler().command, *_SEARCH_OPTIONS, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME)]
+    log = scratch / "search-errors"
+    process = _start_compiler([*command, "-o", _SEARCH_OBJECT], log)
     try:
         _ends_within(process, None)
     finally:
         processes.end(process)
     if code := process.returncode:
-        failure = _first_error((scratch / "errors").read_text(errors="replace"), code)
-        raise BuildError(f"the C compiler rejected the search: {failure}")
-    store.put(name, made.read_bytes())
-    return made
+        raise BuildError(f"the C compiler rejected the search: {_first_error(log.read_text(errors='replace'), code)}")
+    cache_store().put(_search_name(), (scratch / _SEARCH_OBJECT).read_bytes())
 
 
 def _first_error(output: str, code: int) -> str:
@@ -315,6 +326,10 @@ def cache_store() -> Store:
 
 def library_name(work: Work) -> str:
     return _key(work.source, work.kernel or "", *_options(work)) + ".so"
+
+
+def _search_name() -> str:
+    return _key(*_SEARCH_OPTIONS) + ".o"
 
 
 def _key(*parts: str) -> str:
