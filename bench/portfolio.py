@@ -3,7 +3,7 @@
 The cases are those of `bench.reach`, until their invariants are decided, and the bugs of `bench/reports`. `--cache`
 says what is compiled already. With `runtimes`, as after an edit, and with `all`, times are CPU seconds of one thread.
 With `empty`, they are elapsed seconds with all cores. Without `--baseline`, the comparison is with the fastest engine
-alone. A dash means that there was no answer within the time limit.
+alone; a hunt then has the seed that it has in a check. A dash means that there was no answer within the time limit.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from statistics import geometric_mean
 
 import click
 import quorate
+from quorate.check.portfolio.members import seed_of
 
 from bench.measure import Failed, Finished, baseline_option, python, run, time_limit
 from bench.reach import KINDS, ROOT, WARM_UP
@@ -38,9 +39,11 @@ def answered(start: list[str], name: str, engine: str, threads: int | None, limi
         program = f"from bench.reach import decide; decide{(name, engine, limit, KINDS, threads, line)!r}"
         done = run([*start, "-c", program], ROOT)
         return done if all(json.loads(done.output.splitlines()[-1])) else None
-    command = ["hunt"] if engine == "hunt" else ["check", f"--engine={engine}"]
+    path = REPORTS / f"{name}.spec"
+    seed = seed_of(quorate.load(path).typed.name, BUGS[name])
+    command = ["hunt", f"--seed={seed}"] if engine == "hunt" else ["check", f"--engine={engine}"]
     options = ["-i", BUGS[name], f"--time-limit={limit:g}", *([f"--threads={threads}"] if threads else [])]
-    done = run([*start, "-m", "quorate", *command, str(REPORTS / f"{name}.spec"), *options], codes=(0, 1, 4))
+    done = run([*start, "-m", "quorate", *command, str(path), *options], codes=(0, 1, 4))
     return done if re.search(r"^violated: |may be violated", done.output, re.MULTILINE) else None
 
 

@@ -61,11 +61,15 @@ def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: On
 
 
 def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
-    """Its seed comes from the names of the spec and the instance."""
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
 
-    return hunt(spec, decl, Hunt(crc32(f"{spec.name} {decl.name}".encode())), options, progress)
+    return hunt(spec, decl, Hunt(seed_of(spec.name, decl.name)), options, progress)
+
+
+def seed_of(spec: str, instance: str) -> int:
+    """The seed of the hunt in a check."""
+    return crc32(f"{spec} {instance}".encode())
 
 
 _SAFETY = frozenset({"invariant", "step"})
