@@ -1,5 +1,6 @@
 """Portfolios whose turns do not depend on time."""
 
+from contextlib import nullcontext
 from dataclasses import replace
 from unittest.mock import patch
 
@@ -34,6 +35,9 @@ class AtOnce:
             return self.question.answer(None)
         except (SpecError, Unavailable):
             return NoVerdict()
+
+    def running(self):
+        return nullcontext()
 
     def close(self):
         pass

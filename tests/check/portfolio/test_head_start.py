@@ -1,5 +1,6 @@
 """In an instance with many messages, the first member runs before the plain search is compiled."""
 
+from contextlib import contextmanager
 from dataclasses import replace
 
 import pytest
@@ -67,7 +68,7 @@ def checked(monkeypatch):
         monkeypatch.setattr("quorate.check.portfolio.team.Attempt", begin)
         spec = quorate.loads("spec Votes" + text.format(claim=claim, nodes=nodes)).typed
         policy = Policy(moment=1e9, fraction=0, **policy)
-        return take_turns(spec, spec.instances[0], options or Options(), progress, plain_engine(), policy), ran
+        return take_turns(spec, spec.instances[0], options or Options(threads=1), progress, plain_engine(), policy), ran
 
     brief, last = (replace(INTERPRETER, explore=each) for each in (give_up, compiled))
     monkeypatch.setattr(engines, "STAGES", (engines.Stage(brief, is_brief=True), engines.Stage(last)))
@@ -106,6 +107,36 @@ def test_a_small_instance_has_no_head_start(checked):
     assert (verdict.census.states, ran) == (8, ["plain"])
 
 
+@pytest.mark.parametrize("claim", [TRUE, FALSE])
+def test_a_member_uses_idle_cores_but_a_short_search_keeps_its_verdict(checked, claim):
+    class Noted(AtOnce):
+        @contextmanager
+        def running(self):
+            ran.append("runs")
+            yield
+            ran.append("waits")
+
+    alone, ran = checked(claim, 3)
+    ran.clear()
+    verdict, _ = checked(claim, 3, Noted, options=Options(threads=2))
+    assert ran == ["reduced", "runs", "plain", "waits"]
+    assert replace(verdict, seconds=0) == replace(alone, seconds=0)
+
+
+def test_a_member_that_cannot_be_started_beside_the_compiler_stops_nobody(checked):
+    def fail(_):
+        raise OSError("no more processes")
+
+    verdict, ran = checked(TRUE, 3, fail, options=Options(threads=2))
+    assert (verdict.outcome, verdict.notes, ran) == (Outcome.PASSED, (), ["reduced", "plain"])
+
+
+def test_a_search_that_waits_for_the_compiler_reports_no_counts(checked):
+    reports = []
+    checked(TRUE, 3, progress=reports.append)
+    assert all(each.states for each in reports)
+
+
 @pytest.mark.parametrize(("attempt", "trial"), [(Refusing, 1e9), (Endless, 0.01)])
 def test_the_plain_search_follows_a_head_start_without_a_result(checked, attempt, trial):
     verdict, ran = checked(FALSE, 13, attempt, trial=trial)
@@ -127,7 +158,7 @@ def test_only_a_hunt_can_spare_the_check_of_liveness():
 
 
 def test_no_head_start_comes_before_the_states_that_are_due_to_the_plain_search(checked):
-    verdict, ran = checked(FALSE, 13, options=Options(denies_warnings=True))
+    verdict, ran = checked(FALSE, 13, options=Options(denies_warnings=True, threads=2))
     assert (verdict.outcome, ran) == (Outcome.VIOLATED, ["plain"])
 
 

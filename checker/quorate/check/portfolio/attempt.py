@@ -11,7 +11,8 @@ import pickle
 import signal
 import tempfile
 import threading
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from quorate.check.portfolio.members import Question
@@ -53,12 +54,18 @@ class Attempt:
 
     def run(self, seconds: float) -> Verdict | NoVerdict | None:
         """Give it a turn of at most these seconds. The result is None if it needs more."""
+        with self.running():
+            self._ended.wait(seconds)
+        return self._end
+
+    @contextmanager
+    def running(self) -> Iterator[None]:
+        """A block in which it runs. Afterwards it is suspended."""
         try:
             processes.signal_group(self._process, signal.SIGCONT)
-            self._ended.wait(seconds)
+            yield
         finally:
             processes.signal_group(self._process, signal.SIGSTOP)
-        return self._end
 
     def interrupt(self) -> None:
         """Ask it to end in its next turn, with what it has."""

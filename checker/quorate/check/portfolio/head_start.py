@@ -25,12 +25,17 @@ MANY_BITS = 32
 
 
 @frozen
-class HeadStart(Progress):
-    """The report of a plain search that is large, and has not been compiled yet."""
+class Uncompiled(Progress):
+    """The report of a plain search that will be compiled next."""
+
+
+@frozen
+class HeadStart(Uncompiled):
+    """The same if its instance is large."""
 
 
 def plain_engine() -> Engine:
-    """The engine `auto`, which may report a `HeadStart` after its brief stages."""
+    """The engine `auto`, which reports that it is `Uncompiled` after its brief stages."""
     brief = [each for each in engines.STAGES if each.is_brief]
     pause = engines.Stage(replace(engines.EVALUATOR, explore=_pause), is_brief=True)
     return engines.automatic((*brief, pause, *engines.STAGES[len(brief) :]))
@@ -39,8 +44,9 @@ def plain_engine() -> Engine:
 def _pause(problem: Problem, _: Options, progress: OnProgress) -> Answer:
     """Raises Unavailable, so that the next stage begins, unless the search is stopped meanwhile."""
     try:
-        if progress is not None and has_many_messages(problem.interpreter):
-            progress(HeadStart(0, 0, 0, 0, 0.0, is_brief=True))
+        if progress is not None:
+            report = HeadStart if has_many_messages(problem.interpreter) else Uncompiled
+            progress(report(0, 0, 0, 0, 0.0, is_brief=True))
     except STOPS as stop:
         return nothing(problem, End.by(stop))
     raise Unavailable("it does not search")

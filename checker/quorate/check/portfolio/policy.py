@@ -1,10 +1,12 @@
 """When the members of the portfolio run, and for how long.
 
 1. The plain search begins alone, with its brief stages. If the instance has many messages (`head_start`), the first
-   member then has its `trial`, before the plain search is compiled.
+   member then has its `trial`, before the plain search is compiled. With several threads, the next member runs while
+   the plain search is compiled. Its results count only when the members get turns.
 2. The members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
    progress. So they cost little if it wins, and get most of the time if it is far from its end, or if one
-   of them is confirming a run. Without a head start, they begin when it has had a `moment`, and their share is one too.
+   of them is confirming a run. Without a head start, they get turns when it has had a `moment`. Unless one has begun
+   already, their share must be a moment too.
 3. After the trial, the members divide their time by their `weight`, which is greater for one that seems near its end.
 4. The members use the memory that the plain search does not need yet. If it is short, the largest one must wait until
    the plain search has ended.

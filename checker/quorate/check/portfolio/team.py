@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
 from quorate.check.portfolio.attempt import Attempt, NoVerdict, Pulse
@@ -64,6 +65,10 @@ class Team:
         return sum(seat.seconds for seat in self.seats)
 
     @property
+    def has_begun(self) -> bool:
+        return any(seat.attempt is not None for seat in self.seats)
+
+    @property
     def is_confirming(self) -> bool:
         return any(seat.pulse.progress and seat.pulse.progress.is_confirming for seat in self.seats)
 
@@ -105,22 +110,39 @@ class Team:
         """Let a member that is `ready` run for at most these seconds."""
         clock = Stopwatch()
         try:
-            if seat.attempt is None:
-                seat.names, options = self._question(seat, open_), self.results.options
-                known = frozenset(name for name, (p, _) in self.results.decided.items() if p.status is Status.VIOLATED)
-                options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known)
-                seat.attempt = Attempt(Question(seat.member, self.spec, self.results.decl, seat.names, options))
-            end = seat.attempt.run(seconds)
+            end = self._attempt(seat, open_).run(seconds)
         except (OSError, RecursionError) as error:
             end = NoVerdict(f"it cannot be started: {error}")
         finally:
             seat.seconds += clock.seconds
-            seat.tried += clock.seconds * (self.policy.preparation if seat.pulse.progress is None else 1)
+            self._add_to_trial(seat, clock.seconds)
             seat.charged += clock.seconds / self.policy.weight(seat.member, seat.tried, seat.pulse.progress)
         if isinstance(end, NoVerdict) and end.error:
             self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
         if end is not None:
             self._accept(seat, end)
+
+    @contextmanager
+    def running(self, seat: Seat, open_: Collection[str]) -> Iterator[None]:
+        """A block in which a member that is `ready` runs without charge. Its end or failure waits for its next turn."""
+        clock = Stopwatch()
+        with ExitStack() as stack:
+            with suppress(OSError, RecursionError):
+                stack.enter_context(self._attempt(seat, open_).running())
+            yield
+        self._add_to_trial(seat, clock.seconds)
+
+    def _attempt(self, seat: Seat, open_: Collection[str]) -> Attempt:
+        """The current attempt of a member, or a new one. Raises OSError and RecursionError."""
+        if seat.attempt is None:
+            seat.names, options = self._question(seat, open_), self.results.options
+            known = frozenset(name for name, (p, _) in self.results.decided.items() if p.status is Status.VIOLATED)
+            options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known)
+            seat.attempt = Attempt(Question(seat.member, self.spec, self.results.decl, seat.names, options))
+        return seat.attempt
+
+    def _add_to_trial(self, seat: Seat, seconds: float) -> None:
+        seat.tried += seconds * (self.policy.preparation if seat.pulse.progress is None else 1)
 
     def memory_is_free(self) -> None:
         """Let the members that have lacked memory begin again."""

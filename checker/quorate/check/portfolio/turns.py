@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from contextlib import closing, suppress
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from math import inf
 
 from quorate.check.engines import has_compiler
-from quorate.check.portfolio.head_start import HeadStart
+from quorate.check.portfolio.head_start import HeadStart, Uncompiled
 from quorate.check.portfolio.merge import Results, harmless, wanted
 from quorate.check.portfolio.plain_search import PlainSearch
 from quorate.check.portfolio.policy import FEW_STATES, Policy, is_large
@@ -20,6 +20,7 @@ from quorate.search.engine import Engine
 from quorate.search.liveness.results import doubt_reason
 from quorate.search.problem import Options
 from quorate.search.progress import Decision, OnProgress, Progress
+from quorate.support import machine
 from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, Verdict, cut_text
 
@@ -41,7 +42,8 @@ def take_turns(
                 if (seconds := scheduler.due_to_members()) > 0 and (ready := scheduler.ready()):
                     team.give_turn(ready[0], scheduler.open(), min(seconds, policy.turn))
                 elif search.verdict is None:
-                    search.resume()
+                    with scheduler.idle_cores_in_use():
+                        search.resume()
                     scheduler.after_plain_turn()
                 else:
                     break
@@ -72,17 +74,30 @@ class _Scheduler:
             return False
         return results.has_failed or bool(results.doubts) or (results.is_conclusive and not self.open())
 
+    @property
+    def _members_must_wait(self) -> bool:
+        """Whether the plain search is still due the states that decide about warnings."""
+        states = (self.plain.progress or _NO_PROGRESS).states
+        return self.results.options.denies_warnings and not self.results.has_liveness and states <= FEW_STATES
+
+    def idle_cores_in_use(self) -> AbstractContextManager[None]:
+        """The block for a turn of the plain search. If this turn compiles it on one core, a member uses the others."""
+        is_idle = isinstance(self.plain.progress, Uncompiled) and (self.results.options.threads or machine.cores()) > 1
+        if is_idle and not self._members_must_wait and has_compiler() and (ready := self.ready()):
+            return self.team.running(ready[0], self.open())
+        return nullcontext()
+
     def after_plain_turn(self) -> None:
         plain, now = self.plain, self.plain.progress
-        must_wait = self.results.options.denies_warnings and not self.results.has_liveness
         if plain.verdict is not None:
             is_long = plain.verdict.cut == "memory"
             self.team.memory_is_free()
-        elif now is not None and now.states <= FEW_STATES and must_wait:
+        elif self._members_must_wait:
             is_long = False
         elif now is not None and plain.is_timed:
             seconds = min(plain.seconds, plain.processor_seconds)
-            is_long = min(seconds, seconds * self.policy.share(now)) >= self.policy.moment
+            share = 1 if self.team.has_begun else min(1, self.policy.share(now))
+            is_long = seconds * share >= self.policy.moment
         else:
             is_long = isinstance(now, HeadStart)
         self.has_members = self.has_members or (is_long and has_compiler())
@@ -130,6 +145,8 @@ class _Scheduler:
         if self.progress is None or self.has_answer():
             return
         now = self.plain.progress
+        if isinstance(now, Uncompiled) and not self.has_members:
+            return
         if self.plain.verdict is not None or isinstance(now, HeadStart):
             busy = (seat for seat in self.team.seats if seat.attempt is not None)
             now = next((replace(s.pulse.progress or _NO_PROGRESS, stage=f"engine {s.member.name}") for s in busy), now)
