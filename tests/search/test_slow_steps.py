@@ -124,3 +124,23 @@ def test_the_words_stay_names() -> None:
     (property_,) = spec_of(text).liveness
     assert (len(property_.assumed), len(property_.slow)) == (2, 1)
     assert arranged(Source("words.spec", text)) == text
+
+
+def test_a_counterexample_says_that_other_fair_steps_starve_a_slow_one():
+    verdict = verdict_of(f"""state busy: Bool = true
+state turn: Bool = false
+state done: Bool = false
+action work
+    fair
+    require busy
+    turn := not turn
+timeout finish
+    fair
+    done := true
+liveness Done
+{LINE}    eventually done
+instance only
+    allow deadlock
+""")
+    (failure,) = verdict.failures
+    assert "`finish` is slow, and is never enabled in the loop" in failure.message

@@ -169,7 +169,7 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
     """
     result: list[_T] = []
     errors: list[BaseException] = []
-    # An interrupt can leave an `Event` locked for ever. In `join`, it makes Python 3.11 consider the thread ended.
+    # An interrupt can leave an `Event` locked forever. In `join`, it makes Python 3.11 consider the thread ended.
     running, has_ended = threading.Lock(), False
     may_begin: SimpleQueue[None] = SimpleQueue()  # only once an interrupt would stop the function
 
