@@ -178,6 +178,13 @@ def test_the_search_is_compiled_once_and_at_the_same_time_as_the_first_program(w
 
 
 @pytest.mark.compiler
+def test_the_files_that_a_compiler_leaves_are_deleted(wrapper, tmp_path):
+    wrapper("cc", f'case "$*" in *model.c*) mktemp > {tmp_path / "name"};; esac')
+    build.build(ANSWER)
+    assert not Path((tmp_path / "name").read_text().strip()).exists()
+
+
+@pytest.mark.compiler
 def test_rejected_program_shows_the_first_error(wrapper):
     wrapper("cc", "")
     with pytest.raises(build.BuildError, match=r"rejected the generated program: .*not C"):

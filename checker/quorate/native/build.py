@@ -262,7 +262,7 @@ def _starting() -> Iterator[None]:
 
 def _start_compiler(command: list[str], log: Path) -> processes.Process:
     """Start the compiler in the directory of the file that gets its errors. Raises OSError."""
-    variables: dict[str, str] = {}
+    variables = {"TMPDIR": str(log.parent)}  # a compiler that is killed cannot delete its files
     if _FOR_ZIG in command and not _zig_has_cache():
         variables["ZIG_GLOBAL_CACHE_DIR"] = str(directory("zig") or log.parent)
     with open(log, "wb") as errors:
