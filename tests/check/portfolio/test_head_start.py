@@ -123,6 +123,25 @@ def test_a_member_uses_idle_cores_but_a_short_search_keeps_its_verdict(checked, 
     assert replace(verdict, seconds=0) == replace(alone, seconds=0)
 
 
+def test_a_member_without_turns_gives_its_memory_to_the_plain_search(checked, monkeypatch):
+    class Greedy(AtOnce):
+        pulse = Pulse(1 << 50)
+
+        def close(self):
+            ran.append("closed")
+
+    def compiled(problem, options, progress):
+        progress(Progress(1, 0, 0, 0, 0.0))
+        ran.append("plain")
+        return INTERPRETER.answer(problem, options, None)
+
+    _, ran = checked(TRUE, 3)
+    ran.clear()
+    monkeypatch.setattr(engines, "STAGES", (engines.Stage(replace(INTERPRETER, explore=compiled)),))
+    checked(TRUE, 3, Greedy, options=Options(threads=2))
+    assert ran == ["reduced", "closed", "plain"]
+
+
 def test_a_member_that_cannot_be_started_beside_the_compiler_stops_nobody(checked):
     def fail(_):
         raise OSError("no more processes")

@@ -39,10 +39,11 @@ def take_turns(
         scheduler = _Scheduler(search, team, results, policy, progress)
         try:
             while not scheduler.has_answer():
-                if (seconds := scheduler.due_to_members()) > 0 and (ready := scheduler.ready()):
+                ready = scheduler.ready()  # also ends the attempts whose memory the plain search needs
+                if ready and (seconds := scheduler.due_to_members()) > 0:
                     team.give_turn(ready[0], scheduler.open(), min(seconds, policy.turn))
                 elif search.verdict is None:
-                    with scheduler.idle_cores_in_use():
+                    with scheduler.idle_cores_for(ready):
                         search.resume()
                     scheduler.after_plain_turn()
                 else:
@@ -80,10 +81,10 @@ class _Scheduler:
         states = (self.plain.progress or _NO_PROGRESS).states
         return self.results.options.denies_warnings and not self.results.has_liveness and states <= FEW_STATES
 
-    def idle_cores_in_use(self) -> AbstractContextManager[None]:
+    def idle_cores_for(self, ready: list[Seat]) -> AbstractContextManager[None]:
         """The block for a turn of the plain search. If this turn compiles it on one core, a member uses the others."""
         is_idle = isinstance(self.plain.progress, Uncompiled) and (self.results.options.threads or machine.cores()) > 1
-        if is_idle and not self._members_must_wait and has_compiler() and (ready := self.ready()):
+        if ready and is_idle and not self._members_must_wait and has_compiler():
             return self.team.running(ready[0], self.open())
         return nullcontext()
 
