@@ -215,6 +215,15 @@ def test_a_member_without_memory_begins_again_after_the_plain_search():
     assert verdict(attempt=Greedy).outcome is Outcome.PASSED and len(set(attempts)) == 2
 
 
+def test_a_member_can_begin_after_a_peak_of_memory(monkeypatch):
+    spec = quorate.loads(COUNTER.format("", "allow deadlock")).typed
+    decl, options = spec.instances[0], Options(budget=Budget(memory=1 << 30))
+    members = team.Team(spec, Results(decl, options, wanted(spec, decl, options)), Policy())
+    for used, ready in ((1 << 30, []), (0, members.seats)):
+        monkeypatch.setattr("quorate.support.budget.memory_used", lambda used=used: used)
+        assert members.ready(["Small"]) == ready
+
+
 def test_the_members_get_more_time_while_the_plain_search_grows():
     policy = Policy()
     assert policy.share(Progress(1000, 0, 30, 0, 0.0)) == policy.fraction

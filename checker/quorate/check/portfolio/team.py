@@ -74,7 +74,7 @@ class Team:
 
     def ready(self, open_: Collection[str]) -> list[Seat]:
         """The members that can work on these properties, with the next one first. Other attempts are ended."""
-        free = self.results.options.budget.memory_left
+        free, able = self.results.options.budget.memory_left, set()
         for seat in sorted(self.seats, key=lambda each: (each.attempt is None, each.memory)):
             if not self._is_needed(seat, open_):
                 seat.close()
@@ -84,12 +84,13 @@ class Team:
             elif self._holds_back_witnesses(seat, open_) and seat.attempt is not None:
                 seat.attempt.interrupt()
                 seat.is_recalled, seat.charged = True, 0.0
-            if (self.policy.least_memory if seat.attempt is None else seat.memory) > free:
+            if seat.memory > free:
                 seat.close()
                 seat.lacks_memory = True
+            if not seat.lacks_memory and (seat.attempt is not None or free >= self.policy.least_memory):
+                able.add(seat)
             free -= seat.memory
-        able = (seat for seat in self.seats if self._is_needed(seat, open_) and not seat.lacks_memory)
-        return sorted(able, key=lambda seat: seat.charged)
+        return sorted((seat for seat in self.seats if seat in able), key=lambda seat: seat.charged)
 
     def _holds_back_witnesses(self, seat: Seat, open_: Collection[str]) -> bool:
         """Whether a hunt has a witness for all that is open, and only goes on for violations that are excluded."""
