@@ -1,10 +1,10 @@
-"""Measures the CPU time of tests, prints it for each directory, and records it for the choice of the quick tier."""
+"""Measures the CPU time of tests, prints it for each directory, and records it for the tiers and the rotations."""
 
 from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Generator
+from collections.abc import Generator, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
@@ -12,6 +12,9 @@ import pytest
 
 FILE = "tests/durations.txt"
 HEAD = "# Module, number of tests that are not slow, CPU seconds. Written by `pytest --record-durations`.\n"
+
+COSTLY_FILE, COSTLY_SECONDS = "tests/costly.txt", 1.0
+COSTLY_HEAD = "# Cases that take a CPU second or more. Written by `pytest --record-durations`.\n"
 
 _START = pytest.StashKey[float]()
 
@@ -24,6 +27,17 @@ class Duration(NamedTuple):
 def recorded(root: Path) -> dict[str, Duration]:
     rows = (line.split() for line in (root / FILE).read_text(encoding="utf-8").splitlines()[1:])
     return {name: Duration(int(tests), float(seconds)) for name, tests, seconds in rows if (root / name).exists()}
+
+
+def costly(root: Path) -> set[str]:
+    """Return the ids of the cases that are recorded as costly."""
+    lines = (root / COSTLY_FILE).read_text(encoding="utf-8").splitlines()[1:]
+    return {name for name in lines if (root / module_of(name)).exists()}
+
+
+def record_costly(root: Path, seconds: Mapping[str, float]) -> None:
+    names = (costly(root) - seconds.keys()) | {name for name, each in seconds.items() if each >= COSTLY_SECONDS}
+    (root / COSTLY_FILE).write_text(COSTLY_HEAD + "".join(f"{name}\n" for name in sorted(names)), encoding="utf-8")
 
 
 def module_of(nodeid: str) -> str:
@@ -49,7 +63,7 @@ def _ticks_of_children(pid: str) -> int:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--cpu-times", action="store_true", help="print the CPU time of directories and long tests")
-    parser.addoption("--record-durations", action="store_true", help=f"update {FILE} for the modules that run")
+    parser.addoption("--record-durations", action="store_true", help=f"update {FILE} and {COSTLY_FILE}")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -84,6 +98,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
         rows = sorted((recorded(config.rootpath) | new).items())
         text = HEAD + "".join(f"{name} {tests} {seconds:.1f}\n" for name, (tests, seconds) in rows)
         (config.rootpath / FILE).write_text(text, encoding="utf-8")
+        record_costly(config.rootpath, {report.nodeid: report.cpu_seconds for report in reports})
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:

@@ -94,7 +94,18 @@ A function that is named in full counts as slow.
 """
 
 ALWAYS = ("not_proved", "neither_proved", "not_repaired", "inconclusive")
-"""A test of `TOOLS` with one of these in its name guards a verdict. It rotates only if it needs the playground."""
+"""A test with one of these in its name guards a verdict, so `TOOLS` covers it only if it needs the playground."""
+
+COSTLY_TURNS = 3
+"""Any other case that is recorded as costly runs in every third rotation, unless `EACH_COMMIT` names it."""
+
+EACH_COMMIT = (
+    "tests/compat/",
+    "tests/fuzz/test_random_specs.py::test_engines_agree",
+    "tests/gallery/test_mutants.py",
+    "tests/gallery/test_specs.py",
+    "tests/repository/test_architecture.py",
+)
 
 
 def rotation(commit: str) -> int:
@@ -105,8 +116,8 @@ def function_of(item: pytest.Item) -> str:
     return item.nodeid.partition("[")[0]
 
 
-def in_other_rotations(items: list[pytest.Item], current: int) -> Iterator[pytest.Item]:
-    """Return the slow tests that do not run in this rotation.
+def in_other_rotations(items: list[pytest.Item], current: int, costly: set[str]) -> Iterator[pytest.Item]:
+    """Return the slow and the `costly` tests that do not run in this rotation.
 
     A case with the marker `rotating` runs once in `turns` rotations, by default once in all. With the marker's
     `per(**parameters)`, each rotation has a case for each value.
@@ -114,15 +125,17 @@ def in_other_rotations(items: list[pytest.Item], current: int) -> Iterator[pytes
     groups = defaultdict(list)
     for item in items:
         function = function_of(item)
-        if not (item.get_closest_marker("slow") or function in SWEEPS):
-            continue
-        if marker := item.get_closest_marker("rotating"):
+        is_slow = item.get_closest_marker("slow") or function in SWEEPS
+        if is_slow and (marker := item.get_closest_marker("rotating")):
             per, turns = marker.kwargs.get("per"), marker.kwargs.get("turns", ROTATIONS)
             groups[function, turns, per and (per(**item.callspec.params),)].append(item)
-        elif function.startswith(SWEEPS):
+        elif is_slow and function.startswith(SWEEPS):
             groups[function, TURNS, None].append(item)
-        elif _tests_a_tool(function) and (zlib.crc32(module_of(function).encode()) - current) % TURNS:
-            yield item
+        elif is_slow and _tests_a_tool(function):
+            if (zlib.crc32(module_of(function).encode()) - current) % TURNS:
+                yield item
+        elif item.nodeid in costly and not function.startswith(EACH_COMMIT):
+            groups[function, COSTLY_TURNS, None].append(item)
     for (function, most, value), cases in groups.items():
         turns = min(most, len(cases)) if value else most
         yield from (case for i, case in enumerate(cases, zlib.crc32(function.encode())) if (i - current) % turns)

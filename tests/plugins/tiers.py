@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.plugins.durations import Duration, module_of, recorded
+from tests.plugins.durations import Duration, costly, module_of, recorded
 from tests.plugins.rotations import ROTATIONS, function_of, in_other_rotations, rotation
 
 BUDGET = 70
@@ -77,7 +77,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     option = config.option
     number, count = option.shard
     with_tlc = "tlc" in re.findall(r"\w+", option.markexpr)
-    postponed = set() if option.rotation is None else set(in_other_rotations(items, option.rotation))
+    postponed = set()
+    if option.rotation is not None:
+        postponed.update(in_other_rotations(items, option.rotation, costly(config.rootpath)))
 
     def runs(item: pytest.Item) -> bool:
         if item.get_closest_marker("tlc") and not (with_tlc or item.session.isinitpath(item.path)):

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from tests.edits import replaced
-from tests.plugins.durations import FILE, HEAD, recorded
-from tests.plugins.rotations import ROTATIONS, SWEEPS, TOOLS, TURNS
+from tests.plugins.durations import COSTLY_FILE, COSTLY_HEAD, FILE, HEAD, costly, record_costly, recorded
+from tests.plugins.rotations import COSTLY_TURNS, EACH_COMMIT, ROTATIONS, SWEEPS, TOOLS, TURNS
 from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, quick_modules
 
 ROOT = Path(__file__).parents[2]
@@ -34,6 +34,7 @@ def project(tmp_path: Path) -> Path:
     (tmp_path / "tests").mkdir()
     (tmp_path / "pytest.ini").write_text("[pytest]\ntestpaths = tests\nmarkers =\n slow\n tlc\n rotating\n")
     (tmp_path / FILE).write_text(f"{HEAD}tests/test_cheap.py 1 0.1\ntests/test_dear.py 1 1000\n")
+    (tmp_path / COSTLY_FILE).write_text(COSTLY_HEAD)
     for name in ("cheap", "dear", "new"):
         (tmp_path / f"tests/test_{name}.py").write_text(MODULE)
     return tmp_path
@@ -99,8 +100,26 @@ def test_listed_slow_tests_take_turns(project: Path) -> None:
     assert counts(other) == [7] * 6
 
 
+@pytest.mark.slow
+def test_costly_cases_take_turns_beside_the_cheap_ones(project: Path) -> None:
+    usual, promise = "tests/prove/test_a.py", "tests/compat/test_b.py"
+    for name in (usual, promise):
+        (project / name).parent.mkdir()
+        (project / name).write_text("import pytest\n@pytest.mark.parametrize('n', range(4))\ndef test(n): pass\n")
+    record_costly(project, {f"{name}::test[{n}]": n for name in (usual, promise) for n in range(4)})
+    runs = [set(passed(project, usual, promise, f"--rotation={n:x}")) for n in range(COSTLY_TURNS)]
+    assert set.intersection(*runs) == {f"{usual}::test[0]", *(f"{promise}::test[{n}]" for n in range(4))}
+    assert [len(each) for each in runs] == [6] * 3 and len(set.union(*runs)) == 8
+
+
+def test_a_case_that_became_cheap_is_no_longer_costly(project: Path) -> None:
+    fast, other = "tests/test_new.py::test_fast", "tests/test_dear.py::test_fast"
+    record_costly(project, {fast: 5, other: 5})
+    assert passed(project, "--record-durations", fast) == [fast] and costly(project) == {other}
+
+
 def test_the_lists_of_rotating_tests_name_only_tests_that_exist() -> None:
-    for entry in (*TOOLS, *SWEEPS):
+    for entry in (*TOOLS, *SWEEPS, *EACH_COMMIT):
         path, _, function = entry.partition("::")
         assert f"def {function}" in (ROOT / path).read_text("utf-8") if function else (ROOT / path).exists(), entry
 
