@@ -84,7 +84,7 @@ class Team:
             elif self._holds_back_witnesses(seat, open_) and seat.attempt is not None:
                 seat.attempt.interrupt()
                 seat.is_recalled, seat.charged = True, 0.0
-            if seat.memory > free:
+            if seat.attempt is not None and seat.memory > free:
                 seat.close()
                 seat.lacks_memory = True
             if not seat.lacks_memory and (seat.attempt is not None or free >= self.policy.least_memory):
