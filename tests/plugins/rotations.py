@@ -13,7 +13,7 @@ from tests.plugins.durations import module_of
 ROTATIONS = 12
 
 TURNS = 6
-"""What the lists below name runs in every sixth rotation. Each entry is the start of the ids of tests."""
+"""The tests of `TOOLS` and `SWEEPS` run in every sixth rotation. Each entry is the start of the ids of tests."""
 
 TOOLS = (
     "tests/agenda/test_open_entries.py::test_an_open_entry_is_a_warning_in_ci_and_pytest",
