@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from quorate.language.load import load
 from quorate.language.passes.pipelines import for_liveness
-from quorate.search.liveness.abstraction.check import WORK, satisfies
+from quorate.search.liveness.proving.abstraction.check import WORK, satisfies
 from quorate.support.budget import UNLIMITED
 
 from tests.catalogue import ROOT, THOROUGH

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.search.liveness.longer.counterparts import Counterparts
+from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.verdict import Status
 
 from tests.search.exploring import result, verdict_of

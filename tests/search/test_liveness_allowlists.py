@@ -8,8 +8,9 @@ import pytest
 from quorate.language import ir
 from quorate.language.constructs.allowlist import Form
 from quorate.language.passes import fair_loss, observers
-from quorate.search.liveness import graphs, scope
-from quorate.search.liveness.longer import bounds
+from quorate.search.liveness import graphs
+from quorate.search.liveness.disproving.longer import bounds
+from quorate.search.liveness.proving import scope
 from quorate.verdict import Outcome, Status
 
 from tests.search.exploring import result, verdict_of

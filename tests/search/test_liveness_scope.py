@@ -16,8 +16,8 @@ from quorate.report.formats.sarif import sarif
 from quorate.report.html.page import html
 from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import answer, report
-from quorate.search.liveness import scope
-from quorate.search.liveness.wider import WiderSystem
+from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.verdict import Outcome, Status
 
 from tests.edits import replaced

@@ -6,8 +6,8 @@ import pytest
 from quorate.check.steering.saved_runs import run_of
 from quorate.export.tla import export
 from quorate.formatting.formatter import arranged
-from quorate.search.liveness import wider
 from quorate.search.liveness.check import check_liveness
+from quorate.search.liveness.proving import wider
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.source import Source
 from quorate.support.budget import UNLIMITED

@@ -8,7 +8,7 @@ from quorate.language.load import load
 from quorate.language.passes.widening import counters
 from quorate.search.check import check
 from quorate.search.liveness import graphs
-from quorate.search.liveness.wider import WiderSystem
+from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.search.problem import Options
 from quorate.verdict import Status
 

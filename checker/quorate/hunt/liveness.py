@@ -41,10 +41,10 @@ from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.simulate import WalkProgress
-from quorate.search.liveness.confirmation import Confirmation
-from quorate.search.liveness.endless.confirm import EndlessRun
+from quorate.search.liveness.disproving.confirmation import Confirmation
+from quorate.search.liveness.disproving.endless.confirm import EndlessRun
+from quorate.search.liveness.disproving.longer.resizing import larger
 from quorate.search.liveness.graphs import graphs_of, unsupported
-from quorate.search.liveness.longer.resizing import larger
 from quorate.search.liveness.questions import FoundRun, Lead
 from quorate.search.liveness.results import LivenessResults, unknown
 from quorate.search.problem import Options, Problem

@@ -36,9 +36,9 @@ from quorate.search.interpreted.history_errors import interpreter_of
 from quorate.search.interpreted.left_out import as_whole_answer, left_out, with_findings
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.proving.scope import seen_whole
 from quorate.search.liveness.questions import FairRuns
 from quorate.search.liveness.results import LivenessResults, of_error, unknown, why_undecided
-from quorate.search.liveness.scope import seen_whole
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.coverage import coverage_of

@@ -13,8 +13,8 @@ from quorate.language.analyses.endless import node_types
 from quorate.language.passes.pipelines import for_liveness
 from quorate.search.check import check
 from quorate.search.interpreted.reference import up_to
-from quorate.search.liveness.abstraction.check import satisfies
-from quorate.search.liveness.endless import find
+from quorate.search.liveness.disproving.endless import find
+from quorate.search.liveness.proving.abstraction.check import satisfies
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status, Verdict
 

@@ -37,6 +37,17 @@ def unbounded_types(spec: ir.Spec) -> list[str]:
     return [constant.name for constant in spec.constants if constant.origin is ir.Origin.BOUND]
 
 
+def counter_of(type_: t.Type) -> str | None:
+    """The name of an order, or of an unbounded type that begins at a natural number."""
+    match type_:
+        case t.Order(name):
+            return name
+        case t.Range(ir.Const(least), ir.Read(name, origin=ir.Origin.BOUND)) if least >= 0:
+            return name
+        case _:
+            return None
+
+
 def given_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> list[Limit]:
     names = unbounded_types(spec)
     return [Limit(name, most.value) for name, most in decl.constants if name in names and isinstance(most, ir.Const)]

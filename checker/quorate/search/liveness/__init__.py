@@ -14,10 +14,8 @@ link can lose every time.
   also has its own state graph, so it does not change the number of states. Only that graph has observers, the losses of
   fair-lossy links, and the step that ends the faults of a round. There, several fairness conditions are copies of an
   action, and `assuming always eventually` is weak fairness (`language/passes/recurrences.py`).
-* A bound can hide an endless run, which uses ever more ballots or timeouts. `scope.py` decides whether this is
-  possible, and `wider.py` and `abstraction/` try to exclude it. `endless/` looks for steps that repeat up to a shift
-  of the orders. It is a heuristic, so it can find a run but never excludes one.
-* The end of an order can make a run look fair. `longer/` checks each violation against longer orders.
+* A bound can hide a violation, and the end of an order can make a run look fair. `proving/` tries to show that a
+  property also holds beyond the bounds. `disproving/` looks for runs there, and judges each suspected run.
 * Fairness has one definition. A hunt samples a subgraph, in which a fair step that leaves it is enabled and never
-  taken. The search for fair runs and `confirmation.py` are those of `check`.
+  taken. The search for fair runs and their judgement are those of `check`.
 """

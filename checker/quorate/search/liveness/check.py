@@ -18,17 +18,17 @@ from quorate.language.analyses.endless import endless_orders
 from quorate.language.passes import fair_loss
 from quorate.language.passes.recurrences import as_stated
 from quorate.search.answer import TooManyStates
-from quorate.search.liveness import scope
 from quorate.search.liveness.assumptions import assumptions, fair_actions, listed
-from quorate.search.liveness.confirmation import Confirmation
+from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported
+from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.search.liveness.questions import FairRuns, FoundRun, Question, RunsOf, Undefined, Unfinished
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.resent import ResentRuns
 from quorate.search.liveness.results import LivenessResults, known, of_error, unknown
 from quorate.search.liveness.vacuity import dead_end_note, vacuity
-from quorate.search.liveness.wider import WiderSystem
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text

@@ -24,7 +24,7 @@ from quorate.verdict import Clause, Cut, PropertyResult, Repetition, Status
 from quorate.verdict.check import ERROR_NAMES
 
 if TYPE_CHECKING:
-    from quorate.search.liveness.endless.confirm import EndlessRun
+    from quorate.search.liveness.disproving.endless.confirm import EndlessRun
 
 _MOST_EXPLAINED = 20  # states of a loop
 
@@ -122,7 +122,7 @@ def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
 
 def beyond_bounds(run: EndlessRun) -> PropertyResult:
     """The result for a run that the bounds of the instance hide. It is undecided unless the run goes on forever."""
-    from quorate.search.liveness.endless.confirm import ROUNDS
+    from quorate.search.liveness.disproving.endless.confirm import ROUNDS
 
     target, exactly = run.target, run.repeats == "exactly"
     loop_from = run.start if exactly else None

@@ -1,0 +1,157 @@
+"""A state as a set of facts about elements of orders, so that states can be compared up to a shift of these."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from enum import Enum
+from functools import lru_cache
+from typing import NamedTuple, TypeAlias
+
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.interpreter import State, Taken
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.unbounded import counter_of
+
+Element: TypeAlias = tuple[int, int]
+"""The number of an order, and a position in it. An unbounded type counts as an order here."""
+
+
+class Kept(Enum):
+    """Where the state keeps a fact."""
+
+    HELD = "in a variable or field"
+    STORED = "as a member of a set, or an entry of a map or sequence over an order"
+    WAITING = "as a message in a bag or queue"
+
+
+class StatePart(NamedTuple):
+    """A part of a state. `shape` is its place and value without the `elements`.
+
+    `number` is the number of copies of a message in a bag, or its position in a queue, from 1.
+    """
+
+    shape: Hashable
+    elements: tuple[Element, ...] = ()
+    kept: Kept = Kept.HELD
+    number: int = 0
+
+
+Reader: TypeAlias = Callable[[Value], Sequence[StatePart]]
+
+_CACHED = 4096  # members or entries of each type
+
+
+class Facts:
+    """Reads the facts of values for some `orders`. They do not depend on the sizes of these, unless a value mentions
+    the last element. Different states have different facts. `variables` has a reader for each variable."""
+
+    def __init__(self, domains: Domains, orders: Sequence[str]) -> None:
+        self.domains, self.orders = domains, orders
+        self._readers: dict[ty.Type, Reader] = {}
+        self.variables = [self.reader(variable.type) for variable in domains.spec.variables]
+
+    def changed(self, before: State, after: State) -> tuple[frozenset[StatePart], frozenset[StatePart]]:
+        """The facts that a step removes, and those that it adds."""
+        removed, added = set[StatePart](), set[StatePart]()
+        for number, read in enumerate(self.variables):
+            if before[number] != after[number]:
+                old, new = set(read(before[number])), set(read(after[number]))
+                removed.update(_placed(number, old - new))
+                added.update(_placed(number, new - old))
+        return frozenset(removed), frozenset(added)
+
+    def of_values(self, binders: Iterable[ir.Binder], values: Iterable[Value]) -> StatePart:
+        """One fact for the values of some names, or of the first of them."""
+        return _joined(fact for b, value in zip(binders, values, strict=False) for fact in self.reader(b.type)(value))
+
+    def of_choices(self, step: Taken) -> StatePart:
+        return self.of_values((binder for binder, _ in step.choices), (value for _, value in step.choices))
+
+    def mentions(self, type_: ty.Type) -> bool:
+        """Whether values of the type can contain elements of the orders."""
+        return any(counter_of(part) in self.orders for part in ty.types_in(type_, self.domains.spec))
+
+    def reader(self, type_: ty.Type) -> Reader:
+        found = self._readers.get(type_)
+        if found is None:
+            found = self._readers[type_] = self._reader(type_)
+        return found
+
+    def _reader(self, type_: ty.Type) -> Reader:
+        waiting = any(isinstance(part, ty.Bag | ty.Queue) for part in ty.types_in(type_, self.domains.spec))
+        match type_ if waiting or self.mentions(type_) else None:
+            case ty.Order() | ty.Range():
+                order = self.orders.index(str(counter_of(type_)))
+                return lambda value: (StatePart("element", ((order, value),)),)
+            case ty.Option(item):
+                some = self.reader(item)
+                return lambda value: (StatePart(None),) if value is None else some(value)
+            case ty.Record() | ty.Message() as record:
+                fields = [_at(name, self.reader(field)) for name, field in self.domains.fields(record)]
+                return lambda value: [fact for read, each in zip(fields, value, strict=True) for fact in read(each)]
+            case ty.Map(key, item) if self.mentions(key):
+                return self._map(key, item)
+            case ty.Seq(index, item) if self.mentions(index):
+                length, entry = self.reader(index), self._entry(index, item)
+                return lambda value: [*length(len(value)), *(entry(*each) for each in enumerate(value, start=1))]
+            case ty.Map(_, item) | ty.Seq(_, item):
+                read = self.reader(item)
+                return lambda value: [fact for number, each in enumerate(value) for fact in _placed(number, read(each))]
+            case ty.Set(item):
+                return self._set(item)
+            case ty.Bag(item):
+                message = self._whole(item, Kept.WAITING)
+                return lambda value: [message(each)._replace(number=copies) for each, copies in value]
+            case ty.Queue(kinds):
+                messages = {kind: self._whole(ty.Message(kind), Kept.WAITING) for kind in kinds}
+                return lambda value: list(_queued(value, messages))
+            case _:
+                return lambda value: (StatePart(value),)
+
+    def _whole(self, type_: ty.Type, kept: Kept) -> Callable[[Value], StatePart]:
+        read = self.reader(type_)
+        return lru_cache(_CACHED)(lambda value: _joined(read(value), kept))
+
+    def _entry(self, key: ty.Type, item: ty.Type) -> Callable[[Value, Value], StatePart]:
+        read_key, read_item = self.reader(key), self.reader(item)
+        return lru_cache(_CACHED)(lambda k, value: _joined((*read_key(k), *read_item(value)), Kept.STORED))
+
+    def _map(self, key: ty.Type, item: ty.Type) -> Reader:
+        """The value at the last key, and the entries that differ from it."""
+        keys, entry = self.domains.values(key, self.domains.spec.span), self._entry(key, item)
+        usual = self.reader(item)
+        return lambda value: [
+            *usual(value[-1]),
+            *(entry(k, each) for k, each in zip(keys, value, strict=True) if each != value[-1]),
+        ]
+
+    def _set(self, item: ty.Type) -> Reader:
+        """The members. If a set of elements has the last one, the elements that it lacks."""
+        member, ordered = self._whole(item, Kept.STORED), self.domains.ordered(item)
+        if not isinstance(item, ty.Order):
+            return lambda value: [member(each) for each in ordered(value)]
+        every = range(self.domains.size(item))
+        return lambda value: [
+            StatePart(every[-1] in value),
+            *(member(each) for each in every if (each in value) != (every[-1] in value)),
+        ]
+
+
+def _at(place: Hashable, read: Reader) -> Reader:
+    return lambda value: _placed(place, read(value))
+
+
+def _placed(place: Hashable, facts: Iterable[StatePart]) -> list[StatePart]:
+    return [StatePart((place, f.shape), f.elements, f.kept, f.number) for f in facts]
+
+
+def _joined(facts: Iterable[StatePart], kept: Kept = Kept.HELD) -> StatePart:
+    found = list(facts)
+    return StatePart(tuple(fact.shape for fact in found), tuple(e for fact in found for e in fact.elements), kept)
+
+
+def _queued(queue: Value, messages: dict[str, Callable[[Value], StatePart]]) -> Iterator[StatePart]:
+    for position, (kind, message) in enumerate(queue, start=1):
+        fact = messages[kind](message)
+        yield fact._replace(shape=(kind, fact.shape), number=position)

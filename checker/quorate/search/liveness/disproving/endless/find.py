@@ -1,0 +1,111 @@
+"""A heuristic search for runs that violate a liveness property beyond the bounds of an instance."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
+from functools import cached_property
+
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.runs import Run
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import counted_types
+from quorate.search.liveness.assumptions import listed
+from quorate.search.liveness.disproving.endless.attempt import Attempt
+from quorate.search.liveness.disproving.endless.confirm import EndlessRun
+from quorate.search.liveness.disproving.endless.graph import SPARE, OutlineGraph
+from quorate.search.liveness.disproving.endless.leads import Follower
+from quorate.search.liveness.disproving.endless.near import MOST_WORK, in_more_detail, near_start
+from quorate.search.liveness.disproving.endless.system import System
+from quorate.search.liveness.disproving.endless.view import ClauseChoice
+from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.proving.scope import seen_whole
+from quorate.search.liveness.questions import Lead
+from quorate.support.budget import Budget
+
+_LEAST = 5  # elements of an order
+_FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the states of their graph that add one to it
+
+
+class EndlessRuns:
+    """Finds such runs for the properties of one instance. Finding none does not show that a property holds."""
+
+    def __init__(self, bounds: Bounds, budget: Budget) -> None:
+        self.bounds, self.budget = bounds, budget
+        self._attempts: dict[str, Attempt] = {}
+
+    @cached_property
+    def _system(self) -> System:
+        return System(self.bounds, self._sizes(self.bounds.orders, SPARE))
+
+    def _sizes(self, orders: Mapping[str, int], spare: int) -> tuple[int, ...]:
+        """Those of a search that goes a little beyond these sizes of orders, and beyond the bounds of the numbers."""
+        numbers = (max(size, self.bounds.span) + self.bounds.span for size in self.bounds.numbers.values())
+        sizes = (*(orders[name] + 1 for name in self.bounds.orders), *numbers)
+        return tuple(max(size, _LEAST) + spare for size in sizes)
+
+    def _attempt(self, property_: ir.Liveness) -> Attempt:
+        return self._attempts.setdefault(property_.name, Attempt(property_.name, self.budget))
+
+    def notes(self, property_: ir.Liveness) -> Iterator[str]:
+        """Sentences about what the searches for a property have left out."""
+        yield from self._attempt(property_).notes
+        counted = counted_types(self.bounds.spec, property_)
+        kept = [*self.bounds.unlifted, *(name for name in self.bounds.orders if ty.Order(name) in counted)]
+        if kept and property_.clauses[0].form != "always":
+            yield f"no search has looked for runs that violate {property_.name} beyond the bound of {listed(kept)}"
+
+    def can_search(self, property_: ir.Liveness) -> bool:
+        """Whether a bound can hide an endless run, and the property means the same with longer orders."""
+        if not self.bounds.names or self.bounds.obstacle or property_.clauses[0].form == "always":
+            return False
+        return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
+
+    def find(self, property_: ir.Liveness, leads: Iterable[Lead] = (), states: int = 0) -> EndlessRun | None:
+        """A run that begins to repeat near the initial states, after one of the instance's `leads` (see `follow`), or
+        after more rounds than the first search has room for. Raises Stopped."""
+        if seen_whole(self.bounds.spec, self.bounds.instance.instance.decl) & self.bounds.numbers.keys():
+            # With more numbers to choose from, the search gets less far. So they first keep their bounds.
+            leads = [replace(lead, states=[*lead.states]) for lead in leads]
+            if found := EndlessRuns(replace(self.bounds, numbers={}), self.budget).find(property_, leads, states):
+                return found
+        if not self.can_search(property_):
+            return None
+        attempt = self._attempt(property_)
+        near: EndlessRun | list[OutlineGraph] = []
+        with attempt.of_a_search():
+            near = near_start(self._system, property_, attempt)
+        if isinstance(near, EndlessRun):
+            return near
+        found = self.follow(property_, leads, self.bounds.instance, states)
+        with attempt.of_a_search():
+            found = found or in_more_detail(near, attempt)
+        return found
+
+    def follow(
+        self,
+        property_: ir.Liveness,
+        leads: Iterable[Lead],
+        source: Interpreter,
+        states: int,
+        on_loop: Callable[[], None] = lambda: None,
+    ) -> EndlessRun | None:
+        """A run that continues one of the best leads. Raises Stopped.
+
+        They come from a graph with so many `states` of the `source`, which is the instance or has longer orders.
+        `on_loop` is called before a loop is confirmed, which can take seconds.
+        """
+        if not self.can_search(property_):
+            return None
+        sizes = self._sizes(source.instance.worlds[0].domains.sizes, 2 * SPARE)
+        follower = Follower(self.bounds, sizes, self._attempt(property_), on_loop)
+        for lead in sorted(leads, key=lambda each: -each.passes):
+            run = Run.from_states(source, [*lead.states])
+            target = ClauseChoice(property_, lead.clause, source.world(run.start), lead.names)
+            with self._attempt(property_).of_a_search():
+                if found := follower.follow(target, run):
+                    return found
+            if follower.work >= min(_FOR_LEADS + states // _STATES_PER_WORK, MOST_WORK):
+                break
+        return None

@@ -1,0 +1,83 @@
+"""The fair loops in a graph of outlines. They are candidates: only a real run can confirm one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from quorate.search.liveness.disproving.endless.graph import Node, OutlineGraph, ShiftEdge
+from quorate.search.liveness.fair_graph import FairGraph, GraphStep, fair_components
+from quorate.search.liveness.fair_runs import fair_loop
+from quorate.support.frozen import frozen
+from quorate.support.graphs import components
+
+_GROWTH = 0  # the number of a weakly fair group that is always enabled, and that the steps which grow take
+
+
+@frozen
+class LoopCandidate:
+    """A loop from a node. Without steps in the loop, the run stops there."""
+
+    start: Node
+    loop: Sequence[ShiftEdge]
+
+
+def candidates(graph: OutlineGraph, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
+    """Runs that stop or loop within the bounds, then those that grow. Loops have only `usable` edges."""
+    waiting = [node for node in graph.nodes if node.key.assumed and node.edges is not None]
+    for node in waiting:
+        if node.inside and node.key.again and not node.failed and not graph.system.enabled(node.state).groups:
+            yield LoopCandidate(node, ())
+    for growing in (False, True):
+        nodes = [node for node in waiting if growing or node.inside]
+        for component in _components(nodes, usable, growing):
+            yield from _loops(graph, component, growing)
+
+
+def _components(
+    nodes: list[Node], usable: Callable[[Node, ShiftEdge], bool], growing: bool
+) -> Iterator[dict[Node, list[ShiftEdge]]]:
+    """The strongly connected components, with their edges. With `growing`, those in which a step grows."""
+    number = {node: n for n, node in enumerate(nodes)}
+    edges = [
+        [
+            edge
+            for edge in node.edges or ()
+            if edge.target in number and (growing or not edge.grows) and usable(node, edge)
+        ]
+        for node in nodes
+    ]
+    targets = {n: [number[edge.target] for edge in out] for n, out in enumerate(edges)}
+    for component in sorted(map(set, components(targets)), key=min):
+        inner = {nodes[n]: [edge for edge in edges[n] if number[edge.target] in component] for n in sorted(component)}
+        if any(edge.grows or not growing for out in inner.values() for edge in out):
+            yield inner
+
+
+def _loops(graph: OutlineGraph, component: dict[Node, list[ShiftEdge]], growing: bool) -> Iterator[LoopCandidate]:
+    """A fair loop in each fair part of a component.
+
+    Each edge becomes a state of a `FairGraph`, since steps between the same nodes can lead to different real states.
+    """
+    view, nodes = graph.view, list(component)
+    place, edges = {node: n for n, node in enumerate(nodes)}, list[ShiftEdge]()
+    names = [{g: view.name(g, view.outline(n.state)) for g in graph.system.enabled(n.state).groups} for n in nodes]
+    number = {name: n for n, name in enumerate({name for each in names for name in each.values()}, start=1)}
+    strong = {number[name] for each in names for group, name in each.items() if graph.system.strong(group)}
+    enabled = [frozenset([*map(number.__getitem__, each.values()), *[_GROWTH] * growing]) for each in names]
+    steps: list[list[GraphStep]] = [[] for _ in nodes]
+    for at, (node, out) in enumerate(component.items()):
+        for edge in out:
+            here, there = view.outline(node.state), view.outline(edge.step.taken.state)
+            served = {number[names[at][edge.step.group]] if edge.step.group else None, _GROWTH if edge.grows else None}
+            if there.marks != here.marks:  # a name may stand for another group afterwards
+                served.update(n for (_, ranks), n in number.items() if any(here.moves(*r, there) for r in ranks))
+            steps[at].append(GraphStep(len(steps), 0, None))
+            steps.append([GraphStep(place[edge.target], 0, group) for group in served])
+            enabled.append(enabled[at])
+            edges.append(edge)
+    numbered = FairGraph(steps, enabled, frozenset(strong))
+    for fair in sorted((each for each in fair_components(numbered, range(len(steps))) if len(each) > 1), key=min):
+        if starts := [nodes[n] for n in sorted(fair) if n < len(nodes) and nodes[n].key.again]:
+            start = min(starts, key=lambda node: len(node.stem()[1]))
+            loop = fair_loop(numbered, place[start], fair)
+            yield LoopCandidate(start, [edges[n - len(nodes)] for n in loop if n >= len(nodes)])

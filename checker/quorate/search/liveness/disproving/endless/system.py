@@ -1,0 +1,105 @@
+"""The system without the bounds of an instance, as far as a search or a run needs it."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Hashable, Iterable
+from functools import cached_property, lru_cache
+
+from quorate.interpret.closures import Env
+from quorate.interpret.interpreter import State
+from quorate.interpret.metered import MeteredInterpreter
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import stepped_orders
+from quorate.search.liveness.disproving.endless.facts import Element, Facts, StatePart
+from quorate.search.liveness.disproving.endless.outline import StateOutline, VariableFacts, outline
+from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.disproving.longer.start import Start
+from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.support.work import PER_SECOND, Meter
+
+_CACHED = 4096  # values of variables
+_PER_STEP = 30  # metered work for the facts, the outline and the group of a step
+_PER_STATE = PER_SECOND  # the most metered work for the steps of one state
+
+
+class System(FairSteps):
+    """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
+    counts this as `work`. `detail` is that of its outlines. A `meter` limits the work for all states together."""
+
+    def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
+        self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
+        self._meter = meter or Meter(sys.maxsize)
+        super().__init__(MeteredInterpreter(bounds.lifted(self.sizes), self._meter))
+        self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.counters))
+        self.start = Start(bounds.spec, self.facts.orders)
+        self.work = 0
+        readers = self.facts.variables
+        self._variable = lru_cache(_CACHED)(lambda number, value: VariableFacts(readers[number](value), detail))
+        self._enabled: dict[State, Enabled] = {}
+        self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
+        self._groups: dict[Group, StatePart] = {}
+        self._patterns: dict[Hashable, int] = {}
+
+    def with_sizes(self, sizes: Iterable[int], bounds: Bounds | None = None) -> System:
+        """The system for orders of other sizes, or with fewer actions. Outlines of both can be compared."""
+        other = System(bounds or self.bounds, sizes, self.detail)
+        other._patterns, other._seen = self._patterns, self._seen
+        return other
+
+    def finer(self, meter: Meter) -> System:
+        """The system with longer orders and more detail."""
+        return System(self.bounds, [2 * size for size in self.sizes], self.detail + 1, meter)
+
+    @cached_property
+    def _per_step(self) -> int:
+        """The metered work for a step. Its state is hashed several times, with all entries of its maps."""
+
+        def entries(type_: ty.Type) -> int:
+            return self.facts.domains.size(type_.key) * entries(type_.value) if isinstance(type_, ty.Map) else 1
+
+        return _PER_STEP + sum(entries(variable.type) for variable in self.bounds.spec.variables)
+
+    @cached_property
+    def _seen(self) -> list[int]:
+        """For each order, the least distance that the spec is unlikely to tell from greater ones."""
+        stepped = stepped_orders(self.bounds.spec)
+        return [1 + (name in stepped) for name in self.bounds.orders] + [self.bounds.span] * len(self.bounds.numbers)
+
+    def enabled(self, state: State) -> Enabled:
+        """The steps from a state. Raises EvaluationError, SpecError and TooCostly."""
+        if state not in self._enabled:
+            meter, limit = self._meter, self._meter.limit
+            meter.limit = min(limit, meter.spent + _PER_STATE)
+            try:
+                self._enabled[state] = super().enabled(state)
+            finally:
+                meter.limit = limit
+            self.work += 1
+            meter.spend(self._per_step * len(self._enabled[state].steps))
+        return self._enabled[state]
+
+    def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
+        found = self._outlines.get((state, fixed))
+        if found is None:
+            variables = [self._variable(number, value) for number, value in enumerate(state[:-1])]
+            found = outline(variables, fixed, self._seen, self.detail)
+            found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
+            self._outlines[state, fixed] = found
+            self.work += 1
+        return found
+
+    def parameters(self, group: Group) -> StatePart:
+        """The parameters of a fairness group."""
+        if group not in self._groups:
+            self._groups[group] = self.facts.of_values(self.bounds.spec.actions[group[0]].fair_parameters, group[1])
+        return self._groups[group]
+
+    def fixed(self, world: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:
+        """The elements that constants and the names of a clause denote."""
+        constants, spec = self.interpreter.instance.worlds[world].constants, self.bounds.spec
+        declared = (c for c in spec.constants if c.origin is not ir.Origin.BOUND)
+        values = [(c.type, constants[c.name]) for c in declared if not self.start.is_table(c.type)]
+        values += [(binder.type, names[binder.uid]) for binder in binders]
+        return frozenset(e for type_, value in values for f in self.facts.reader(type_)(value) for e in f.elements)

@@ -1,0 +1,134 @@
+"""The bounds that a run of an instance can reach: elements of orders, numbers, limited steps, and messages."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Mapping
+from dataclasses import replace
+from functools import cached_property
+
+from quorate.bounds import Limit
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses import expanded_size
+from quorate.language.analyses.endless import counted_types, in_use, whole_types
+from quorate.language.analyses.unbounded import bounds_in, counter_of, given_bounds, unbounded_in
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.passes.constraints import disabled
+from quorate.language.passes.limits import LIMITED, message_count
+from quorate.language.traverse import everything, reached
+from quorate.search.liveness.disproving.longer.numbers import Numbers
+from quorate.search.liveness.disproving.longer.resizing import larger
+from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the search for runs beyond the bounds",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
+_MOST_SPAN = 16
+
+
+@frozen
+class Bounds:
+    """The bounds that a run can reach in an instance. `spec` is the spec without its limits.
+
+    `orders` has the sizes of the orders without an end, and `limits` the limits on steps that the spec has. `messages`
+    is the limit on messages, if there is one. `counted` has the other orders without an end: the system uses their
+    `size`, so it would be another one if they were longer. `numbers` has the unbounded types that are treated like
+    orders, each with one more than its bound.
+    """
+
+    instance: Interpreter
+    spec: ir.Spec
+    orders: Mapping[str, int]
+    limits: Mapping[str, int]
+    messages: int | None
+    counted: tuple[str, ...]
+    numbers: Mapping[str, int]
+
+    @property
+    def counters(self) -> Mapping[str, int]:
+        """The sizes of the orders and of the numbers."""
+        return {**self.orders, **self.numbers}
+
+    @property
+    def unlifted(self) -> list[str]:
+        """The orders and unbounded types that steps can use up, but that keep their bounds."""
+        return [
+            *self.counted,
+            *(each.name for each in _passed(self.spec, self.instance) if each.name not in self.numbers),
+        ]
+
+    @cached_property
+    def span(self) -> int:
+        """A guess at the least distance between two numbers that is like all greater ones."""
+        if not self.numbers:
+            return 2
+        found = Numbers(self.spec, self.instance.instance.worlds[0], self.numbers)
+        return max(int(each) + 1 for each in (1, found.moves, found.fixed) if each < _MOST_SPAN)
+
+    def only(self, actions: Container[int]) -> Bounds:
+        """The bounds of the spec in which only these actions and the fair ones are ever enabled."""
+        kept = (a if n in actions or a.fairness else disabled(a) for n, a in enumerate(self.spec.actions))
+        return replace(self, spec=replace(self.spec, actions=tuple(kept)))
+
+    @property
+    def names(self) -> list[str]:
+        """The names of all that can be used up. A limit of 0 excludes its steps.
+
+        Messages count only if they are in transit. The others are finitely many for each element.
+        """
+        limits = [name for name, most in self.limits.items() if most]
+        return [*self.counters, *limits, *(["messages"] if self.messages is not None and self.spec.has_transit else [])]
+
+    @cached_property
+    def obstacle(self) -> str | None:
+        """Why the bounds cannot be lifted."""
+        if self.counters and (size := expanded_size.obstacle(self.spec)):
+            return f"{ALLOWED.name} is not possible: {size}"
+        return ALLOWED.obstacle(self.spec, self.instance.instance.decl) if self.names else None
+
+    def lifted(self, sizes: Iterable[int]) -> Interpreter:
+        """The instance without limits, and with these sizes of the first `counters`. Raises SpecError and
+        EvaluationError."""
+        return larger(self.instance.instance, self.spec, dict(zip(self.counters, sizes, strict=False)))
+
+    @cached_property
+    def _message_count(self) -> ir.Expr | None:
+        return None if self.messages is None else message_count(self.spec, self.spec.span)
+
+    def allows_messages(self, interpreter: Interpreter, state: State) -> bool:
+        """Whether the messages of a state are within their limit."""
+        return self._message_count is None or interpreter.evaluate(self._message_count, state) <= self.messages
+
+    def limits_of(self, action: int) -> list[str]:
+        """The limits that count the steps of an action. A crash within a timeout counts as both."""
+        decl = self.spec.actions[action]
+        return [name for name in self.limits if decl.kind in LIMITED[name] or decl.interrupts in LIMITED[name]]
+
+    def excludes(self, action: int) -> bool:
+        """Whether a limit of 0 forbids the steps of an action, also beyond the bounds."""
+        return any(self.limits[name] == 0 for name in self.limits_of(action))
+
+
+def bounds_of(interpreter: Interpreter, spec: ir.Spec, without_end: frozenset[str]) -> Bounds:
+    """The bounds of an instance. `spec` is its spec without limits, and `without_end` has its endless orders."""
+    instance = interpreter.instance
+    sizes, given, kinds = instance.worlds[0].domains.sizes, dict(instance.decl.limits), {a.kind for a in spec.actions}
+    endless = sorted(without_end)
+    types = counted_types(spec, (spec.actions, spec.variables, spec.initially))
+    counted = tuple(name for name in endless if ty.Order(name) in types)
+    orders = {name: sizes[name] for name in endless if name not in counted}
+    limits = {name: given[name] for name, counted in LIMITED.items() if name in given and kinds.intersection(counted)}
+    ranges = [part for part in everything(in_use(spec)) if isinstance(part, ty.Range)]
+    odd = {name for part in ranges if counter_of(part) is None for name in bounds_in(part.high)}
+    numbers = {each.name: each.most + 1 for each in _passed(spec, interpreter) if each.name not in odd}
+    return Bounds(interpreter, spec, orders, limits, given.get("messages"), counted, numbers)
+
+
+def _passed(spec: ir.Spec, interpreter: Interpreter) -> list[Limit]:
+    """The bounds of unbounded types that a step may pass, or among whose values it chooses."""
+    cuts = {part.bound for part in reached(spec, spec.actions) if isinstance(part, ir.Within)}
+    chosen = {name for type_ in whole_types(spec, spec.actions) for name in unbounded_in(type_, spec)}
+    return [each for each in given_bounds(spec, interpreter.instance.decl) if each in cuts or each.name in chosen]

@@ -1,0 +1,50 @@
+"""Whether a run of an instance owes its fairness to the end of an order."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import cached_property
+
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.runs import Run
+from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.disproving.longer.counterparts import Counterparts
+from quorate.search.liveness.disproving.longer.headroom import headroom
+from quorate.search.liveness.disproving.longer.within import StepsWithin
+from quorate.search.liveness.fair_steps import FairSteps
+from quorate.source import SpecError
+from quorate.support.budget import Budget
+
+_MORE, _LEAST = 3, 7  # elements of a longer order: beyond those of the instance, and in all
+
+
+class LongerOrders:
+    """Compares the fairness of an instance with that of longer orders."""
+
+    def __init__(self, bounds: Bounds, budget: Budget) -> None:
+        self._bounds, self._budget = bounds, budget
+
+    def is_fair(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool:
+        """Whether a fair run of the instance is shown to be fair if no order ends."""
+        if self._bounds.counted or not self._bounds.orders:
+            return not self._bounds.counted
+        return self._long_enough is not None and self._long_enough.has_fair_run(run, loop_from, excluded)
+
+    @cached_property
+    def steps_within(self) -> FairSteps | None:
+        """The steps of the instance with the fairness of longer orders, if these can be had. Raises Stopped."""
+        counterparts = self._with(_MORE)
+        return None if counterparts is None else StepsWithin(self._bounds.instance, counterparts, self._budget)
+
+    @cached_property
+    def _long_enough(self) -> Counterparts | None:
+        """The counterparts with orders so long that longer ones would enable the same fair steps."""
+        more = None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders)
+        return None if more is None else self._with(max(more, _MORE))
+
+    def _with(self, more: int) -> Counterparts | None:
+        bounds = self._bounds
+        sizes = (max(size + more, _LEAST) for size in bounds.orders.values())
+        with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
+            return None if bounds.obstacle else Counterparts(bounds.instance, FairSteps(bounds.lifted(sizes)))
+        return None

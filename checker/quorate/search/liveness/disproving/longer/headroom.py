@@ -1,0 +1,122 @@
+"""How many more elements the orders need, so that the fair steps of a run are enabled as with endless orders.
+
+A run stores finitely many elements. After them, a state is uniform, or repeats the pattern of a table, or is defined by
+a first-order formula of the start. A first-order formula with q nested quantifiers that sees r elements from each one
+has the same value for r * 2^q such elements as for more. So this many are enough, if the number covers the start, the
+fair steps and the formulas of other steps about all elements, and if no step can move facts about all elements.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import in_use
+from quorate.language.traverse import binders, children, reached
+from quorate.search.liveness.disproving.longer.reach import Reach, expressions
+from quorate.search.liveness.disproving.longer.start import Start
+
+_MOST = 128
+
+
+def headroom(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
+    """The number of further elements for orders of these sizes. None if no number is known to be enough, or if it is
+    too large to try."""
+    start, bare = Start(spec, orders), replace(spec, actions=())
+    stored = not _collects(start)
+    paths = [path for action in spec.actions for path in cp.paths(spec, action)]
+    repeated = (part for part in reached(spec, spec.actions) if isinstance(part, ir.Fold | ir.Closure | ir.Recursive))
+    if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
+        return None  # it can follow a table for any distance
+    for part in reached(spec, [_computed(path) for path in paths if _updates_table(start, path)]):
+        if not isinstance(part, ir.SetOf | ir.MapOf) or not any(_is_whole(start, each) for each in binders(part)):
+            continue
+        if _Beyond(bare, children(part), start, stored=stored).distance() > 1:
+            return None  # each such step can move the entries further
+    fair = replace(spec, actions=tuple(action for action in spec.actions if action.fairness is not None))
+    formulas = [expr for path in paths for expr in expressions(path) if start.is_about_all(expr)]
+    steps = _Beyond(fair, formulas, start, stored=stored)
+    needed = steps.distance(max(orders.values()) if start.has_tables else 1)
+    needed *= Reach(bare, start.formulas, orders).distance()
+    return int(needed) if needed <= _MOST else None
+
+
+class _Beyond(Reach):
+    """The measures for the elements after the stored ones.
+
+    Sequences and messages in transit have only stored elements, and so have all sets if they are `stored`. An operation
+    on these is a finite combination of formulas about its operands, which has no further quantifier.
+    """
+
+    def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], start: Start, *, stored: bool) -> None:
+        super().__init__(spec, formulas, start.orders)
+        self._start, self._stored = start, stored
+        self._is_uniform = start.is_uniform
+
+    def _depth(self, expr: ir.Expr) -> float:
+        match expr:
+            case ir.InTransit() | ir.Suffix() | ir.Concat() | ir.QueueLength():
+                is_finite = True
+            case ir.Size(counted):
+                is_finite = self._stored or isinstance(counted.type, ty.Bag)
+            case ir.At(key=key) if self._is_uniform and not self._compared(key.type):
+                is_finite = True  # its value has stored elements, or those of the key
+            case ir.Subsets():
+                is_finite = self._stored
+            case ir.Fold():
+                is_finite = self._stored and not self._start.is_about_all(expr) and not self._moves(expr)
+            case _:
+                is_finite = False
+        return self._of_operands(expr, self._depth) if is_finite else super()._depth(expr)
+
+    def _compared(self, type_: ty.Type) -> int:
+        """The quantifiers to compare two values. Only keys, and members of sets that are not stored, need any."""
+        inner = max(map(self._compared, ty.component_types(type_, self._spec)), default=0)
+        match type_:
+            case ty.Map(key, _):
+                return inner + self._arity(key)
+            case ty.Set(item) if not self._stored:
+                return inner + self._arity(item)
+            case _:
+                return inner
+
+    def _bound(self, binder: ir.Binder) -> float:
+        if self._stored and binder.domain is not None:
+            return 0
+        depth = super()._bound(binder)
+        return 1 if depth == math.inf and isinstance(binder.domain, ir.BagItems | ir.Heads) else depth
+
+
+def _computed(path: cp.Path) -> list[ir.Expr]:
+    return [*(u.value for u in path.updates), *(item.value for item in path.items if isinstance(item, cp.Define))]
+
+
+def _updates_table(start: Start, path: cp.Path) -> bool:
+    types = (part for update in path.updates for part in ty.types_in(update.value.type, start.spec))
+    return any(isinstance(part, ty.Set | ty.Map) and start.has_elements(part) for part in types)
+
+
+def _is_whole(start: Start, binder: ir.Binder) -> bool:
+    return binder.domain is None and start.has_elements(binder.type)
+
+
+def _collects(start: Start) -> bool:
+    """Whether a set may contain elements that no step has stored."""
+
+    def collects(part: object) -> bool:
+        match part:
+            case ir.SetOf():
+                return any(_is_whole(start, binder) for binder in part.binders)
+            case ir.Binder(domain=None) | ir.ConstantDecl() | ir.VariableDecl(initial=None):
+                return any(
+                    isinstance(each, ty.Set) and start.has_elements(each) for each in ty.types_in(part.type, spec)
+                )
+            case _:
+                return False
+
+    spec = in_use(replace(start.spec, liveness=(), properties=()))
+    return any(map(collects, reached(spec, spec)))

@@ -1,0 +1,220 @@
+"""The interpreter's evaluator for states with unknown numbers, and without their messages.
+
+An `Opaque` value cannot be hashed, so it never gets into the interpreter's sets.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from functools import reduce
+from typing import Any
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.interpreter import defined
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.ir import build
+from quorate.language.traverse import children, rebuild
+from quorate.search.liveness.proving.abstraction.forgotten import Forgotten, can_grow, is_counter
+from quorate.search.liveness.proving.abstraction.zones import Cases, Opaque, Unsupported, refuse
+
+_METHODS: dict[type, Callable[..., Value]] = {
+    ir.Length: Forgotten.length,
+    ir.At: Forgotten.at,
+    ir.WithAt: Forgotten.with_at,
+    ir.Append: Forgotten.append,
+    ir.Suffix: Forgotten.suffix,
+    ir.Prefix: Forgotten.prefix,
+}
+
+
+class ListSet(Opaque):
+    """A set whose members can only be compared."""
+
+    def __init__(self, distinct: Iterable[Value]) -> None:
+        self._items = [*distinct]
+
+    def __iter__(self) -> Iterator[Value]:
+        return iter(self._items)
+
+    def __len__(self) -> int:
+        return len(self._items)
+
+    def __bool__(self) -> bool:
+        return bool(self._items)
+
+    def __or__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet([*self, *(ListSet(other) - self)])
+
+    def __and__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet(each for each in self if each in [*other])
+
+    def __sub__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet(each for each in self if each not in [*other])
+
+    def __rsub__(self, other: Iterable[Value]) -> ListSet:
+        return ListSet(other) - self
+
+    def __le__(self, other: Iterable[Value]) -> bool:
+        return not self - other
+
+    def __ge__(self, other: Iterable[Value]) -> bool:
+        return ListSet(other) <= self
+
+    def __eq__(self, other: Any) -> bool:
+        if isinstance(other, Forgotten):
+            return other == self
+        return other is not None and len(self) == len(other) and self <= other
+
+    __ror__, __rand__ = __or__, __and__
+
+
+class Sends(Opaque):
+    """A set, bag or queue of messages during a step. It has only those that the step has `added`, with their kinds.
+
+    A step can only compare it with its old value. After an update, that has either result.
+    """
+
+    def __init__(self, cases: Cases, added: tuple[tuple[str, Value], ...] = (), *, emptied: bool = False) -> None:
+        self._cases, self.added, self.emptied = cases, added, emptied
+
+    def updated(self, *added: tuple[str, Value]) -> Sends:
+        return Sends(self._cases, (*self.added, *added), emptied=self.emptied)
+
+    def __eq__(self, other: object) -> bool:
+        return self is other or self._cases.either()
+
+
+class CaseEvaluator(Evaluator):
+    def __init__(self, domains: Domains, reads: Mapping[str, Eval], cases: Cases) -> None:
+        super().__init__(domains, reads)
+        self._cases = cases
+        self._known: dict[int, tuple[ir.Expr, Eval]] = {}
+
+    def _compile(self, expr: ir.Expr) -> Eval:
+        if id(expr) not in self._known:
+            self._cases.meter.spend(10)
+            self._known[id(expr)] = expr, self._new(expr)
+        return self._known[id(expr)][1]
+
+    def _new(self, expr: ir.Expr) -> Eval:
+        go, cases = self._compile, self._cases
+        match expr:
+            case ir.Next(operand) if is_counter(self.spec, expr.type):
+                number = go(operand)
+                return lambda s, e: number(s, e) + 1
+            case ir.SetLiteral(items):
+                parts = [*map(go, items)]
+                return lambda s, e: self.set_of([part(s, e) for part in parts])
+            case ir.Binary("in", item, whole) if self._has_numbers(item.type):
+                value, values = go(item), self.collection(whole)
+                return lambda s, e: _is_in(value(s, e), values(s, e))
+            case (
+                ir.Length(whole)
+                | ir.At(whole)
+                | ir.WithAt(whole)
+                | ir.Append(whole)
+                | ir.Suffix(whole)
+                | ir.Prefix(whole)
+            ) if can_grow(self.spec, whole.type):
+                return self._of_growing(expr)
+            case ir.Binary("union", ir.Read() as whole, new, type=t.Set(t.Message())) | ir.BagWithAll(whole, new):
+                return self._sending(go(whole), t.component_types(expr.type)[0], go(new))
+            case ir.BagWith(whole, new) | ir.Enqueue(whole, new):
+                message = go(new)
+                return self._sending(go(whole), new.type, lambda s, e: [message(s, e)])
+            case ir.Recur() | ir.Closure() | ir.MapOf():
+                return self._counted(super()._compile(expr))
+            case ir.BagWithout(whole) | ir.Dequeue(whole):
+                store = go(whole)
+                return lambda s, e: store(s, e).updated()
+            case ir.Empty():
+                return lambda s, e: Sends(cases, emptied=True)
+            case _:
+                return super()._compile(expr)
+
+    def _sending(self, store: Eval, kind: t.Type, messages: Eval) -> Eval:
+        assert isinstance(kind, t.Message)
+        outside = self.domains.outside(kind) or (lambda _: None)
+
+        def with_more(s: StateValues, e: Env) -> Value:
+            old, new = store(s, e), [*messages(s, e)]
+            return refuse() if any(map(outside, new)) else old.updated(*((kind.name, each) for each in new))
+
+        return with_more
+
+    def _of_growing(self, expr: ir.Expr) -> Eval:
+        """An operation on a sequence or map that may be forgotten. Any other map has only the keys of the instance."""
+        whole, *others = children(expr)
+        name = ir.Binder("whole", whole.type, None, expr.span)
+        usual = super()._compile(rebuild(expr, [build.use(name), *others])) if isinstance(whole.type, t.Seq) else refuse
+        collection, method = self._compile(whole), _METHODS[type(expr)]
+        arguments = [defined(self._compile(each)) for each in others]  # the end of an order must not hide a bad key
+
+        def operation(s: StateValues, e: Env) -> Value:
+            value = e[name.uid] = collection(s, e)
+            return method(value, *[each(s, e) for each in arguments]) if isinstance(value, Forgotten) else usual(s, e)
+
+        return operation
+
+    def _counted(self, evaluate: Eval) -> Eval:
+        def counted(s: StateValues, e: Env) -> Value:
+            self._cases.meter.spend(5)
+            value = evaluate(s, e)
+            self._cases.meter.spend(len(value) if isinstance(value, frozenset | tuple) else 0)
+            return value
+
+        return counted
+
+    def _interval(self, expr: ir.Interval) -> Eval:
+        interval = super()._interval(expr)
+
+        def counted(s: StateValues, e: Env) -> Value:
+            numbers = interval(s, e)
+            self._cases.meter.spend(max(0, numbers.stop - numbers.start))
+            return numbers
+
+        return counted
+
+    def _subsets(self, expr: ir.Subsets) -> Eval:
+        whole, subsets = self._compile(expr.operand), super()._subsets(expr)
+
+        def counted(s: StateValues, e: Env) -> Value:
+            self._cases.meter.spend(5 << len(whole(s, e)))
+            return subsets(s, e)
+
+        return counted
+
+    def _has_numbers(self, type_: t.Type) -> bool:
+        return any(isinstance(each, t.Int | t.Range | t.Order) for each in t.types_in(type_, self.spec))
+
+    def set_of(self, items: Collection[Value]) -> Value:
+        try:
+            return frozenset(items)
+        except Unsupported:
+            return reduce(lambda others, item: others | [item], items, ListSet(()))
+
+    def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        listed, spend = self._sorted(binder.domain) or super().choices(binder), self._cases.meter.spend
+
+        def counted(s: StateValues, e: Env) -> Sequence[Value]:
+            values = listed(s, e)
+            spend(1 + len(values))
+            return values
+
+        return counted
+
+    def _sorted(self, domain: ir.Expr | None) -> Callable[[StateValues, Env], Sequence[Value]] | None:
+        """The members of a set that can be a `ListSet`, in order."""
+        match domain:
+            case ir.Node(type=t.Set(item)) if self._has_numbers(item) and not isinstance(domain, ir.Interval):
+                members, key = self.compile(domain), self.domains.sort_key(item)
+                return lambda s, e: sorted(members(s, e), key=key)
+            case _:
+                return None
+
+
+def _is_in(item: Value, whole: Value) -> bool:
+    return item in (whole if isinstance(whole, Forgotten) else [*whole])

@@ -1,0 +1,156 @@
+"""The specs for which the arguments of this package are made, each with one clause about states."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from dataclasses import replace
+
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analyses.counters import incremented, is_empty
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.liveness import fair_leaders, watched_steps
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist, named
+from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
+from quorate.language.passes.observers import needs_observers, split_liveness
+from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.slow_steps import is_slow
+from quorate.language.traverse import everything, free, reached, subterms
+from quorate.search.liveness.bound_names import computes_integers
+from quorate.search.liveness.disproving.longer.resizing import initial_states
+from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.abstraction.forgotten import can_grow, is_counter
+from quorate.search.liveness.proving.abstraction.zones import Unsupported
+
+ALLOWED = Allowlist(
+    "the abstraction of counters",
+    groups.EXPRESSIONS
+    | groups.STATEMENTS
+    | groups.SENT
+    | groups.IN_TRANSIT
+    | groups.LIVENESS
+    | groups.PLAIN_DECLARATIONS
+    | named(ir.VariableDecl, "copy_of", kind="fault cut synced")
+    | named(ir.ActionDecl, "interrupts", kind="crash stop partition heal"),
+)
+
+
+def systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[System]:
+    """Those for the clauses of a result of `for_liveness` with one property. Raises Unsupported and SpecError."""
+    observed = (b for clause in spec.liveness[0].clauses if needs_observers(clause) for b in clause.binders)
+    names_fit = not any(computes_integers(spec, each) for each in observed)  # into variables of their types
+    if ALLOWED.obstacle(spec) or not names_fit or not _has_plain_messages(spec):
+        raise Unsupported
+    for part in split_liveness(without_outcomes(with_fair_copies(spec))):
+        (property_,) = part.liveness
+        for clause in property_.clauses:
+            one = replace(part, liveness=(replace(property_, clauses=(clause,)),))
+            if not _has_plain_handlers(one) or not _sees_no_bound(one, decl):
+                raise Unsupported
+            yield System(one, decl)
+
+
+def _has_plain_messages(spec: ir.Spec) -> bool:
+    """Whether the network starts empty, and each kind is in one variable.
+
+    On fair-lossy links, an idle arrival is a step too. The observers here miss it, so they may only watch for a goal
+    that is always defined.
+    """
+    (property_,) = spec.liveness
+    stores = [each for each in spec.variables if each.holds_messages]
+    sets = {each.message for each in stores if each.kind == "sent"}
+    watches = bool(property_.assumed_of_steps) or any(each.taken for each in property_.recurring)
+    watches |= any(each.trigger or (each.taken and each.form != "eventually") for each in property_.clauses)
+    watches |= not all(Analysis(spec).total(each.where, each.condition) for each in watched_steps(property_))
+    return (
+        all(is_empty(each.initial) for each in stores)
+        and all(spec.network_of(a.message).kind == "set" for a in spec.actions if a.receives and a.message in sets)
+        and not any(each.releases for each in spec.actions)
+        and not (watches and any(each.fair for each in spec.networks))
+    )
+
+
+def _has_plain_handlers(spec: ir.Spec) -> bool:
+    """Whether the only fair steps that take a message are handlers, which are fair to each one at all times."""
+    return all(
+        action.kind == "on"
+        and action.fairness.where is None
+        and action.fairness.choice is None
+        and not (is_slow(action) or action.qualified in spec.liveness[0].excluded)
+        for action in spec.actions
+        if action.receives and action.fairness
+    )
+
+
+def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Whether only names of the clause, and the keys of maps with one value, range over a whole counter.
+
+    Constants and initial states are computed in the instance. There, updates could fill such a map.
+    """
+    ranges = [each for each in everything(spec) if isinstance(each, t.Range)]
+    start = reached(spec, (spec.properties, spec.variables, spec.initially, decl.constants, decl.quorums, ranges))
+    if any(isinstance(each, ir.WithAt) and can_grow(spec, each.type) for each in start):
+        return False
+    (clause,) = spec.liveness[0].clauses
+    counters = {b.uid for b in clause.binders if b.domain is None and is_counter(spec, b.type)}
+    maps = (x for x in everything(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
+    keys = {each.binder.uid for each in maps} - {x.uid for x in everything(spec) if isinstance(x, ir.Local)}
+    is_free = all(counters.isdisjoint(free(b.domain)) for b in clause.binders if b.domain)
+    return is_free and scope.bounds_only_stop_steps(spec, decl, counters | keys)
+
+
+class System:
+    """A spec whose slow steps do not wait yet. `slow`, `awaited`, `excluded` and `strong` have numbers of actions."""
+
+    def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
+        (property_,) = spec.liveness
+        (self.clause,), self.assumed = property_.clauses, property_.assumed
+        actions, leaders = dict(enumerate(spec.actions)), fair_leaders(spec)
+        self.slow = frozenset(i for i, a in actions.items() if is_slow(a))
+        self.awaited = frozenset(i for i, a in actions.items() if a.fairness and not is_added(a)) - self.slow
+        self.excluded = frozenset(i for i, a in actions.items() if a.qualified in property_.excluded)
+        self.strong = frozenset(
+            leaders[i] for i, a in actions.items() if a.fairness and a.fairness.strength == "strong"
+        )
+        self.spec = replace(spec, actions=tuple(map(_without_waiting, spec.actions)))
+        self.instance = instantiate(self.spec, decl)
+        self._interpreter = Interpreter(self.instance)
+        self._flags = [i for i, each in enumerate(spec.variables) if each.origin is ir.Origin.SLOWING]
+        self._received: dict[Hashable, str | None] = {i: a.message for i, a in actions.items() if a.receives}
+
+    @property
+    def clocks(self) -> frozenset[int]:
+        """The positions of the variables that a step increments. There are none if old numbers are collected."""
+        spec, found = self.spec, set[str]()
+        parts = (x for v in spec.variables if not v.holds_messages for x in t.types_in(v.type, spec))
+        if any(can_grow(spec, each) and not isinstance(each, t.Map) for each in parts):
+            return frozenset()
+        for each in (x for x in reached(spec, spec.actions) if isinstance(x, ir.Assign)):
+            for operand in filter(None, (incremented(spec, x) for x in subterms(each.value))):
+                while isinstance(operand, ir.At | ir.FieldOf | ir.Unwrap):
+                    operand = operand.operand
+                if isinstance(operand, ir.Read) and operand.name == each.variable:
+                    found.add(each.variable)
+        return frozenset(i for i, each in enumerate(spec.variables) if each.name in found)
+
+    def is_slow(self, state: State) -> bool:
+        return any(state[i] for i in self._flags)
+
+    def received_by(self, action: Hashable) -> str | None:
+        """The kind of messages that the action with this number takes from the network."""
+        return self._received.get(action)
+
+    def takers(self, kind: Hashable) -> list[int]:
+        """The actions that take a message of this kind. For None, those that take none."""
+        return [each for each in range(len(self.spec.actions)) if self.received_by(each) == kind]
+
+    def initial(self, world: int) -> Iterator[State]:
+        return initial_states(self._interpreter, world)
+
+
+def _without_waiting(action: ir.ActionDecl) -> ir.ActionDecl:
+    body = (x for x in action.body if not (isinstance(x, ir.Require) and x.origin is ir.Origin.NOTHING_DUE))
+    return replace(action, body=tuple(body))

@@ -1,0 +1,77 @@
+"""The scope of a liveness property that no run of an instance violates: all fair runs, or those within the bounds.
+
+Take a run of the system without limits and with longer orders. It begins in an initial state of the instance, and has
+the same steps and formulas, until a bound stops one of its steps. This needs that there is no constraint, and that the
+spec meets the end of an order only in this way. So if no bound stops a step before the run has satisfied the property,
+the instance has each run that violates it.
+
+For example, a client gives up after two attempts, and the instance has `timeouts <= 2`. The limit never stops a step,
+so `eventually answered or failed` holds on all fair runs. With `timeouts <= 1`, this argument does not apply.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
+from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded import bounds_in, unbounded_in, unbounded_types
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.passes.lies import has_bound
+from quorate.language.traverse import reached
+from quorate.search.liveness.questions import FairRuns
+
+ALLOWED = Allowlist(
+    "the test for bounds that do not matter",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
+"""Of these, only `seen_whole` has constructs that depend on the size of an order and do not stop a step."""
+
+
+def bound_names(spec: ir.Spec, decl: ir.InstanceDecl, met: Collection[Bound] = ()) -> list[str]:
+    """The orders, limits and constraints of an instance that can exclude runs. `met` has all that stop a step."""
+    nodes, stepped = node_types(spec), stepped_orders(spec)
+    orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
+    named = [*orders, *unbounded_types(spec), *(name for name, _ in decl.limits)]
+    stopping = {
+        each.order if isinstance(each, EndOf) else each.name for each in met if not isinstance(each, Constraint)
+    }
+    others = [EQUAL_LIES.name] * has_bound(spec) + ["constraints"] * bool(decl.constraints)
+    effective = stopping | seen_whole(spec, decl)
+    return [*(name for name in named if name in effective), *others] or named
+
+
+def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> set[str]:
+    """The orders and unbounded types whose bounds matter even if they stop no step. An order of nodes is finite."""
+    arguments = [step.where for p in spec.liveness for step in watched_steps(p)]  # past the end, they match no step
+    whole = (*whole_types(spec, (in_use(spec), decl.constants, decl.quorums), but), *passed_orders(spec, arguments))
+    parts = {part for type_ in whole for part in ty.types_in(type_, spec)} - node_types(spec)
+    names = {name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_in(part))}
+    return names.union(_limiting_constants(spec, decl))
+
+
+def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
+    """The unbounded types whose bounds may exclude the values of open constants that give a large initial value."""
+    constants = {c.name for c in spec.constants if c.origin is not ir.Origin.BOUND}
+    if constants.difference(name for name, value in decl.constants if isinstance(value, ir.Expr | ir.Entries)):
+        for clause in (c for p in spec.properties if p.origin is ir.Origin.BOUND for c in p.clauses):
+            parts = [*reached(spec, clause)]
+            is_indirect = any(isinstance(x, ty.Record | ty.Message | ty.Quorum) for x in parts)  # in a declaration
+            if is_indirect or any(isinstance(x, ir.Read) and x.name in constants for x in parts):
+                yield from bounds_in(clause)
+
+
+def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> bool:
+    """Whether each effect of a bound is a stopped step, apart from the values of the names with the uids `but`."""
+    return not (decl.constraints or ALLOWED.obstacle(spec, decl) or seen_whole(spec, decl, but))
+
+
+def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:
+    """Whether a bound stops a run that can still violate the clause. Only `eventually` is satisfied once and for all:
+    a premise can also become true beyond the bound."""
+    return runs.meets_bound(clause if clause.premise is None and clause.form == "eventually" else None)

@@ -1,0 +1,172 @@
+"""Whether a property also holds without the bounds of an instance, because it holds in a wider system that is finite.
+
+That system has no limits, and `language.passes.widening` may have changed it. It must pass the test of `scope`. A
+violation in it proves nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import closing
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import NamedTuple
+
+from quorate.bounds import Bound, EndOf
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import endless_orders, node_orders
+from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded import counter_of, given_bounds
+from quorate.language.ir import build
+from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
+from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
+from quorate.language.passes.widening.counters import without_counters
+from quorate.language.traverse import reached
+from quorate.search.answer import TooManyStates
+from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.graphs import smallest_graphs
+from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.abstraction import check as abstraction
+from quorate.search.liveness.questions import FairRuns, Question, RunsOf, Undefined
+from quorate.search.progress import OnProgress
+from quorate.source import SpecError
+from quorate.support.budget import Budget, Stopped
+
+_LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple of those of the instance
+_LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
+_ROOM = 3  # the factor for larger bounds
+
+_Test = Callable[[FairRuns, Question], bool]
+
+
+class _System(NamedTuple):
+    """A spec with its instance, and a pass for each of its graphs."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    change: Pass = lambda graph: graph
+
+
+@dataclass
+class WiderSystem:
+    """Decides this for the properties of an instance. `met` has bounds that are known to stop steps in it."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    runs_of: RunsOf
+    met: Collection[Bound]
+    progress: OnProgress = None
+    _known: dict[str, bool] = field(default_factory=dict)
+
+    def satisfies(self, name: str, states: int) -> bool:
+        """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
+        if name not in self._known:
+            systems = (x for x in self._systems(*self._alone(name)) if scope.bounds_only_stop_steps(x.spec, x.decl))
+            self._known[name] = any(self._each_graph(each, states, _holds) for each in systems)
+        return self._known[name]
+
+    def satisfies_abstractly(self, name: str, budget: Budget) -> bool:
+        """The same for the systems of `abstraction`, which cover more specs but take longer."""
+        try:
+            return abstraction.satisfies(*self._alone(name), budget, self.progress)
+        except Stopped as stop:
+            if stop.limit != "memory":
+                raise
+            return False
+
+    def _alone(self, name: str) -> tuple[ir.Spec, ir.InstanceDecl]:
+        decl = replace(self.decl, only=(name,), limits=())
+        return for_liveness(self.spec, decl), decl
+
+    def has_room(self, name: str, states: int) -> bool:
+        """Whether each goal that is due within the bounds is reached within larger ones, before a run ends there.
+
+        A clock that always ticks ends each run at its bound, some of them just after the premise. So the goals get
+        `_ROOM` times the bounds, and the result is unknown if that is not enough.
+        """
+        endless = endless_orders(self.spec)
+        sizes = {order: size for order, size in self.decl.sizes if order in endless}
+        bounds = {each.name: each.most for each in given_bounds(self.spec, self.decl)}
+        last = {order: size - 1 for order, size in sizes.items()} | bounds
+        more = {each: ir.Const(_ROOM * most + 2, type=ty.Int(), span=self.decl.span) for each, most in bounds.items()}
+        decl = replace(
+            self.decl,
+            only=(name,),
+            sizes=tuple((each, _ROOM * size if each in sizes else size) for each, size in self.decl.sizes),
+            constants=tuple((each, more.get(each, value)) for each, value in self.decl.constants),
+        )
+        return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
+
+    def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
+        stopped = without_counters(declared)
+        if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
+            yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
+
+    @property
+    def _limits(self) -> tuple[tuple[str, int], ...]:
+        return (("messages", max(_LEAST_MESSAGES, 2 * dict(self.decl.limits).get("messages", 0))),)
+
+    def _with_networks(self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool) -> Iterator[_System]:
+        """Those for a spec, which `is_new` unless the instance has its runs. Finite bags may need exact counts."""
+        counted = with_duplicates(spec, decl)
+        if (wider := with_many(counted)) is not counted:
+            stores = sum(variable.kind in ("flying", "channels") for variable in counted.variables)
+            yield _System(wider, replace(decl, limits=self._limits if stores > len([*plain_bags(counted)]) else ()))
+        if counted is not spec or is_new:
+            yield _System(counted, replace(decl, limits=self._limits if counted.has_transit else ()))
+
+    def _each_graph(self, system: _System, states: int, test: _Test) -> bool:
+        """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
+        spec, decl, change = system
+        try:
+            _, graphs, refused = smallest_graphs(spec, decl)
+            for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
+                if next(steps.interpreter.initial(), None) is not None:
+                    with closing(self.runs_of(steps, _LEAST_STATES + _FACTOR * states)) as runs:
+                        (property_,) = steps.interpreter.spec.liveness
+                        if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
+                            return False
+        except (TooManyStates, Undefined, SpecError):
+            return False
+        except Stopped as stop:
+            if stop.limit != "memory":
+                raise
+            return False
+        return not refused
+
+    def _meets_bound(self, runs: ir.Spec) -> bool:
+        """Whether a search is hopeless, because steps can pass the bound of a counter that the instance has met."""
+        orders = (each.name for each in passed_orders(runs, runs.actions) if isinstance(each, ty.Order))
+        bounds: set[Bound] = {EndOf(name) for name in orders if name not in node_orders(runs)}
+        bounds.update(part.bound for part in reached(runs, runs.actions) if isinstance(part, ir.Within))
+        return not bounds.isdisjoint(self.met)
+
+
+def _holds(runs: FairRuns, question: Question) -> bool:
+    return question.clause is not None and not scope.is_stopped(runs, question.clause) and runs.find(question) is None
+
+
+def _ends_well(runs: FairRuns, question: Question) -> bool:
+    return runs.find(replace(question, within_bounds=True)) is None
+
+
+def _due_within(last: Mapping[str, int], graph: ir.Spec) -> ir.Spec:
+    """The graph in which premises count, and steps become slow, only until a counter passes its `last` value."""
+    inside = [each for v in graph.variables for each in _at_most(build.read(v), v.type, last)]
+    (stated,) = graph.liveness
+    clauses = tuple(replace(c, premise=c.premise and build.all_of([*inside, c.premise])) for c in stated.clauses)
+    slow = (build.read(v) for v in graph.variables if v.origin is ir.Origin.SLOWING and inside)
+    guards = [ir.Require(build.any_of([each, build.all_of(inside)]), each.span) for each in slow]
+    actions = tuple(replace(action, body=(*action.body, *guards)) for action in graph.actions)
+    return replace(graph, actions=actions, liveness=(replace(stated, clauses=clauses),))
+
+
+def _at_most(value: ir.Expr, type_: ty.Type, last: Mapping[str, int]) -> Iterator[ir.Expr]:
+    """The conditions that a counter, or each one in a map, is within its bound."""
+    if (name := counter_of(type_)) in last:
+        yield build.compare(value, "<=", ir.Const(last[str(name)], type=value.type, span=value.span))
+    elif isinstance(type_, ty.Map):
+        key = ir.Binder("key", type_.key, None, value.span)
+        inner = _at_most(build.at(value, build.use(key)), type_.value, last)
+        yield from (build.quantified("forall", [key], each) for each in inner)
