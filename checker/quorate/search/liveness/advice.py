@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_added
@@ -22,6 +23,7 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     steps = [(step, group) for found in loop.enabled for step, group in found.steps]
     added = {n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_added(a)}
     steps = [(step, group) for step, group in steps if step.action not in added]
+    allowed = [(step, group) for step, group in steps if _fits_assumptions(step, violation)]
     if not stops and _prolongs_round(interpreter.spec, loop):
         return "the round never ends, because handlers or actions outside of roles always send another message"
     if not stops and (kind := _never_first(interpreter.spec, loop)):
@@ -29,20 +31,23 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
         return f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue; {hint}"
     if not stops and (starved := _starved(interpreter.spec, loop)):
         return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
-    if weak := [step for step, group in steps if group is not None and group not in taken]:
+    if weak := [step for step, group in allowed if group is not None and group not in taken]:
         names, verb, it = _names(interpreter, loop, nearest_first(interpreter, weak, violation))
         hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
         are_slow = all(is_slow(interpreter.spec.actions[step.action]) for step in weak)
         waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
         return f"{names} {verb} enabled again and again, but not always{waits}; {hint}"
     unfair = [step for step, group in steps if group is None and step.state not in loop.states]
-    if useful := [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]:
+    wanted = [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]
+    if useful := [step for step in wanted if (step, None) in allowed]:
         useful = nearest_first(interpreter, useful, violation)
         names, verb, it = _names(interpreter, loop, useful)
         where = "in the last state" if stops else "in the loop"
         fix = _fix(*(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MOST]))
         claim = f"the real system always takes {it} in the end, without an outside request or a fault"
         return f"{names} {verb} enabled {where}, but not fair; only if {claim}, {fix}"
+    if stops and wanted:
+        return "no fair step is enabled in the last state"
     idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
     if idle and unfair and any(network.fair for network in interpreter.spec.networks):
         return "only faults change the last state; messages that are sent or received again have no effect"
@@ -53,6 +58,14 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     if stops:
         return f"{'only faults are' if unfair else 'no step is'} enabled in the last state"
     return ""
+
+
+def _fits_assumptions(step: Taken, violation: Violation) -> bool:
+    """Whether a loop may have the step. To make any other one fair would only leave fewer runs to check."""
+    try:
+        return step.action not in violation.excluded and violation.assumed(step.state)
+    except EvaluationError:
+        return False
 
 
 def _starved(spec: ir.Spec, loop: Loop) -> str:
