@@ -221,6 +221,7 @@ def test_a_livelock_is_found_although_the_first_search_does_not_show_it(text: st
 @pytest.mark.parametrize("text", [DUEL, BY_PICK, BY_TIMEOUTS, *HIDDEN.values()])
 def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(find.EndlessRuns, "find", lambda *_: None)
+    monkeypatch.setattr(find.EndlessRuns, "replay", lambda *_: None)
     assert result(verdict_of(text, stop_at_first=False), "L").only_within_bounds
 
 

@@ -17,6 +17,7 @@ from quorate.report.html.page import html
 from quorate.report.results import PLAIN, Report, of_verdict
 from quorate.report.text.verdicts import answer, report
 from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.verdict import Outcome, Status
 
@@ -95,7 +96,7 @@ def test_a_property_holds_on_all_runs_if_no_bound_stops_a_run_before_its_goal(te
     assert not result(verdict, "L").only_within_bounds and "holds on all fair runs" in report(verdict, PLAIN)
 
 
-WITHOUT_ABSTRACTION = patch.object(WiderSystem, "satisfies_abstractly", lambda *_: False)
+WITHOUT_ABSTRACTION = patch.object(WiderSystem, "abstract_failure", lambda *_: Failure.COARSE)
 
 
 @pytest.mark.parametrize("about", WITHIN)
@@ -130,9 +131,8 @@ def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> N
 def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypatch: pytest.MonkeyPatch) -> None:
     stall = "action stall\n    require clock == zero.next.next\n    clock := clock.next\n    done := false"
     text = "spec Stall" + replaced(job("eventually always done", stall), ("require not done", "require clock == zero"))
-    assert result(verdict_of(text.removeprefix("spec Stall")), "L").only_within_bounds and not larger_bounds_agree(
-        Case(text)
-    )
+    assert result(verdict_of(text.removeprefix("spec Stall")), "L").status is Status.VIOLATED
+    assert not larger_bounds_agree(Case(text))
     monkeypatch.setattr(scope, "is_stopped", lambda *_: False)
     assert larger_bounds_agree(Case(text)).said.startswith("`L` holds on all fair runs")
 

@@ -57,6 +57,7 @@ def check_instance(
     may_hunt = may_hunt and not options.inspects_states
     require_compatible(engine, route, storage, coverage=options.coverage)
     invocation = invocation or Invocation(decl.name)
+    options = replace(options, arguments=tuple(invocation.arguments))
     hunt = command_line("hunt", spec, invocation.instance, invocation.arguments)
     if storage is not None:
         if decl.view is not None:

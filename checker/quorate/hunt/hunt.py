@@ -92,7 +92,7 @@ def hunted(
         except Unavailable as reason:
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options, results)
-        replay_declared(spec, verdict.properties)
+        replay_declared(spec, (*verdict.properties, *verdict.open_runs))
     notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     verdict = replace(verdict, notes=(*notes, *terminal_advice(question.interpreter, answer, verdict)))
     if verdict.doubts and answer.end is End.FOUND and verdict.assurance is Assurance.INCONCLUSIVE:

@@ -30,7 +30,6 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.ir import build
@@ -42,13 +41,14 @@ from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.simulate import WalkProgress
 from quorate.search.liveness.disproving.confirmation import Confirmation
-from quorate.search.liveness.disproving.endless.confirm import EndlessRun
+from quorate.search.liveness.disproving.judgement import Confirmed, Open
+from quorate.search.liveness.disproving.longer.fairness import doubt_about_ends
 from quorate.search.liveness.disproving.longer.resizing import larger
 from quorate.search.liveness.graphs import graphs_of, unsupported
 from quorate.search.liveness.questions import FoundRun, Lead
 from quorate.search.liveness.results import LivenessResults, unknown
 from quorate.search.problem import Options, Problem
-from quorate.search.progress import OnProgress
+from quorate.search.progress import OnProgress, Progress
 from quorate.source import SpecError
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
@@ -154,6 +154,13 @@ class _HuntedProperty:
     leads: list[Lead] = field(default_factory=list)
     """Those of this turn."""
     can_lengthen: bool = True
+    doubt: Open | None = None
+    """The first run of the instance that is open."""
+
+    @property
+    def open_run(self) -> PropertyResult | None:
+        found = self.doubt or self.graph.confirmation.endless.open_run(self.property_)
+        return None if found is None else self.graph.confirmation.result(found)
 
     @property
     def is_suspected(self) -> bool:
@@ -185,6 +192,7 @@ class LivenessHunt:
 
     def __post_init__(self) -> None:
         self.properties = checked_liveness(self.spec, self.decl)
+        self._is_confirming = False
         self._refused: Sequence[PropertyResult] = ()
         self._hunted: list[_HuntedProperty] | None = None
 
@@ -234,7 +242,7 @@ class LivenessHunt:
                     walking.stop()
         for hunted in self._open():
             if run := self._endless_run(hunted, memory):
-                hunted.result = hunted.graph.confirmation.beyond(run)
+                hunted.result = hunted.graph.confirmation.result(run)
                 if hunted.result.status is Status.VIOLATED:
                     self.violated[hunted.result.name] = hunted.result
 
@@ -243,6 +251,8 @@ class LivenessHunt:
         others = [*(each.result for each in self._hunted or () if each.result), *self._refused]
         known = {result.name: result for result in reversed(others)} | self.violated
         found = tuple(known.get(p.name) or unknown(p, "not violated so far") for p in self.properties)
+        open_runs = {run.name: run for each in self._hunted or () if (run := each.open_run)}
+        found = tuple(each if each.trace else replace(each, open_run=open_runs.get(each.name)) for each in found)
         results = LivenessResults(found, states=self.states, unseen=frozenset(p.name for p in found).difference(known))
         hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds and not each.is_suspected)
         if self.violated or not hunted:
@@ -255,8 +265,7 @@ class LivenessHunt:
             self._refused = refused
             return []
         _, specs, self._refused = graphs_of(self.spec, self.decl)
-        without_end = endless_orders(self.spec)
-        judges = (Confirmation.of(each, self.decl, without_end, self.options.budget) for each in specs)
+        judges = (Confirmation.of(each, self.spec, self.decl, self.options, self._show_work) for each in specs)
         graphs = (_Graph(j, j.steps.interpreter, first_capacity(j.steps.interpreter.spec)) for j in judges)
         return [_HuntedProperty(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
 
@@ -314,7 +323,12 @@ class LivenessHunt:
             walking.stop()
         return future.result()
 
+    def _show_work(self, now: Progress) -> None:
+        if self.report is not None:
+            self.report(replace(now, seconds=self.clock.seconds, is_confirming=self._is_confirming))
+
     def _show(self, states: int = 0, steps: int = 0, *, is_confirming: bool = False) -> None:
+        self._is_confirming = is_confirming
         if self.report is not None:
             counts = max(self.states, states), self.steps + steps, self.depth
             self.report(WalkProgress(*counts, 0, self.clock.seconds, stage="fair runs", is_confirming=is_confirming))
@@ -332,14 +346,17 @@ class LivenessHunt:
         confirmation = hunted.graph.confirmation
         for clause, run in runs:
             with suppress(EvaluationError):  # a step beside the loop is undefined, which the hunt for safety reports
-                if found := confirmation.confirmed(hunted.property_, clause, run):
-                    self.violated[found.name] = found
-                    return True
-                hunted.result = hunted.result or confirmation.doubted(hunted.property_)
+                match confirmation.judge(hunted.property_, clause, run):
+                    case Confirmed(found):
+                        self.violated[found.name] = found
+                        return True
+                    case Open() as doubt:  # a search of all states may still refute it, so it does not end a check
+                        hunted.doubt = hunted.doubt or doubt
+                hunted.result = hunted.result or unknown(hunted.property_, doubt_about_ends(confirmation.bounds))
             hunted.has_doubts = True
         return False
 
-    def _endless_run(self, hunted: _HuntedProperty, memory: int) -> EndlessRun | None:
+    def _endless_run(self, hunted: _HuntedProperty, memory: int) -> Confirmed | Open | None:
         """A run that the bounds hide. If the leads of the turn have none, a round with longer orders gives others."""
         graph, endless, leads, hunted.leads = hunted.graph, hunted.graph.confirmation.endless, hunted.leads, []
         self._show()

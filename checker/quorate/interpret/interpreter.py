@@ -349,7 +349,8 @@ class Machine:
         steps = [(action, tuple(each)) for each in outcomes if isinstance(each, list)]
         return Expansion(steps, has_error=any(isinstance(each, EvaluationError) for each in outcomes))
 
-    def labelled(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
+    def labelled(self, state: State, only: int | None = None) -> Iterator[Taken | CutStep | FailedStep]:
+        """The steps of all actions, or `only` of the one with this number."""
         found: list[Taken | CutStep | FailedStep] = []
 
         def emit(action: int, out: _Out, env: Env) -> None:
@@ -363,7 +364,7 @@ class Machine:
                 case EvaluationError():
                     found.append(FailedStep(action, choices, out))
 
-        for enter in self._actions:
+        for enter in self._actions if only is None else [self._actions[only]]:
             enter(state, {OLD: state}, emit)
         return iter(found)
 

@@ -37,7 +37,7 @@ class MeteredInterpreter(Interpreter):
         return None if self._original.beyond is None else MeteredInterpreter(self._original.beyond, self.meter)
 
     def _compiled(self, domains: Domains) -> Machine:
-        evaluator = _MeteredEvaluator(domains, reads(self.instance), self.meter)
+        evaluator = MeteredEvaluator(domains, reads(self.instance), self.meter)
         return Machine(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.on_demand))
 
     def expand_action(self, action: int, state: State) -> Expansion:
@@ -49,10 +49,10 @@ def first_worlds(
     spec: ir.Spec, decl: ir.InstanceDecl, computed: Mapping[str, Computed], meter: Meter, most: int
 ) -> Instance:
     """An instance with at `most` so many of its worlds. Raises SpecError and TooCostly."""
-    return instantiate(spec, decl, computed=computed, most=most, evaluator=partial(_MeteredEvaluator, meter=meter))
+    return instantiate(spec, decl, computed=computed, most=most, evaluator=partial(MeteredEvaluator, meter=meter))
 
 
-class _MeteredEvaluator(Evaluator):
+class MeteredEvaluator(Evaluator):
     def __init__(self, domains: Domains, reads: Mapping[str, Eval], meter: Meter) -> None:
         super().__init__(domains, reads)
         self._meter = meter
@@ -90,6 +90,17 @@ class _MeteredEvaluator(Evaluator):
         if binder.domain is None:
             self._meter.spend(self.domains.size(binder.type))
         return self._by_size(super().choices(binder))
+
+    def _interval(self, expr: ir.Interval) -> Eval:
+        interval = super()._interval(expr)
+
+        def affordable(s: StateValues, e: Env) -> Any:
+            numbers = interval(s, e)
+            if (numbers.stop - numbers.start) // 2 > self._meter.left:  # before they are put into a set
+                raise TooCostly
+            return numbers
+
+        return affordable
 
     def _by_size(self, inner: Eval) -> Eval:
         spend = self._meter.spend

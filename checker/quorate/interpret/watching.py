@@ -23,7 +23,7 @@ from quorate.language.passes.pipelines import for_watching
 from quorate.language.traverse import subterms
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import ObligationResult, ShownValue, Trace, Verdict
+from quorate.verdict import ObligationResult, PropertyResult, ShownValue, Trace, Verdict
 from quorate.verdict.trace import Origin, Watched
 
 _ANY_SIZE = 10**9  # the runs of one spec can have different elements
@@ -52,7 +52,10 @@ class Watcher:
             run = failure.run and self.trace(failure.run)
             return replace(o, failure=replace(failure, trace=self.trace(failure.trace), run=run))
 
-        properties = tuple(replace(p, trace=p.trace and self.trace(p.trace)) for p in verdict.properties)
+        def of_property(p: PropertyResult) -> PropertyResult:
+            return replace(p, trace=p.trace and self.trace(p.trace), open_run=p.open_run and of_property(p.open_run))
+
+        properties = tuple(map(of_property, verdict.properties))
         return replace(verdict, properties=properties, obligations=tuple(map(of_obligation, verdict.obligations)))
 
     def trace(self, trace: Trace) -> Trace:

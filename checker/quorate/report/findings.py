@@ -56,6 +56,7 @@ RULES = {
         Rule("vacuous-liveness", "A liveness property is vacuous."),
         Rule("vacuous-refinement", "No step changes the image of a refinement."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
+        Rule("open-run", "A run beyond the bounds of an instance may violate a liveness property."),
         Rule("only-checked", "A liveness property of a proved spec is only checked in instances."),
         Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
         Rule("assumed-delivery", "A liveness property relies on fair handlers in a network that can lose messages."),
@@ -260,6 +261,7 @@ def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
         if result.verdict is not None:
             by_file.setdefault(result.file, []).append(result.verdict)
             found += _not_checked(result, result.verdict)
+            found += _open_runs(result, result.verdict)
     found += _assumed_delivery(results)
     needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
     return (*found, *(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed)))
@@ -270,6 +272,12 @@ def _not_checked(result: Result, verdict: Verdict) -> Iterator[Finding]:
         rule = "assumed-view" if verdict.assumes_view else "not-checked"
         title = f"{result.name}: {not_checked(entries, verdict)}"
         yield Finding(rule, "warning", result.file, title, title, result.name, result.place or entries[0].item.place)
+
+
+def _open_runs(result: Result, verdict: Verdict) -> Iterator[Finding]:
+    for run in verdict.open_runs:
+        finding = _violation(result, verdict, run)
+        yield replace(finding, rule="open-run", level="note" if finding.known else "warning")
 
 
 def _assumed_delivery(results: Iterable[Result]) -> Iterator[Finding]:

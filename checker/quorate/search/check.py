@@ -40,7 +40,7 @@ from quorate.search.liveness.proving.scope import seen_whole
 from quorate.search.liveness.questions import FairRuns
 from quorate.search.liveness.results import LivenessResults, of_error, unknown, why_undecided
 from quorate.search.problem import Goal, Options, Problem, problem
-from quorate.search.progress import OnProgress
+from quorate.search.progress import OnProgress, in_stage
 from quorate.search.reporting.coverage import coverage_of
 from quorate.search.reporting.expectations import expectations, notes, other_lengths
 from quorate.search.reporting.forecast import with_forecast
@@ -118,10 +118,12 @@ def _confirmed(task: _Task, answer: Answer, liveness: LivenessResults, progress:
     """The verdict, with its runs replayed, and without a claim that the search does not support."""
     question, options = task.problem, task.options
     verdict = to_verdict(question, answer, extent(answer, options), liveness)
-    replay_declared(task.spec, verdict.properties)
+    replay_declared(task.spec, (*verdict.properties, *verdict.open_runs))
     if any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties):
         try:
-            doubt = deadlock_doubt(question, answer, task.engine, options, progress)
+            doubt = deadlock_doubt(
+                question, answer, task.engine, options, in_stage(progress, "deadlocks that a bound hides")
+            )
         except STOPS as stop:
             verdict = replace(verdict, cut=cause_of(stop))
             doubt = f"{cut_text(verdict.cut)} in the search for deadlocks that a bound hides"
@@ -208,14 +210,14 @@ def _liveness_results(
 
         def runs_of(steps: FairSteps, most: int | None) -> FairRuns:
             if most is None:
-                return runs(steps, options, progress, answer)
+                return runs(steps, options, in_stage(progress, "fair runs"), answer)
             interpreted = min(options.interpreted_fair_states, most // _SLOWER)
             fewer = replace(options, states=min(options.states or most, most), interpreted_fair_states=interpreted)
-            brief: OnProgress = None if progress is None else lambda now: progress(replace(now, is_brief=True))
-            return runs(steps, fewer, brief, answer)
+            stage = f"fair runs beyond the bounds (at most {fewer.states:,} states)"
+            return runs(steps, fewer, in_stage(progress, stage, is_brief=True), answer)
 
         try:
-            return check_liveness(spec, decl, runs_of, options.budget, answer.bounds.keys(), progress)
+            return check_liveness(spec, decl, runs_of, options, answer.bounds.keys(), progress)
         except STOPS as stop:  # outside of its searches. The results for safety remain
             cut = cause_of(stop)
             return LivenessResults(tuple(unknown(p, cut_text(cut)) for p in wanted), cut=cut)

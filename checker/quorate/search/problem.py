@@ -213,6 +213,8 @@ class Options:
     """Whether warnings fail the build. They must then not depend on which engine is first."""
     ends_early: bool = True
     """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
+    arguments: tuple[str, ...] = ()
+    """The user's options that a recommended command must repeat, such as `--set`."""
 
     @property
     def inspects_states(self) -> bool:

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import TypeAlias
 
+from quorate.support.budget import Budget, Stopwatch
 from quorate.support.frozen import frozen
+from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Status
 
 
@@ -47,7 +50,7 @@ class Decision:
 
 @frozen
 class Progress:
-    """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once.
+    """The progress of a running search. `stage` names it, unless it is the first. `warning` is to be shown once.
 
     `found`: the positions in `Problem.subjects` of the findings so far, if the engine reports them. When several
     engines take turns, `decided` has their results so far, and `open` the names of the other properties.
@@ -75,4 +78,41 @@ class Progress:
     """The `reachable` properties for which a hunt has a run, which it reports when it ends."""
 
 
+@frozen
+class WorkProgress(Progress):
+    """The progress of a `stage` that is not a search of the instance. It has `used` this fraction of its budget."""
+
+    used: float = 0.0
+
+
 OnProgress: TypeAlias = Callable[[Progress], None] | None
+
+
+def in_stage(progress: OnProgress, stage: str, *, is_brief: bool = False) -> OnProgress:
+    """Return a callback that adds the name of a stage to each report."""
+    if progress is None:
+        return None
+    return lambda now: progress(replace(now, stage=stage, is_brief=is_brief or now.is_brief))
+
+
+_BETWEEN_REPORTS = 20_000  # units of work
+
+
+class StageMeter(Meter):
+    """The limit on the work of a stage. It also checks the user's budget, and reports progress."""
+
+    def __init__(self, stage: str, limit: int, budget: Budget, progress: OnProgress) -> None:
+        super().__init__(limit)
+        self._stage, self._whole, self._budget, self._progress = stage, limit, budget, progress
+        self._clock, self._due = Stopwatch(), 0
+
+    def spend(self, units: int) -> None:
+        self.spent += units
+        if self.spent > self.limit:
+            raise TooCostly
+        if self.spent >= self._due:
+            self._due = self.spent + _BETWEEN_REPORTS
+            self._budget.check()
+            if self._progress:
+                seconds, used = self._clock.seconds, min(1, self.spent / self._whole)
+                self._progress(WorkProgress(0, 0, 0, 0, seconds, stage=self._stage, is_brief=True, used=used))

@@ -36,6 +36,7 @@ class PropertyResult:
     outside its declared range. `message` is one sentence, and `code` names the page that explains it, if there is
     one. `only_within_bounds`: a liveness property holds, but a run beyond the bounds of the instance may violate it.
     `vacuous`: it holds because no run of the instance satisfies its premises or assumptions.
+    `open_run` is a warning: an undecided result with a run that may violate the property beyond the bounds.
     """
 
     name: str
@@ -48,6 +49,7 @@ class PropertyResult:
     code: str = ""
     only_within_bounds: bool = False
     vacuous: bool = False
+    open_run: PropertyResult | None = None
 
     @property
     def is_error(self) -> bool:
@@ -146,6 +148,11 @@ class Verdict:
     def doubts(self) -> tuple[PropertyResult, ...]:
         """Undecided properties with a run that may violate them."""
         return tuple(p for p in self.properties if p.status is Status.UNKNOWN and p.trace is not None)
+
+    @property
+    def open_runs(self) -> tuple[PropertyResult, ...]:
+        """The runs that may violate a property, but are only warnings."""
+        return tuple(p.open_run for p in self.properties if p.open_run is not None)
 
     @property
     def unprovable(self) -> tuple[str, ...]:

@@ -21,7 +21,7 @@ from quorate.search.check import check
 from quorate.search.engine import Engine, Unavailable
 from quorate.search.interpreted.reference import INTERPRETER, up_to
 from quorate.search.problem import Options, Problem
-from quorate.search.progress import OnProgress
+from quorate.search.progress import OnProgress, in_stage
 from quorate.search.reporting.views import with_refuted_view
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
@@ -61,7 +61,7 @@ def follow_up(
     It is inconclusive if the time ends while an entry is open, because a faster machine might have found a failure.
     """
     if _open(verdict, options.known) and _may_help(verdict, options.known, engine):
-        verdict = _searched(spec, decl, options, progress, verdict, engine)
+        verdict = _searched(spec, decl, options, in_stage(progress, "follow-up"), verdict, engine)
     is_late = verdict.cut == "time" and verdict.assurance is not Assurance.INCONCLUSIVE
     if is_late and _open(replace(verdict, cut=""), options.known):
         return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="out of time in the follow-up")

@@ -40,7 +40,10 @@ def command(
     plan = Hunt(fresh_seed() if seed is None else seed)
 
     def explore(spec: Any, decl: Any, budget: Budget, progress: Any) -> Verdict:
-        options = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads)
+        arguments = tuple(run.invocation(decl).arguments)
+        options = Options(
+            budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads, arguments=arguments
+        )
         if run.route is not None:
             from quorate.check.steering.hunting import hunt_along
 

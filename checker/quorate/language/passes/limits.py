@@ -18,6 +18,11 @@ LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions":
 """For each limit of an instance on steps, the kinds of actions that it counts."""
 
 
+def counts_action(limit: str, action: ir.ActionDecl) -> bool:
+    """Whether a limit counts the steps of an action. A crash within a timeout counts as both."""
+    return action.kind in LIMITED[limit] or action.interrupts in LIMITED[limit]
+
+
 def with_limits(spec: ir.Spec, decl: ir.InstanceDecl, *, changes_only: bool = False) -> ir.Spec:
     """The spec with counters for limited steps, and with a bounded number of messages.
 
@@ -47,7 +52,7 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, change
     on_links = {v.name for v in spec.variables if v in spec.link_variables or v.origin is ir.Origin.ARRIVALS}
 
     def counting(action: ir.ActionDecl) -> ir.ActionDecl:
-        if action.kind not in kinds and action.interrupts not in kinds:
+        if not counts_action(name, action):
             return action
         now = ir.Read(type=t.Int(), span=action.span, name=name)
         few = build.compare(now, "<", _integer(most, action.span))

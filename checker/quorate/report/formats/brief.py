@@ -186,7 +186,9 @@ def _history(found: Consistency) -> JsonObject:
 def _runs(verdict: Verdict, witnesses: Collection[str]) -> Iterator[JsonObject]:
     """The runs of properties. In a proof, the obligations have them."""
     against = () if verdict.obligations else (*verdict.violations, *verdict.doubts)
-    for run in shared_runs([p for p in verdict.properties if p in against or p.name in witnesses]):
+    for run in shared_runs(
+        [*(p for p in verdict.properties if p in against or p.name in witnesses), *verdict.open_runs]
+    ):
         if run.trace is not None:
             yield _shared_run(run, run.trace)
 

@@ -250,7 +250,8 @@ def _with_code(text: str) -> Markup:
 def _runs(verdict: Verdict, known: Sequence[str]) -> Iterator[_Run]:
     """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
     about = _about(verdict)
-    for run in shared_runs([p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]):
+    results = [p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]
+    for run in shared_runs([*verdict.open_runs, *results]):
         if run.trace is not None:
             yield _of_shared(run, run.trace, verdict, about, known)
     for o in verdict.obligations:
@@ -280,7 +281,7 @@ def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: 
     reached = result.status is Status.REACHED
     title = exploration.headline(result, verdict) + (", as expected" if expected else "")
     error = result.message + (f" [{result.code}]" if result.code else "")
-    tone = "good" if reached else "expected" if expected else "warn" if result in verdict.doubts else "bad"
+    tone = "good" if reached else "expected" if expected else "warn" if result.status is Status.UNKNOWN else "bad"
     run = _Run(printable(title), about, tone, trace, result.clauses, handled=_handled(verdict))
     run = _as_known(run) if result.name in known else run
     return replace(run, verb="reached" if reached else "fails", error=printable(error), place=result.place)

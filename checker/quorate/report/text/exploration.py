@@ -53,7 +53,9 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
     """
     against = (*verdict.violations, *verdict.doubts)
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
-    blocks = render_results(traced, verdict, style, view) or [style.paragraph(instance(verdict), "strong")]
+    blocks = render_results([*traced, *verdict.open_runs], verdict, style, view) or [
+        style.paragraph(instance(verdict), "strong")
+    ]
     blocks.append(sentence(answer(verdict), style))
     if verdict.contributions or any(p not in traced for p in verdict.properties):
         blocks.append(_properties(verdict, style))
@@ -86,6 +88,9 @@ def answer(verdict: Verdict) -> Cell:
     if verdict.assumes_view and (is_universal or _assertions_hold(verdict)):
         is_first = word is Word.HOLDS and verdict.assurance is Assurance.EXHAUSTIVE
         rest = _assuming(verdict) + rest if is_first else rest + _assuming(verdict)
+        tone = "bad" if tone == "bad" else "warn"
+    if verdict.open_runs:
+        rest += f"; warning: a run may violate {some_names([run.name for run in verdict.open_runs])}"
         tone = "bad" if tone == "bad" else "warn"
     if entries := unchecked(verdict):
         return f"{word}{rest}; not fully checked: {some_names(entry_names(entries))}", "warn"
@@ -328,7 +333,7 @@ def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:
         about = f" ({instance(verdict)})" if result is run.results[-1] and not is_elsewhere else ""
         opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
         good = expected or result.status is Status.REACHED
-        yield style.paragraph(opening, "good" if good else "bad")
+        yield style.paragraph(opening, "good" if good else "warn" if result in verdict.open_runs else "bad")
 
 
 def _state(trace: Trace, n: int, style: Style, view: View) -> str:

@@ -24,17 +24,20 @@ _TONES: dict[Outcome, Tone] = {
 
 
 def failures(report: Report, style: Style) -> list[str]:
-    """The report of each result that fails."""
+    """The report of each result that fails, or has an open run."""
     return [text for result in report.results if (text := _failure(result, style))]
 
 
 def _failure(result: Result, style: Style) -> str:
     verdict = result.verdict
-    if verdict is None or result.outcome in (Outcome.PASSED, Outcome.KNOWN):
+    if verdict is None:
         return ""
+    blocks = exploration.render_results(verdict.open_runs, verdict, style)
+    if result.outcome in (Outcome.PASSED, Outcome.KNOWN):
+        return "\n\n".join(blocks)
     of_proof = [o.failure.run for o in verdict.obligations if o.failure and o.failure.run]
     new = [p for p in verdict.failures if result.is_new(p) and p.trace not in of_proof]
-    blocks = exploration.render_results(new, verdict, style)
+    blocks += exploration.render_results(new, verdict, style)
     blocks += [exploration.render_result(p, verdict, style) for p in verdict.doubts if result.is_new(p)]
     blocks += [style.paragraph(printable(f"{p.name} is not proved: {p.message}"), "warn") for p in _untried(result)]
     blocks += proof.counterexamples(verdict, style, View(), printable(f"`quorate prove --full {result.file}`"))

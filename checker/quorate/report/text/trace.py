@@ -78,6 +78,8 @@ def render_trace(trace: Trace, style: Style, view: View = DEFAULT_VIEW, mentione
 def forever(trace: Trace) -> str:
     """How an infinite run goes on: `steps 3 to 5 repeat forever`, or `the run stops after 2 steps`."""
     steps, first = len(trace.steps), trace.loop.start
+    if not trace.goes_on:
+        return f"the run goes on after {count(steps, 'step')}" if steps else "the run goes on from the initial state"
     if not trace.loop:
         return f"the run stops after {count(steps, 'step')}" if steps else "the run stops in the initial state"
     which = f"step {first} repeats" if first == steps else f"steps {first} to {steps} repeat"

@@ -61,13 +61,13 @@ def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
             with suppress(TooCostly, SpecError, RecursionError):
                 if (key := repr(origin)) not in interpreters:
                     interpreters[key] = MeteredInterpreter(Interpreter(instance_of(spec, origin)), meter)
-                _replay(interpreters[key], result.trace, is_deadlock=result.kind == "deadlock")
+                _replay(interpreters[key], result.trace, result.kind)
 
 
-def _replay(interpreter: MeteredInterpreter, trace: Trace, *, is_deadlock: bool) -> None:
+def _replay(interpreter: MeteredInterpreter, trace: Trace, kind: str) -> None:
     """A step can leave the declared state as it is: in fair runs, it may change only what is in transit."""
     spec, known = interpreter.spec, columns(interpreter.instance, trace)
-    if trace.goes_on:  # a lie that was lost is sent again, with its ghost updates
+    if kind == "liveness":  # a lie that was lost is sent again, with its ghost updates
         known = {v.name: known[v.name] for v in spec.variables if v.name in known and v.kind != "ghost"}
     states = [*first_states(interpreter, known)]  # they differ only in variables that the run leaves out
     if states and not any(map(interpreter.is_initial, states)):
@@ -81,5 +81,5 @@ def _replay(interpreter: MeteredInterpreter, trace: Trace, *, is_deadlock: bool)
         states = [each for each in after if each == with_known(spec, known, each, number)]
         if not states:
             raise NotARun(f"the declared spec does not have step {number} of the reported run")
-    if is_deadlock and states and not any(map(interpreter.is_stuck, states)):
+    if kind == "deadlock" and states and not any(map(interpreter.is_stuck, states)):
         raise NotARun("the reported state is not a deadlock of the declared spec")

@@ -1,7 +1,7 @@
 """The results for the liveness properties of an instance.
 
 They are about the fair runs of the instance without its other properties, and thus without ghost state. If no such run
-violates a property, `scope` decides whether this covers all runs, and `endless` looks for one beyond the bounds.
+violates a property, `proving` tries to extend this to all runs, and `disproving` looks for one beyond the bounds.
 The interpreter replays each violation and checks that it is fair.
 """
 
@@ -14,23 +14,25 @@ from dataclasses import dataclass, field, replace
 from quorate.bounds import Bound
 from quorate.interpret.replay import place, text
 from quorate.language import ir
-from quorate.language.analyses.endless import endless_orders
 from quorate.language.passes import fair_loss
 from quorate.language.passes.recurrences import as_stated
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.search.liveness.disproving.confirmation import Confirmation
+from quorate.search.liveness.disproving.judgement import Confirmed, Open
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported
 from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.search.liveness.questions import FairRuns, FoundRun, Question, RunsOf, Undefined, Unfinished
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.resent import ResentRuns
 from quorate.search.liveness.results import LivenessResults, known, of_error, unknown
-from quorate.search.liveness.vacuity import dead_end_note, vacuity
+from quorate.search.liveness.vacuity import contradiction, dead_end_note, vacuity
+from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
-from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
+from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
 
 
@@ -38,13 +40,13 @@ def check_liveness(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     runs_of: RunsOf,
-    budget: Budget = UNLIMITED,
+    options: Options | None = None,
     met: Collection[Bound] = (),
     progress: OnProgress = None,
 ) -> LivenessResults:
     """Decide all liveness properties of an instance. `met` has those of its bounds that stop a step.
 
-    `budget` and `progress` are for the work beyond the bounds of the instance.
+    `options` and `progress` are for the work beyond the bounds of the instance.
     """
     if unchecked := unsupported(spec, decl):
         return LivenessResults(unchecked)
@@ -53,7 +55,7 @@ def check_liveness(
     wider, parts = WiderSystem(spec, decl, runs_of, met, progress), list[LivenessResults]()
     for each in graphs:
         cut = parts[-1].cut if parts else ""
-        parts.append(_cut_short(each.spec, cut) if cut else _on_graph(each, wider, budget))
+        parts.append(_cut_short(each.spec, cut) if cut else _on_graph(each, wider, options or Options()))
     results = [*(result for part in parts for result in part.properties), *refused]
     subjects = dict.fromkeys([*((p.name, p.kind) for p in unlimited.liveness), *((r.name, r.kind) for r in results)])
     bounds = scope.bound_names(unlimited, decl, met)
@@ -85,7 +87,11 @@ def _holds(property_: ir.Liveness, vacuous: str, *, all_runs: bool) -> PropertyR
 
 def _combined(results: Sequence[PropertyResult], bounds: Sequence[str]) -> PropertyResult:
     """The result for a property from those for its clauses: the weakest one. It is vacuous only if all are."""
-    found = min(results, key=lambda r: (r.status is not Status.VIOLATED, r.status is Status.HOLDS, r.vacuous))
+    found = min(
+        results, key=lambda r: (r.status is not Status.VIOLATED, r.status is Status.HOLDS, not r.trace, r.vacuous)
+    )
+    if found.trace is None:
+        found = replace(found, open_run=next((each.open_run for each in results if each.open_run), None))
     if found.status is not Status.HOLDS or not any(result.only_within_bounds for result in results):
         return found
     within = f"only within the bounds of {listed(bounds)}" if bounds else "only within the bounds"
@@ -98,14 +104,14 @@ def _cut_short(spec: ir.Spec, cut: Cut, found: Sequence[PropertyResult] = ()) ->
     return LivenessResults((*found, *(unknown(p, why) for p in spec.liveness if p.name not in decided)), cut=cut)
 
 
-def _on_graph(graph: Graph, wider: WiderSystem, budget: Budget) -> LivenessResults:
+def _on_graph(graph: Graph, wider: WiderSystem, options: Options) -> LivenessResults:
     """Decide the properties of one graph of the instance of `wider`."""
     decl, runs_of = wider.decl, wider.runs_of
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
     cut: Cut = ""
     states = 0
-    confirmation = Confirmation.of(graph.spec, decl, endless_orders(wider.spec), budget)
+    confirmation = Confirmation.of(graph.spec, wider.spec, decl, options, wider.progress)
     steps, bounds, exact = confirmation.steps, confirmation.bounds, confirmation.exact
     small = steps.interpreter.spec
     remarks = tuple(filter(None, (bounds.obstacle, None if exact else scope.ALLOWED.obstacle(small, decl))))
@@ -152,33 +158,53 @@ class _Checker:
             yield of_error(self.confirmation.steps.interpreter, undefined.run, undefined.error)
 
     def result(self) -> PropertyResult:
-        property_, endless, runs = self.property_, self.confirmation.endless, self.runs
+        property_, longer, runs = self.property_, self.confirmation.longer, self.runs
         found = self.violation()
-        if found is not None and (result := self.confirmation.confirmed(property_, *found)):
-            return result
+        if found and isinstance(judgement := self.confirmation.judge(property_, *found), Confirmed):
+            return judgement.violation
         if property_.clauses[0].form == "always":
-            return _holds(property_, "", all_runs=self.covers_all_runs() or self.holds_abstractly())
-        if found is not None and (within := self.confirmation.longer.steps_within) is not None:
+            return _holds(property_, "", all_runs=self.covers_all_runs() or not self.abstract_failure())
+        if found and (within := longer.steps_within) is not None:
             self.confirmation = replace(self.confirmation, steps=within)
-            self.runs = ReferenceRuns(within, endless.budget)
+            self.runs = ReferenceRuns(within, self.confirmation.endless.budget, longer.progress)
             found = self.violation()
-            if found is not None and (result := self.confirmation.confirmed(property_, *found)):
-                return result
+            if found and isinstance(judgement := self.confirmation.judge(property_, *found), Confirmed):
+                return judgement.violation
         if self.covers_all_runs():
             return self.without_violation(all_runs=True)
-        if run := endless.find(property_, runs.leads(property_), runs.states):
-            return self.confirmation.beyond(run)
-        if self.holds_abstractly():
+        # Even a refuted run leaves a doubt here, because the search for fair runs gives no other one.
+        return self.beyond_bounds(runs, self.confirmation.doubt(property_, *found) if found else None)
+
+    def beyond_bounds(self, runs: FairRuns, doubt: Open | None) -> PropertyResult:
+        """The result if a bound may hide a violation. `runs` are those of the instance, and `doubt` is one of them."""
+        property_, endless, shown = self.property_, self.confirmation.endless, self.confirmation.result
+        run = endless.find(property_, runs.leads(property_), runs.states)
+        if not isinstance(run, Confirmed):
+            run = endless.replay(property_, self.wider.violations(property_.name, runs.states)) or run
+        if run is not None:
+            return shown(run)
+        if (failure := self.abstract_failure()) is None:
             return self.without_violation(all_runs=True)
+        further = self.wider.violations_with(property_.name, runs.states, endless.bounds.past_constants)
+        if run := endless.replay(property_, further):
+            return shown(run)
         self.notes += endless.notes(property_)
-        return self.without_violation(all_runs=False) if found is None else self.confirmation.doubted(property_)
+        if doubt is not None:
+            return shown(doubt)
+        result = self.without_violation(all_runs=False)
+        if (open_run := endless.open_run(property_)) is not None:
+            return replace(result, open_run=shown(open_run))
+        if result.status is Status.HOLDS and endless.bounds.counters:
+            why = f"the abstraction of counters {failure.value} (`quorate explain liveness-limits`)"
+            self.notes.append(f"{property_.name} is not shown beyond the bounds: {why}")
+        return result
 
     def covers_all_runs(self) -> bool:
         """Whether the instance or a wider system has each run that would violate the property without the bounds."""
         return self.is_unbounded() or self.wider.satisfies(self.property_.name, self.runs.states)
 
-    def holds_abstractly(self) -> bool:
-        return self.wider.satisfies_abstractly(self.property_.name, self.confirmation.endless.budget)
+    def abstract_failure(self) -> Failure | None:
+        return self.wider.abstract_failure(self.property_.name, self.confirmation.endless.budget)
 
     def is_unbounded(self) -> bool:
         """Whether the instance itself has them."""
@@ -202,6 +228,8 @@ class _Checker:
         if limited and self.violation(within_bounds=True) and not self.wider.has_room(property_.name, self.runs.states):
             return unknown(property_, "each fair run goes beyond the bounds of the instance")
         vacuous = vacuity(self.runs, property_)
+        if vacuous and (why := contradiction(self.runs, self.confirmation.steps.interpreter.spec, property_)):
+            return unknown(property_, why)
         if not vacuous and (hidden := dead_end_note(self.runs, self.confirmation.steps.interpreter, property_)):
             self.notes.append(hidden)
         return _holds(property_, vacuous, all_runs=self.is_unbounded() if vacuous else all_runs)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import takewhile
 from typing import NamedTuple, TypeAlias
 
@@ -69,8 +69,11 @@ class FairSteps:
 
     def enabled(self, state: State) -> Enabled:
         """All steps from a state that change it. Raises EvaluationError if a step or its fairness is undefined."""
+        return self._with_groups(state, self.interpreter.steps(state))
+
+    def _with_groups(self, state: State, outcomes: Iterable[Taken | CutStep | FailedStep]) -> Enabled:
         steps, cut, bounded = [], set(), False
-        for step in self.interpreter.steps(state):
+        for step in outcomes:
             match step:
                 case Taken():
                     if step.state != state:

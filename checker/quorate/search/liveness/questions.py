@@ -8,7 +8,9 @@ from typing import Protocol, TypeAlias
 
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
+from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.support.budget import Budget, Limit, Stopped
@@ -48,6 +50,17 @@ class Lead:
     names: Env
     passes: int
     states: Iterable[State]
+
+
+@frozen
+class WiderRun:
+    """A fair run of the `instance` of a wider system, which violates a clause there. It need not be real."""
+
+    instance: Instance
+    clause: ir.LeadsTo
+    names: Env
+    run: Run
+    loop_from: int
 
 
 class Undefined(Exception):

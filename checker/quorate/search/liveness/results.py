@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
@@ -15,16 +14,12 @@ from quorate.interpret.replay import NotARun, place, text, trace_from_states, tr
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.analyses.liveness import originals
-from quorate.language.passes.limits import LIMITED
 from quorate.language.passes.observers import CHOSEN
 from quorate.language.passes.recurrences import is_added
 from quorate.search.liveness.replay import check_steps
 from quorate.support.frozen import frozen
-from quorate.verdict import Clause, Cut, PropertyResult, Repetition, Status
+from quorate.verdict import Clause, Cut, PropertyResult, Status
 from quorate.verdict.check import ERROR_NAMES
-
-if TYPE_CHECKING:
-    from quorate.search.liveness.disproving.endless.confirm import EndlessRun
 
 _MOST_EXPLAINED = 20  # states of a loop
 
@@ -90,9 +85,9 @@ def violated(
     check_steps(interpreter, run)
     if loop_from is not None and run.states[loop_from] != run.states[-1]:
         raise NotARun("the loop does not return to its first state")
-    shown_from = None if loop_from is None else len(_as_declared(interpreter.spec, run.steps[:loop_from]))
+    shown_from = None if loop_from is None else len(declared_steps(interpreter.spec, run.steps[:loop_from]))
     trace = trace_of_steps(
-        interpreter, run.start, _as_declared(interpreter.spec, run.steps), (clause.goal,), shown_from
+        interpreter, run.start, declared_steps(interpreter.spec, run.steps), (clause.goal,), shown_from
     )
     domains = interpreter.domains(run.start)
     values = zip(interpreter.spec.variables, run.start, strict=False)
@@ -107,7 +102,7 @@ def violated(
     return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
 
 
-def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
+def declared_steps(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
     """The steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
     first, found = originals(spec), []
     for step in steps:
@@ -118,31 +113,3 @@ def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
             choices = tuple(each for each in step.choices if each[0] not in action.fair_parameters)
             found.append(Taken(original, choices, step.state))
     return found
-
-
-def beyond_bounds(run: EndlessRun) -> PropertyResult:
-    """The result for a run that the bounds of the instance hide. It is undecided unless the run goes on forever."""
-    from quorate.search.liveness.disproving.endless.confirm import ROUNDS
-
-    target, exactly = run.target, run.repeats == "exactly"
-    loop_from = run.start if exactly else None
-    found = violated(run.interpreter, target.property_, target.clause, target.names, run.execution, loop_from)
-    assert found.trace is not None
-    if not run.uses:
-        larger = "the run was found beyond the bounds of this instance"
-        return replace(found, message=f"{run.advice}; {larger}" if run.advice else larger)
-    uses = " and ".join(f"more {name}" if name in (*LIMITED, "messages") else f"a higher {name}" for name in run.uses)
-    start = len(_as_declared(run.interpreter.spec, run.execution.steps[: run.start]))
-    message = f"each round takes {uses}, so only the bounds of the instance end this run"
-    fair = {action.qualified for action in run.interpreter.spec.actions if action.fairness is not None}
-    counted = (step.action for step in found.trace.steps[start:] if step.kind in ("crash", "partition", "timeout"))
-    if name := next((each for each in counted if each not in fair), None):
-        message += f"; `assuming no {name}` would claim that this step eventually stops for good in the real system"
-    if exactly:
-        return replace(found, message=message)
-    forever = run.repeats == "shifted"
-    trace = replace(found.trace, repeats=Repetition(start, uses, forever))
-    if forever:
-        return replace(found, trace=trace, message=message)
-    message = f"a fair run misses the goal for {ROUNDS} rounds, and may do so forever: {message}"
-    return replace(found, status=Status.UNKNOWN, trace=trace, message=message)

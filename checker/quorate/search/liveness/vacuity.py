@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.runs import Run
 from quorate.language import ir
@@ -22,9 +24,25 @@ def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
             return "vacuous: its `forall` has no element"
         return "vacuous: the left side of `leads to` is never true"
     restricted = property_.assumed or property_.excluded
-    if restricted and all(runs.find(Question(property_, None, within)) is None for within in (False, True)):
+    if restricted and not _has_fair_run(runs, property_):
         return "vacuous: no fair run satisfies the assumptions"
     return ""
+
+
+def _has_fair_run(runs: FairRuns, property_: ir.Liveness) -> bool:
+    return any(runs.find(Question(property_, None, within)) is not None for within in (False, True))
+
+
+def contradiction(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
+    """The reason why there is no result, if all fair runs repeat a fair step that is assumed to stop. Or else empty."""
+    fair = {action.qualified for action in spec.actions if action.fairness and not is_added(action)}
+    both = [name for name in property_.excluded if name in fair]
+    if not both or _has_fair_run(runs, property_):
+        return ""
+    if not _has_fair_run(runs, replace(property_, excluded=tuple(n for n in property_.excluded if n not in fair))):
+        return ""
+    lines = " with ".join(f"`assuming no {name}`" for name in both)
+    return f"{lines} contradicts the fairness of the same steps, so no run is left to check; remove one of them"
 
 
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:

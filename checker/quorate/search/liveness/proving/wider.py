@@ -1,7 +1,10 @@
 """Whether a property also holds without the bounds of an instance, because it holds in a wider system that is finite.
 
 That system has no limits, and `language.passes.widening` may have changed it. It must pass the test of `scope`. A
-violation in it proves nothing.
+violation in it is only a suspected run.
+
+For example, a client numbers its attempts, and the server ignores the number. In the wider system, the number stays at
+0, and timeouts have no limit. If each fair run is answered there, the same is true of the real system.
 """
 
 from __future__ import annotations
@@ -12,13 +15,14 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import NamedTuple
 
-from quorate.bounds import Bound, EndOf
+from quorate.bounds import Bound, EndOf, Limit
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders, node_orders
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded import counter_of, given_bounds
 from quorate.language.ir import build
+from quorate.language.passes.limits import LIMITED, counts_action
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
 from quorate.language.passes.widening.counters import without_counters
@@ -26,9 +30,10 @@ from quorate.language.traverse import reached
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import smallest_graphs
+from quorate.search.liveness.labelling import labelled
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction import check as abstraction
-from quorate.search.liveness.questions import FairRuns, Question, RunsOf, Undefined
+from quorate.search.liveness.questions import FairRuns, Question, RunsOf, Undefined, WiderRun
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
@@ -37,7 +42,7 @@ _LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple 
 _LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
 _ROOM = 3  # the factor for larger bounds
 
-_Test = Callable[[FairRuns, Question], bool]
+_Test = Callable[[FairSteps, FairRuns, Question], bool]
 
 
 class _System(NamedTuple):
@@ -58,22 +63,64 @@ class WiderSystem:
     met: Collection[Bound]
     progress: OnProgress = None
     _known: dict[str, bool] = field(default_factory=dict)
+    _violations: list[tuple[str, _System, WiderRun]] = field(default_factory=list)
 
     def satisfies(self, name: str, states: int) -> bool:
         """Whether a property is shown to hold, which has needed so many `states` in the instance. Raises Stopped."""
         if name not in self._known:
             systems = (x for x in self._systems(*self._alone(name)) if scope.bounds_only_stop_steps(x.spec, x.decl))
-            self._known[name] = any(self._each_graph(each, states, _holds) for each in systems)
+            self._known[name] = any(self._each_graph(each, states, partial(self._holds, each)) for each in systems)
         return self._known[name]
 
-    def satisfies_abstractly(self, name: str, budget: Budget) -> bool:
-        """The same for the systems of `abstraction`, which cover more specs but take longer."""
+    def _holds(self, system: _System, steps: FairSteps, runs: FairRuns, question: Question) -> bool:
+        """Whether a clause holds in a system. Otherwise this keeps the run that violates it, if there is one."""
+        property_, clause, spec = question.property_, question.clause, steps.interpreter.spec
+        assert clause is not None
+        if (found := runs.find(question)) is None:
+            return not scope.is_stopped(runs, clause)
+        excluded = {number for number, action in enumerate(spec.actions) if action.qualified in property_.excluded}
+        run = labelled(steps, found.states, found.loop_from, excluded)
+        self._violations.append(
+            (property_.name, system, WiderRun(steps.interpreter.instance, clause, found.names, run, found.loop_from))
+        )
+        return False
+
+    def violations(self, name: str, states: int) -> Iterator[WiderRun]:
+        """Yield the runs for which `satisfies` has failed. Raises Stopped.
+
+        A run with too many faults may hide one without. So its system is searched again, with the limits on faults.
+        """
+        kept = tuple((each, n) for each, n in self.decl.limits if each in LIMITED and (each != "timeouts" or not n))
+        for about, system, found in self._violations:  # the list grows
+            if about == name:
+                yield found
+                actions = [found.instance.spec.actions[step.action] for step in found.run.steps]
+                if any(sum(counts_action(each, action) for action in actions) > most for each, most in kept):
+                    limited = system._replace(decl=replace(system.decl, limits=(*system.decl.limits, *kept)))
+                    if set(kept).isdisjoint(system.decl.limits):
+                        self._each_graph(limited, states, partial(self._holds, limited))
+
+    def violations_with(self, name: str, states: int, bounds: Mapping[str, int]) -> Iterator[WiderRun]:
+        """Yield the runs that violate a property with these greater bounds, and with more timeouts. Raises Stopped.
+
+        A client that gives up needs this if no wider system is finite: its retries do not form a fair loop.
+        """
+        timeouts, known = dict(self.decl.limits).get("timeouts", 0), len(self._violations)
+        if timeouts and Limit("timeouts", timeouts) in self.met:
+            bounds = {**bounds, "timeouts": max([_ROOM * timeouts + 2, *bounds.values()])}
+        if bounds:
+            system = _System(self.spec, self._with_bounds(name, bounds))
+            self._each_graph(system, states, partial(self._holds, system))
+        yield from (found for _, _, found in self._violations[known:])
+
+    def abstract_failure(self, name: str, budget: Budget) -> abstraction.Failure | None:
+        """None if a system of `abstraction` satisfies the property. These cover more specs, but take longer."""
         try:
-            return abstraction.satisfies(*self._alone(name), budget, self.progress)
+            return abstraction.failure_of(*self._alone(name), budget, self.progress)
         except Stopped as stop:
             if stop.limit != "memory":
                 raise
-            return False
+            return abstraction.Failure.COSTLY
 
     def _alone(self, name: str) -> tuple[ir.Spec, ir.InstanceDecl]:
         decl = replace(self.decl, only=(name,), limits=())
@@ -89,14 +136,22 @@ class WiderSystem:
         sizes = {order: size for order, size in self.decl.sizes if order in endless}
         bounds = {each.name: each.most for each in given_bounds(self.spec, self.decl)}
         last = {order: size - 1 for order, size in sizes.items()} | bounds
-        more = {each: ir.Const(_ROOM * most + 2, type=ty.Int(), span=self.decl.span) for each, most in bounds.items()}
-        decl = replace(
+        larger = {each: _ROOM * size for each, size in sizes.items()} | {
+            n: _ROOM * most + 2 for n, most in bounds.items()
+        }
+        decl = self._with_bounds(name, larger)
+        return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
+
+    def _with_bounds(self, name: str, larger: Mapping[str, int]) -> ir.InstanceDecl:
+        """The instance for one property, with other sizes, bounds and limits."""
+        numbers = {each: ir.Const(most, type=ty.Int(), span=self.decl.span) for each, most in larger.items()}
+        return replace(
             self.decl,
             only=(name,),
-            sizes=tuple((each, _ROOM * size if each in sizes else size) for each, size in self.decl.sizes),
-            constants=tuple((each, more.get(each, value)) for each, value in self.decl.constants),
+            sizes=tuple((each, larger.get(each, size)) for each, size in self.decl.sizes),
+            constants=tuple((each, numbers.get(each, value)) for each, value in self.decl.constants),
+            limits=tuple((each, larger.get(each, most)) for each, most in self.decl.limits),
         )
-        return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
     def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         stopped = without_counters(declared)
@@ -125,7 +180,8 @@ class WiderSystem:
                 if next(steps.interpreter.initial(), None) is not None:
                     with closing(self.runs_of(steps, _LEAST_STATES + _FACTOR * states)) as runs:
                         (property_,) = steps.interpreter.spec.liveness
-                        if not all(test(runs, Question(property_, clause)) for clause in property_.clauses):
+                        passed = [test(steps, runs, Question(property_, clause)) for clause in property_.clauses]
+                        if not all(passed):
                             return False
         except (TooManyStates, Undefined, SpecError):
             return False
@@ -143,11 +199,7 @@ class WiderSystem:
         return not bounds.isdisjoint(self.met)
 
 
-def _holds(runs: FairRuns, question: Question) -> bool:
-    return question.clause is not None and not scope.is_stopped(runs, question.clause) and runs.find(question) is None
-
-
-def _ends_well(runs: FairRuns, question: Question) -> bool:
+def _ends_well(_: FairSteps, runs: FairRuns, question: Question) -> bool:
     return runs.find(replace(question, within_bounds=True)) is None
 
 

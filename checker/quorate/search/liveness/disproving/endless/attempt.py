@@ -1,54 +1,72 @@
-"""What the search for one property could not try to the end. That is reported, and refutes nothing."""
+"""The work on one property beyond the bounds: its budget, and what it has left open."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
-from dataclasses import dataclass, field
+from contextlib import contextmanager
+from typing import assert_never
 
 from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted
+from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.support.work import TooCostly
 
+WORK = 60_000_000
+"""The budget of one search for loops, together with their trials."""
 
-class Unconfirmed(Exception):
-    """A loop cannot be repeated often enough, for the reason in the argument."""
+_PER_STATE = 400  # work for the outline and the key of a state
+
+OBSTACLES = (EvaluationError, SpecError, TooCostly)
+"""The exceptions with which a step beyond the bounds can fail. They refute nothing."""
 
 
-class EndsWith(Exception):
-    """A loop uses up the order in the argument, and the spec goes on differently at its end."""
-
-
-@dataclass
 class Attempt:
-    """The search for the property with this `name`. `notes` are sentences for its result, if it finds no run."""
+    """The searches for the property with this `name`. If they decide nothing, its result gets the `notes`, and the
+    first `open` run as a warning."""
 
-    name: str
-    budget: Budget
-    notes: dict[str, None] = field(default_factory=dict)
+    def __init__(self, name: str, budget: Budget, progress: OnProgress) -> None:
+        self.name, self._budget, self._progress = name, budget, progress
+        self.notes: dict[str, None] = {}
+        self.open: Open | None = None
+        self.renew_budget()
+
+    def renew_budget(self) -> None:
+        stage = f"looking for runs that violate {self.name} beyond the bounds"
+        self.meter = StageMeter(stage, WORK, self._budget, self._progress)
+
+    def count_state(self) -> None:
+        """Count the work for one state. Raises Stopped and TooCostly."""
+        self._budget.check()
+        self.meter.spend(_PER_STATE)
+
+    def record(self, judgement: Judgement) -> Confirmed | Open | None:
+        """Return the judgement if it decides the result of the property. Keep any other open run."""
+        match judgement:
+            case Confirmed() | Open(is_likely=True):
+                return judgement
+            case Open():
+                self.open = self.open or judgement
+            case Refuted():
+                pass
+            case _:
+                assert_never(judgement)
+        return None
 
     @contextmanager
-    def of_a_loop(self) -> Iterator[None]:
-        """A block that confirms a loop. It ends without an exception if that is not possible."""
-        doubt = f"warning: a loop that may violate {self.name} beyond the bounds was not tried to the end"
-        try:
-            with self._noting(doubt):
-                yield
-        except EndsWith as end:
-            self.notes[f"steps can put off {self.name} until {end} ends, which the spec observes"] = None
-
-    def of_a_search(self) -> AbstractContextManager[None]:
-        """The same for a block that looks for loops."""
-        return self._noting(f"the search for runs that violate {self.name} beyond the bounds was cut short")
-
-    @contextmanager
-    def _noting(self, what: str) -> Iterator[None]:
+    def of_a_search(self) -> Iterator[None]:
+        """A block that looks for loops. One of the `OBSTACLES` ends it with a note."""
         try:
             yield
-        except Unconfirmed as reason:
-            self.notes[f"{what}: {reason}"] = None
-        except EvaluationError as error:
-            self.notes[f"{what}: `{error.span.text}` fails there"] = None
-        except (SpecError, TooCostly):
-            self.notes[f"{what}: with larger bounds, a step has too many choices"] = None
+        except OBSTACLES as error:
+            self.note_cut(self.reason_of(error))
+
+    def note_cut(self, reason: str) -> None:
+        self.notes[f"the search for runs that violate {self.name} beyond the bounds was cut short: {reason}"] = None
+
+    def reason_of(self, obstacle: Exception) -> str:
+        """Return the words for one of the `OBSTACLES`."""
+        if isinstance(obstacle, EvaluationError):
+            return f"`{obstacle.span.text}` fails there"
+        return "its budget is used up" if self.meter.left <= 0 else "with larger bounds, a step has too many choices"

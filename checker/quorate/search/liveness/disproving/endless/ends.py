@@ -18,7 +18,6 @@ from quorate.language import types as ty
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.open_terms import Wanted, compared, formulas_of, open_orders, signed_parts
 from quorate.language.traverse import binders, children, computed_names, subterms
-from quorate.search.liveness.disproving.endless.attempt import EndsWith
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.endless.view import ClauseView
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
@@ -26,6 +25,10 @@ from quorate.search.liveness.disproving.longer.resizing import begun, label_of
 
 _ROUNDS = 3  # for which the short order has room
 _MOST_STATES = 2_000  # that fair steps reach at the end of the short order
+
+
+class EndsWith(Exception):
+    """A loop uses up the order in the argument, and the spec goes on differently at its end."""
 
 
 class OpenTerms:
@@ -130,14 +133,14 @@ class _Comparison:
     """Pairs of a state with a short order and its counterpart in the system of a run."""
 
     def __init__(self, short: ClauseView, run: RepeatedRun, order: str) -> None:
-        self._short, self._long, self._order, self._budget = short, run.view, order, run.budget
+        self._short, self._long, self._order, self._attempt = short, run.view, order, run.attempt
         self._counterparts = Counterparts(short.system.interpreter, run.system)
 
     def reached(self, starts: Collection[tuple[State, State]]) -> set[tuple[State, State]]:
         """The pairs that fair steps reach, up to a limit. Raises EndsWith."""
         seen, todo = set(starts), deque(starts)
         while todo and len(seen) < _MOST_STATES:
-            self._budget.check()
+            self._attempt.count_state()
             new = [pair for pair in self.successors(*todo.popleft()) if pair not in seen]
             seen.update(new)
             todo.extend(new)

@@ -13,15 +13,17 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import counted_types
 from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import Attempt
-from quorate.search.liveness.disproving.endless.confirm import EndlessRun
 from quorate.search.liveness.disproving.endless.graph import SPARE, OutlineGraph
 from quorate.search.liveness.disproving.endless.leads import Follower
 from quorate.search.liveness.disproving.endless.near import MOST_WORK, in_more_detail, near_start
 from quorate.search.liveness.disproving.endless.system import System
-from quorate.search.liveness.disproving.endless.view import ClauseChoice
+from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
+from quorate.search.liveness.disproving.endless.wider_runs import judge_wider_run, targets_of
+from quorate.search.liveness.disproving.judgement import Confirmed, Open
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.proving.scope import seen_whole
-from quorate.search.liveness.questions import Lead
+from quorate.search.liveness.questions import Lead, WiderRun
+from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 
 _LEAST = 5  # elements of an order
@@ -31,8 +33,8 @@ _FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the stat
 class EndlessRuns:
     """Finds such runs for the properties of one instance. Finding none does not show that a property holds."""
 
-    def __init__(self, bounds: Bounds, budget: Budget) -> None:
-        self.bounds, self.budget = bounds, budget
+    def __init__(self, bounds: Bounds, budget: Budget, progress: OnProgress = None) -> None:
+        self.bounds, self.budget, self._progress = bounds, budget, progress
         self._attempts: dict[str, Attempt] = {}
 
     @cached_property
@@ -41,12 +43,17 @@ class EndlessRuns:
 
     def _sizes(self, orders: Mapping[str, int], spare: int) -> tuple[int, ...]:
         """Those of a search that goes a little beyond these sizes of orders, and beyond the bounds of the numbers."""
-        numbers = (max(size, self.bounds.span) + self.bounds.span for size in self.bounds.numbers.values())
-        sizes = (*(orders[name] + 1 for name in self.bounds.orders), *numbers)
-        return tuple(max(size, _LEAST) + spare for size in sizes)
+        bounds = self.bounds
+        numbers = (max(size, bounds.span) + bounds.span * bounds.modulus for size in bounds.numbers.values())
+        sizes = tuple(max(size, _LEAST) + spare for size in (*(orders[name] + 1 for name in bounds.orders), *numbers))
+        return bounds.with_huge_numbers(sizes) if bounds.has_jumps else sizes
 
     def _attempt(self, property_: ir.Liveness) -> Attempt:
-        return self._attempts.setdefault(property_.name, Attempt(property_.name, self.budget))
+        return self._attempts.setdefault(property_.name, Attempt(property_.name, self.budget, self._progress))
+
+    def open_run(self, property_: ir.Liveness) -> Open | None:
+        """The first run that the searches for a property have neither confirmed nor refuted."""
+        return self._attempt(property_).open
 
     def notes(self, property_: ir.Liveness) -> Iterator[str]:
         """Sentences about what the searches for a property have left out."""
@@ -62,26 +69,44 @@ class EndlessRuns:
             return False
         return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
 
-    def find(self, property_: ir.Liveness, leads: Iterable[Lead] = (), states: int = 0) -> EndlessRun | None:
+    def find(self, property_: ir.Liveness, leads: Iterable[Lead] = (), states: int = 0) -> Confirmed | Open | None:
         """A run that begins to repeat near the initial states, after one of the instance's `leads` (see `follow`), or
         after more rounds than the first search has room for. Raises Stopped."""
         if seen_whole(self.bounds.spec, self.bounds.instance.instance.decl) & self.bounds.numbers.keys():
             # With more numbers to choose from, the search gets less far. So they first keep their bounds.
             leads = [replace(lead, states=[*lead.states]) for lead in leads]
-            if found := EndlessRuns(replace(self.bounds, numbers={}), self.budget).find(property_, leads, states):
+            narrow = EndlessRuns(replace(self.bounds, numbers={}), self.budget, self._progress)
+            if found := narrow.find(property_, leads, states):
                 return found
+            self._attempt(property_).open = self.open_run(property_) or narrow.open_run(property_)
         if not self.can_search(property_):
             return None
         attempt = self._attempt(property_)
-        near: EndlessRun | list[OutlineGraph] = []
+        near: Confirmed | Open | list[OutlineGraph] = []
         with attempt.of_a_search():
             near = near_start(self._system, property_, attempt)
-        if isinstance(near, EndlessRun):
+        if isinstance(near, Confirmed | Open):
             return near
         found = self.follow(property_, leads, self.bounds.instance, states)
         with attempt.of_a_search():
             found = found or in_more_detail(near, attempt)
+            if found is None and attempt.open is None and self.bounds.modulus > 1:  # a whole period can be too long
+                near = near_start(self._system.without_remainders(), property_, attempt)
+                found = near if isinstance(near, Confirmed | Open) else None
         return found
+
+    def replay(self, property_: ir.Liveness, runs: Iterable[WiderRun]) -> Confirmed | Open | None:
+        """A real run that follows one of these runs of wider systems. Raises Stopped."""
+        attempt, bounds = self._attempt(property_), self.bounds
+        for wider in runs if self.can_search(property_) else ():
+            attempt.renew_budget()
+            sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + len(wider.run.steps)))
+            for target in targets_of(wider, property_, bounds.instance.instance):
+                with attempt.of_a_search():
+                    view = ClauseView(System(bounds, sizes, meter=attempt.meter), target)
+                    if found := attempt.record(judge_wider_run(view, wider, attempt)):
+                        return found
+        return None
 
     def follow(
         self,
@@ -90,7 +115,7 @@ class EndlessRuns:
         source: Interpreter,
         states: int,
         on_loop: Callable[[], None] = lambda: None,
-    ) -> EndlessRun | None:
+    ) -> Confirmed | Open | None:
         """A run that continues one of the best leads. Raises Stopped.
 
         They come from a graph with so many `states` of the `source`, which is the instance or has longer orders.
@@ -99,6 +124,7 @@ class EndlessRuns:
         if not self.can_search(property_):
             return None
         sizes = self._sizes(source.instance.worlds[0].domains.sizes, 2 * SPARE)
+        self._attempt(property_).renew_budget()
         follower = Follower(self.bounds, sizes, self._attempt(property_), on_loop)
         for lead in sorted(leads, key=lambda each: -each.passes):
             run = Run.from_states(source, [*lead.states])

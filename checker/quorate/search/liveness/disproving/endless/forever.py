@@ -104,6 +104,8 @@ def period(run: RepeatedRun) -> Period | None:
     passed[first:] = (max(each, int(min(numbers.fixed, sys.maxsize))) for each in passed[first:])
     done = min((min(at) - passed[order] - 1) // shift[order] for order, at in moving.items())
     needed, unused = _needed(run, [view.system.facts.orders[order] for order in moving], window, numbers)
+    if any(by % numbers.modulus for by in shift[first:]):  # the copies of v would differ in their remainders
+        needed = math.inf
     front = tuple(min(moving[order]) - by if by else math.inf for order, by in enumerate(shift))
     return Period(start, length, shift, front, max(0, needed - done), unused)
 

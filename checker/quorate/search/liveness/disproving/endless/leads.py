@@ -7,12 +7,13 @@ from itertools import chain
 
 from quorate.interpret.runs import Run
 from quorate.search.liveness.disproving.endless.attempt import Attempt
-from quorate.search.liveness.disproving.endless.confirm import EndlessRun, Trials
 from quorate.search.liveness.disproving.endless.graph import SPARE, OutlineGraph
 from quorate.search.liveness.disproving.endless.loops import candidates
 from quorate.search.liveness.disproving.endless.system import System
+from quorate.search.liveness.disproving.endless.trials import Trials
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
 from quorate.search.liveness.disproving.endless.walks import onwards
+from quorate.search.liveness.disproving.judgement import Confirmed, Open
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.resizing import retaken
 
@@ -33,7 +34,7 @@ class Follower:
     def work(self) -> int:
         return self._spent + sum(system.work for system in self._systems.values())
 
-    def follow(self, target: ClauseChoice, lead: Run) -> EndlessRun | None:
+    def follow(self, target: ClauseChoice, lead: Run) -> Confirmed | Open | None:
         """Raises SpecError, EvaluationError, TooCostly and Stopped."""
         self._spent += len(lead.states)
         if whole := self._continued(target, lead):
@@ -54,7 +55,7 @@ class Follower:
                 return None
             graph = OutlineGraph(ClauseView(system, target))
             for node in onwards(graph, graph.begin_after(stem)):
-                self._attempt.budget.check()
+                self._attempt.count_state()
                 tops = zip(graph.view.outline(node.state).tops, system.sizes, strict=True)
                 sizes = tuple(size * (1 + (top + 1 + SPARE >= size)) for top, size in tops)
             if any(candidates(graph, lambda *_: True)):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
+from quorate.interpret.interpreter import Taken
 from quorate.search.liveness.disproving.endless.graph import Node, OutlineGraph, ShiftEdge
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.search.liveness.fair_runs import fair_loop
@@ -20,15 +21,21 @@ class LoopCandidate:
     start: Node
     loop: Sequence[ShiftEdge]
 
+    @property
+    def steps(self) -> list[Taken]:
+        """The steps of the stem and of one round."""
+        return [edge.step.taken for edge in (*self.start.stem()[1], *self.loop)]
+
 
 def candidates(graph: OutlineGraph, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
-    """Runs that stop or loop within the bounds, then those that grow. Loops have only `usable` edges."""
+    """Runs that stop or loop within the bounds, then those that grow, and then those that stop or loop beyond the
+    bounds. Loops have only `usable` edges."""
     waiting = [node for node in graph.nodes if node.key.assumed and node.edges is not None]
-    for node in waiting:
-        if node.inside and node.key.again and not node.failed and not graph.system.enabled(node.state).groups:
-            yield LoopCandidate(node, ())
-    for growing in (False, True):
-        nodes = [node for node in waiting if growing or node.inside]
+    inside, outside = ([node for node in waiting if node.inside is each] for each in (True, False))
+    for stops, nodes, growing in ((inside, inside, False), ([], waiting, True), (outside, outside and waiting, False)):
+        for node in stops:
+            if node.key.again and not node.failed and not graph.system.enabled(node.state).groups:
+                yield LoopCandidate(node, ())
         for component in _components(nodes, usable, growing):
             yield from _loops(graph, component, growing)
 

@@ -11,11 +11,12 @@ from itertools import chain, islice
 
 from quorate.language import ir
 from quorate.search.liveness.disproving.endless.attempt import Attempt
-from quorate.search.liveness.disproving.endless.confirm import EndlessRun, Trials
 from quorate.search.liveness.disproving.endless.graph import OutlineGraph
 from quorate.search.liveness.disproving.endless.system import System
+from quorate.search.liveness.disproving.endless.trials import Trials
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView, clause_choices
 from quorate.search.liveness.disproving.endless.walks import random_walks
+from quorate.search.liveness.disproving.judgement import Confirmed, Open
 from quorate.support.work import PER_SECOND, Meter
 
 MOST_WORK = 8_000
@@ -26,12 +27,12 @@ _FINER, _METERED = 3, PER_SECOND  # the further searches, and their work togethe
 _FIRST = 128  # states in the first turn
 
 
-def near_start(system: System, property_: ir.Liveness, attempt: Attempt) -> EndlessRun | list[OutlineGraph]:
+def near_start(system: System, property_: ir.Liveness, attempt: Attempt) -> Confirmed | Open | list[OutlineGraph]:
     """A run, or else the graphs of the search."""
     return _in_turns(system, clause_choices(system.bounds.instance, property_), attempt, MOST_WORK)
 
 
-def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> EndlessRun | None:
+def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> Confirmed | Open | None:
     """A run that these graphs are too coarse or too short for, as when it repeats only after a backoff has its cap.
 
     A search that has ended is repeated with longer orders and finer outlines, as long as this gives more states.
@@ -43,7 +44,7 @@ def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> EndlessR
             if not (graphs := [each for each in graphs if each.ended and any(n.key.assumed for n in each.nodes)]):
                 break
             found = _in_turns(graphs[0].system.finer(meter), [each.view.target for each in graphs], attempt, _BEYOND)
-            if isinstance(found, EndlessRun):
+            if isinstance(found, Confirmed | Open):
                 return found
             if graphs[0].system.start.tables:  # no run can be shown to repeat with them, and they grow fast
                 break
@@ -53,7 +54,7 @@ def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> EndlessR
 
 def _in_turns(
     system: System, targets: Iterable[ClauseChoice], attempt: Attempt, most: int
-) -> EndlessRun | list[OutlineGraph]:
+) -> Confirmed | Open | list[OutlineGraph]:
     """A run for some target, or else the graphs of all searches that have begun.
 
     They take turns, with twice as many states each time, for at `most` so much work. After some of it, they continue
@@ -80,16 +81,16 @@ class _Search:
     """The work on one target."""
 
     def __init__(self, view: ClauseView, attempt: Attempt) -> None:
-        self.graph, self._budget = OutlineGraph(view), attempt.budget
+        self.graph, self._attempt = OutlineGraph(view), attempt
         self.trials = Trials(self.graph, attempt)
         self._in_order, self._by_walks = self.graph.in_order(), random_walks(self.graph)
 
-    def take(self, quota: int, end: int) -> EndlessRun | None:
+    def take(self, quota: int, end: int) -> Confirmed | Open | None:
         """Explores some more states, until the work reaches `end`, and tries the loops."""
         if self.graph.ended:
             return None
         for _ in chain(islice(self._in_order, quota), islice(self._by_walks, 0 if quota == _FIRST else quota)):
-            self._budget.check()
+            self._attempt.count_state()
             if self.graph.system.work >= end:
                 break
         return self.trials.run(last=False)

@@ -63,10 +63,14 @@ class VariableFacts:
 
 
 def outline(
-    variables: Sequence[VariableFacts], fixed: frozenset[Element], seen: Sequence[int], detail: int
+    variables: Sequence[VariableFacts],
+    fixed: frozenset[Element],
+    seen: Sequence[int],
+    moduli: Sequence[int],
+    detail: int,
 ) -> StateOutline:
     """The outline of a state. `fixed` are marks in each state. For each order, the pattern also records the
-    distances between marks that are less than `seen`.
+    distances between marks that are less than `seen`, and the remainders of the marks by the `moduli`.
 
     If `detail` is above 0, it includes the values below all marks, and distinguishes more distances and copies.
     """
@@ -78,7 +82,8 @@ def outline(
     caps = [distance + detail * (distance > 1) for distance in seen]
     near = (tuple(min(gap, cap) for gap in each) for each, cap in zip(gaps, caps, strict=True))
     extent = (*(gap for each in gaps for gap in each), sum(each.messages for each in variables))
-    return StateOutline((*(each.ranked(rank) for each in variables), *near), marks, extent)
+    remainders = (at % by for each, by in zip(marks, moduli, strict=True) if by > 1 for at in each)
+    return StateOutline((*(each.ranked(rank) for each in variables), *near, *remainders), marks, extent)
 
 
 def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Hashable, Iterable
+from collections.abc import Hashable, Iterable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from functools import cached_property, lru_cache
 
 from quorate.interpret.closures import Env
@@ -16,7 +17,7 @@ from quorate.search.liveness.disproving.endless.facts import Element, Facts, Sta
 from quorate.search.liveness.disproving.endless.outline import StateOutline, VariableFacts, outline
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.start import Start
-from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.search.liveness.fair_steps import Enabled, FairStep, FairSteps, Group
 from quorate.support.work import PER_SECOND, Meter
 
 _CACHED = 4096  # values of variables
@@ -38,14 +39,21 @@ class System(FairSteps):
         readers = self.facts.variables
         self._variable = lru_cache(_CACHED)(lambda number, value: VariableFacts(readers[number](value), detail))
         self._enabled: dict[State, Enabled] = {}
+        self._of_action: dict[tuple[State, int], tuple[FairStep, ...]] = {}
         self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
         self._groups: dict[Group, StatePart] = {}
         self._patterns: dict[Hashable, int] = {}
 
-    def with_sizes(self, sizes: Iterable[int], bounds: Bounds | None = None) -> System:
+    def with_sizes(self, sizes: Iterable[int], bounds: Bounds | None = None, meter: Meter | None = None) -> System:
         """The system for orders of other sizes, or with fewer actions. Outlines of both can be compared."""
-        other = System(bounds or self.bounds, sizes, self.detail)
-        other._patterns, other._seen = self._patterns, self._seen
+        other = System(bounds or self.bounds, sizes, self.detail, meter or self._meter)
+        other._patterns, other._seen, other._moduli = self._patterns, self._seen, self._moduli
+        return other
+
+    def without_remainders(self) -> System:
+        """The system whose outlines ignore the remainders of numbers."""
+        other = System(self.bounds, self.sizes)
+        other._moduli = [1] * len(self.sizes)
         return other
 
     def finer(self, meter: Meter) -> System:
@@ -67,24 +75,46 @@ class System(FairSteps):
         stepped = stepped_orders(self.bounds.spec)
         return [1 + (name in stepped) for name in self.bounds.orders] + [self.bounds.span] * len(self.bounds.numbers)
 
+    @cached_property
+    def _moduli(self) -> list[int]:
+        return [1] * len(self.bounds.orders) + [self.bounds.modulus] * len(self.bounds.numbers)
+
     def enabled(self, state: State) -> Enabled:
         """The steps from a state. Raises EvaluationError, SpecError and TooCostly."""
         if state not in self._enabled:
-            meter, limit = self._meter, self._meter.limit
-            meter.limit = min(limit, meter.spent + _PER_STATE)
-            try:
+            with self._limit_for_a_state():
                 self._enabled[state] = super().enabled(state)
-            finally:
-                meter.limit = limit
             self.work += 1
-            meter.spend(self._per_step * len(self._enabled[state].steps))
+            self._meter.spend(self._per_step * len(self._enabled[state].steps))
         return self._enabled[state]
+
+    def steps_of_action(self, state: State, action: int) -> tuple[FairStep, ...]:
+        """Return the `enabled` steps of one action, without evaluating the others."""
+        if (steps := self._of_action.get((state, action))) is None:
+            with self._limit_for_a_state():
+                steps = self._with_groups(state, self.interpreter.machine(state).labelled(state, action)).steps
+            self._of_action[state, action] = steps
+            self._meter.spend(self._per_step * len(steps))
+        return steps
+
+    def uncounted(self) -> AbstractContextManager[None]:
+        """A block that repeats known steps, also when no work is left."""
+        return self._meter.uncounted()
+
+    @contextmanager
+    def _limit_for_a_state(self) -> Iterator[None]:
+        meter, limit = self._meter, self._meter.limit
+        meter.limit = min(limit, meter.spent + _PER_STATE)
+        try:
+            yield
+        finally:
+            meter.limit = limit
 
     def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
         found = self._outlines.get((state, fixed))
         if found is None:
             variables = [self._variable(number, value) for number, value in enumerate(state[:-1])]
-            found = outline(variables, fixed, self._seen, self.detail)
+            found = outline(variables, fixed, self._seen, self._moduli, self.detail)
             found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
             self._outlines[state, fixed] = found
             self.work += 1

@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import chain
 from operator import ge
 
-from quorate.interpret.interpreter import State, Taken
+from quorate.bounds import Limit
+from quorate.interpret.interpreter import CutStep, State, Taken
+from quorate.interpret.replay import consumed
+from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.search.liveness.disproving.endless.attempt import Attempt
 from quorate.search.liveness.disproving.endless.graph import SPARE, Node, ShiftEdge
 from quorate.search.liveness.disproving.endless.view import ClauseView, Key
+from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states
-from quorate.support.budget import Budget
+from quorate.search.liveness.fair_steps import FairStep, Group
 
 
 class Stuck(Exception):
@@ -25,28 +31,50 @@ class NoRoom(Exception):
         self.order = order
 
 
-class RepeatedRun:
-    """A run of the system of a view. `rounds` has the number of the state at which each round begins or ends."""
+class Blocked(Exception):
+    """A fair step is due, but a constraint or a bound that cannot be lifted stops it."""
 
-    def __init__(self, view: ClauseView, start: Node, source: ClauseView, budget: Budget) -> None:
-        """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and EvaluationError."""
-        self.view, self.system, self._source, self.budget = view, view.system, source, budget
+
+class RepeatedRun:
+    """A run of the system of a view. `rounds` has the number of the state at which each round begins or ends.
+
+    `obstacle` says why it has fewer rounds than were asked for, unless it `is_closed`.
+    """
+
+    def __init__(self, view: ClauseView, start: Node, source: ClauseView, attempt: Attempt) -> None:
+        """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and `OBSTACLES`."""
+        self.view, self.system, self._source, self.attempt = view, view.system, source, attempt
         self.steps: list[Taken] = []
+        self.obstacle = ""
         self._node, stem = start.stem()
         starts = initial_states(self.system.interpreter, view.target.world)
         first = next((state for state in starts if self._is_like(state, None, self._node)), None)
         if first is None:
             raise Stuck
         self.states: list[State] = [first]
-        for edge in stem:
-            self._follow(edge)
-        self.rounds = [len(self.steps)]
+        self.rounds: list[int] = []
+        self.repeat(stem)
 
     def repeat(self, loop: Sequence[ShiftEdge]) -> None:
-        """Takes one more round."""
+        """Take one more round, through states like those of the loop."""
         for edge in loop:
-            self._follow(edge)
+            self._take(self._like(edge, self._steps_for(edge)))
+            self._node = edge.target
         self.rounds.append(len(self.steps))
+
+    def end_early(self, obstacle: str) -> None:
+        """Drop the steps of an unfinished round."""
+        self.obstacle = obstacle
+        del self.steps[self.rounds[-1] :], self.states[self.rounds[-1] + 1 :]
+
+    @property
+    def execution(self) -> Run:
+        return Run(self.states[0], tuple(self.steps))
+
+    @property
+    def tops(self) -> list[int]:
+        """The greatest element of each order in any state."""
+        return [*map(max, zip(*(self.view.outline(state).tops for state in self.states), strict=True))]
 
     @property
     def is_closed(self) -> bool:
@@ -68,22 +96,78 @@ class RepeatedRun:
     def _is_like(self, state: State, before: Key | None, node: Node) -> bool:
         return self.view.key(state, before) == node.key and all(map(ge, self.view.outline(state).extent, node.extent))
 
-    def _follow(self, edge: ShiftEdge) -> None:
-        """Takes the action of an edge to a state like its target, if possible in the same fairness group."""
-        self.budget.check()
+    def _steps_for(self, edge: ShiftEdge) -> list[FairStep]:
+        """The steps of the action of an edge, and first those in the same fairness group."""
         wanted, here = edge.step.group, self.view.outline(self.states[-1])
         name = wanted and self._source.name(wanted, self._source.outline(self._node.state))
-        same = [s for s in self.system.enabled(self.states[-1]).steps if s.taken.action == edge.step.taken.action]
-        same.sort(key=lambda step: (step.group and self.view.name(step.group, here)) != name)
-        step = next((s.taken for s in same if self._is_like(s.taken.state, self._node.key, edge.target)), None)
-        tops = (here if step is None else self.view.outline(step.state)).tops
-        # A step may skip elements, as far as the search has gone.
-        spare = [SPARE] * len(tops) if step is not None else self._source.system.sizes
-        for order, size in enumerate(self.system.sizes):
-            if tops[order] + spare[order] >= size:
-                raise NoRoom(order)
+        steps = self.system.steps_of_action(self.states[-1], edge.step.taken.action)
+        return sorted(steps, key=lambda step: (step.group and self.view.name(step.group, here)) != name)
+
+    def _like(self, edge: ShiftEdge, steps: Iterable[FairStep]) -> FairStep | None:
+        return next((s for s in steps if self._is_like(s.taken.state, self._node.key, edge.target)), None)
+
+    def _take(self, step: FairStep | None) -> None:
+        """Raises NoRoom near the end of an order, and otherwise Stuck if there is no step."""
+        self.attempt.count_state()
         if step is None:
+            self._require_room_to_skip()
             raise Stuck
-        self.steps.append(step)
-        self.states.append(step.state)
-        self._node = edge.target
+        self._require_room(step.taken.state, [SPARE] * len(self.system.sizes))
+        self.steps.append(step.taken)
+        self.states.append(step.taken.state)
+
+    def _require_room_to_skip(self) -> None:
+        """A step may skip elements, as far as the search has gone. One that a bound stops may jump any distance."""
+        state = self.states[-1]
+        self._require_room(state, [size if size < HUGE_NUMBER else 0 for size in self._source.system.sizes])
+        cuts = {step.bound for step in self.system.interpreter.steps(state) if isinstance(step, CutStep)}
+        passed = {bound.name for bound in cuts if isinstance(bound, Limit)}
+        for order, name in enumerate(self.system.facts.orders) if self._source.system.bounds.has_jumps else ():
+            if name in passed:
+                raise NoRoom(order)
+
+    def _require_room(self, state: State, spare: Sequence[int]) -> None:
+        for order, top in enumerate(self.view.outline(state).tops):
+            if top + spare[order] >= self.system.sizes[order]:
+                raise NoRoom(order)
+
+    # --- rounds that differ from the loop -----------------------------------------------------------
+
+    def adapt(self, loop: Sequence[ShiftEdge]) -> None:
+        """Take one more round that avoids the goal: those steps of the loop that are possible, and then whatever the
+        fair steps need that have waited all this time. Raises Stuck if one of them can only reach the goal."""
+        waiting = self._groups(self.states[-1])
+        for edge in loop:
+            if steps := self._avoiding_goal(self._steps_for(edge)):
+                waiting = self._still_waiting(waiting, self._like(edge, steps) or steps[0])
+            self._node = edge.target
+        while waiting:
+            if (step := self._relief(waiting)) is None:
+                self._require_room_to_skip()
+                raise Blocked if waiting <= self.system.enabled(self.states[-1]).cut else Stuck
+            waiting = self._still_waiting(waiting, step)
+        self.rounds.append(len(self.steps))
+
+    def _groups(self, state: State) -> frozenset[Group]:
+        return self.system.enabled(state).groups
+
+    def _still_waiting(self, waiting: frozenset[Group], step: FairStep) -> frozenset[Group]:
+        """Take a step, and return the groups that it neither takes nor disables."""
+        self._take(step)
+        return waiting and (waiting & self._groups(step.taken.state)) - {step.group}
+
+    def _avoiding_goal(self, steps: Iterable[FairStep]) -> list[FairStep]:
+        violation, bounds = self.view.violation, self.system.bounds
+        allowed = (s for s in steps if s.taken.action not in violation.excluded and not bounds.excludes(s.taken.action))
+        return [s for s in allowed if not violation.goal(s.taken.state) and violation.assumed(s.taken.state)]
+
+    def _relief(self, waiting: frozenset[Group]) -> FairStep | None:
+        """A step that loses the message of a waiting group, or else takes such a group, or else disables one."""
+        actions = self.system.bounds.spec.actions
+        steps = self._avoiding_goal(self.system.enabled(self.states[-1]).steps)
+        messages = {(actions[action].message, *values[-1:]) for action, values in waiting if actions[action].handles}
+        losses = (s for s in steps if actions[s.taken.action].kind == "lose")
+        losing = (s for s in losses if consumed(actions[s.taken.action], s.taken) in messages)
+        taking = (s for s in steps if s.group in waiting)
+        disabling = (s for s in steps if not waiting <= self._groups(s.taken.state))
+        return next(chain(losing, taking, disabling), None)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property
 
 from quorate.bounds import Limit
-from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses import expanded_size
@@ -16,7 +17,7 @@ from quorate.language.analyses.unbounded import bounds_in, counter_of, given_bou
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes.constraints import disabled
-from quorate.language.passes.limits import LIMITED, message_count
+from quorate.language.passes.limits import LIMITED, counts_action, message_count
 from quorate.language.traverse import everything, reached
 from quorate.search.liveness.disproving.longer.numbers import Numbers
 from quorate.search.liveness.disproving.longer.resizing import larger
@@ -26,7 +27,10 @@ ALLOWED = Allowlist(
     "the search for runs beyond the bounds",
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
-_MOST_SPAN = 16
+_MOST_SPAN, _MOST_FIXED = 16, 2_000
+
+HUGE_NUMBER = 10**15
+"""The bound of numbers for which a greater bound costs nothing."""
 
 
 @frozen
@@ -61,12 +65,57 @@ class Bounds:
         ]
 
     @cached_property
+    def _measures(self) -> Numbers:
+        return Numbers(self.spec, self.instance.instance.worlds[0], self.numbers)
+
+    @cached_property
     def span(self) -> int:
         """A guess at the least distance between two numbers that is like all greater ones."""
         if not self.numbers:
             return 2
-        found = Numbers(self.spec, self.instance.instance.worlds[0], self.numbers)
-        return max(int(each) + 1 for each in (1, found.moves, found.fixed) if each < _MOST_SPAN)
+        return max(int(each) + 1 for each in (1, self._measures.moves, self._measures.fixed) if each < _MOST_SPAN)
+
+    @cached_property
+    def modulus(self) -> int:
+        """The period of the remainders of numbers, if it is short enough for a search. Otherwise 1."""
+        return self._measures.modulus if self.numbers and self._measures.modulus < _MOST_SPAN else 1
+
+    @property
+    def has_jumps(self) -> bool:
+        """Whether a step can move a number further than the `span`, as by multiplying it."""
+        return bool(self.numbers) and self._measures.moves >= _MOST_SPAN
+
+    @property
+    def past_constants(self) -> dict[str, int]:
+        """Greater bounds for the numbers, if these end before a constant with which a step compares them."""
+        fixed = self._measures.fixed if self.numbers else 0
+        return {name: int(fixed) + self.span for name, size in self.numbers.items() if size <= fixed < _MOST_FIXED}
+
+    def with_huge_numbers(self, sizes: Iterable[int]) -> tuple[int, ...]:
+        """Return the sizes with a huge one for each unbounded type whose values are never listed."""
+        sized = zip(self.counters, sizes, strict=True)
+        return tuple(max(size, HUGE_NUMBER) if name in self._unlisted else size for name, size in sized)
+
+    @cached_property
+    def _unlisted(self) -> set[str]:
+        spec = self.spec
+        whole = whole_types(spec, (spec.actions, spec.variables, spec.properties)) if self.numbers else ()
+        return self.numbers.keys() - {name for type_ in whole for name in unbounded_in(type_, spec)}
+
+    @property
+    def doubled_orders(self) -> dict[str, int]:
+        sizes = self.instance.instance.worlds[0].domains.sizes
+        return {name: 2 * sizes[name] for name in (*self.orders, *self.counted)}
+
+    @property
+    def doubled(self) -> dict[str, int]:
+        """The values for `--set` that double all bounds."""
+        limits = {name: 2 * most for name, most in self.instance.instance.decl.limits if name in self.names}
+        return self.doubled_orders | {name: 2 * size for name, size in self.numbers.items()} | limits
+
+    def as_options(self, sizes: Mapping[str, int]) -> dict[str, int]:
+        """Return the values with which `--set` gives some counters these sizes."""
+        return {name: size - (name in self.numbers) for name, size in sizes.items()}
 
     def only(self, actions: Container[int]) -> Bounds:
         """The bounds of the spec in which only these actions and the fair ones are ever enabled."""
@@ -103,9 +152,13 @@ class Bounds:
         return self._message_count is None or interpreter.evaluate(self._message_count, state) <= self.messages
 
     def limits_of(self, action: int) -> list[str]:
-        """The limits that count the steps of an action. A crash within a timeout counts as both."""
-        decl = self.spec.actions[action]
-        return [name for name in self.limits if decl.kind in LIMITED[name] or decl.interrupts in LIMITED[name]]
+        """The limits that count the steps of an action."""
+        return [name for name in self.limits if counts_action(name, self.spec.actions[action])]
+
+    def exceeded(self, steps: Iterable[Taken]) -> dict[str, int]:
+        """Return the limits that these steps exceed, each with the number of its steps."""
+        counts = Counter(name for step in steps for name in self.limits_of(step.action))
+        return {name: count for name, count in counts.items() if count > self.limits[name]}
 
     def excludes(self, action: int) -> bool:
         """Whether a limit of 0 forbids the steps of an action, also beyond the bounds."""

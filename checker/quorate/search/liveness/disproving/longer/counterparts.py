@@ -71,8 +71,9 @@ class Counterparts:
             return frozenset(filter(is_same, self.longer.enabled(counterpart).groups))
         return frozenset()
 
-    def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool:
-        """Whether the steps of the run are shown to be a fair run with the longer orders."""
+    def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool | None:
+        """Whether the steps of the run are a fair run with the longer orders. None if they could not be repeated."""
+        is_fair = None
         for first in self.of_initial(run.start):
             with suppress(SpecError, EvaluationError):
                 if (lasso := self._lasso(first, run.steps[:loop_from], run.steps[loop_from:])) is not None:
@@ -80,7 +81,8 @@ class Counterparts:
                     fairest = labelled(self.longer, states, start, excluded)
                     if not unserved(self.longer, loop_from_state(self.longer, fairest, start)):
                         return True
-        return False
+                    is_fair = False
+        return is_fair
 
     def _lasso(self, first: State, stem: Sequence[Taken], loop: Sequence[Taken]) -> tuple[list[State], int] | None:
         """The states of the stem and of as many rounds as lead back to a state, and the number of that state."""

@@ -7,34 +7,48 @@ from functools import cached_property
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.runs import Run
+from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.headroom import headroom
 from quorate.search.liveness.disproving.longer.within import StepsWithin
 from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.progress import OnProgress, in_stage
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 
 _MORE, _LEAST = 3, 7  # elements of a longer order: beyond those of the instance, and in all
 
 
+def doubt_about_ends(bounds: Bounds) -> str:
+    """Return the reason why a run is open that is not shown to be fair with longer orders."""
+    return f"a run violates it, but may be fair only because of the end of {listed([*bounds.orders, *bounds.counted])}"
+
+
 class LongerOrders:
     """Compares the fairness of an instance with that of longer orders."""
 
-    def __init__(self, bounds: Bounds, budget: Budget) -> None:
+    def __init__(self, bounds: Bounds, budget: Budget, progress: OnProgress = None) -> None:
         self._bounds, self._budget = bounds, budget
+        self.progress = in_stage(progress, "fair runs with longer orders")
 
-    def is_fair(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool:
-        """Whether a fair run of the instance is shown to be fair if no order ends."""
-        if self._bounds.counted or not self._bounds.orders:
-            return not self._bounds.counted
-        return self._long_enough is not None and self._long_enough.has_fair_run(run, loop_from, excluded)
+    def is_fair(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool | None:
+        """Whether a fair run of the instance is fair if no order ends. None if neither is shown."""
+        if not self._bounds.counted and not self._bounds.orders:
+            return True
+        if self._bounds.counted or self._long_enough is None:
+            return None
+        return self._long_enough.has_fair_run(run, loop_from, excluded)
 
     @cached_property
     def steps_within(self) -> FairSteps | None:
         """The steps of the instance with the fairness of longer orders, if these can be had. Raises Stopped."""
         counterparts = self._with(_MORE)
-        return None if counterparts is None else StepsWithin(self._bounds.instance, counterparts, self._budget)
+        return (
+            None
+            if counterparts is None
+            else StepsWithin(self._bounds.instance, counterparts, self._budget, self.progress)
+        )
 
     @cached_property
     def _long_enough(self) -> Counterparts | None:

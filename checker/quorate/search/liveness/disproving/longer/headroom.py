@@ -16,7 +16,7 @@ from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import in_use
-from quorate.language.traverse import binders, children, reached
+from quorate.language.traverse import binders, children, computed_names, reached
 from quorate.search.liveness.disproving.longer.reach import Reach, expressions
 from quorate.search.liveness.disproving.longer.start import Start
 
@@ -119,4 +119,6 @@ def _collects(start: Start) -> bool:
                 return False
 
     spec = in_use(replace(start.spec, liveness=(), properties=()))
-    return any(map(collects, reached(spec, spec)))
+    parts = [*reached(spec, spec)]
+    computed = {id(binder) for part in parts for binder in computed_names(part)}
+    return any(collects(part) for part in parts if id(part) not in computed)

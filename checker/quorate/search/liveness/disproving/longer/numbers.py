@@ -1,7 +1,7 @@
 """How steps and formulas use numbers that can grow forever: those of unbounded types, and sizes of what has them.
 
 An unbounded type is like an order if its values are only compared, and moved by bounded distances. The bounded numbers
-with which they are compared are like fixed elements.
+with which they are compared are like fixed elements. A remainder by a bounded number is a periodic fact about elements.
 
 Only stored values are sure to be in their declared ranges. Within a formula, a `Set[0..3]` can have any integer.
 """
@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import reduce
-from math import inf
+from math import inf, lcm
 from typing import NamedTuple, assert_never
 
 from quorate.bounds import Limit
@@ -28,11 +28,15 @@ def is_broadcast(expr: ir.Expr) -> bool:
 
 
 class _Term(NamedTuple):
-    """The integers in a value: one of the unbounded kind `plus`, minus one of the kind `minus`, give or take `most`."""
+    """The integers in a value: one of the unbounded kind `plus`, minus one of the kind `minus`, give or take `most`.
+
+    `exact` is the value of a constant integer.
+    """
 
     most: float = 0
     plus: str | None = None
     minus: str | None = None
+    exact: int | None = None
 
     @property
     def is_unbounded(self) -> bool:
@@ -40,13 +44,15 @@ class _Term(NamedTuple):
 
 
 _OTHER = "another growing number"
+_MOST_DIVISOR = 16  # of those that are not constant
 
 
 class Numbers:
     """The measures of the steps and goals of a spec, in a world. `growing` names orders and types.
 
     `fixed` is at least each bounded number that a growing one is compared with. `moves` is at least the sum of the
-    distances in one step or formula, or infinite if a number is not used like an element of an order.
+    distances in one step or formula, or infinite if a number is not used like an element of an order. A shift by
+    `modulus` changes no remainder of a growing number.
     """
 
     def __init__(self, spec: ir.Spec, world: World, growing: Iterable[str]) -> None:
@@ -55,6 +61,7 @@ class Numbers:
         self._names: dict[int, _Term] = {}
         self.fixed: float = 0
         self.moves: float = 0
+        self.modulus = 1
         for action in spec.actions:
             self._moved: float = 0
             self._fields: dict[tuple[ty.Type, str], _Term] = {}  # with what this step or formula has put there so far
@@ -150,17 +157,23 @@ class Numbers:
     def _of_number(self, expr: ir.Expr) -> _Term:
         match expr:
             case ir.Const(value, type=ty.Int() | ty.Range()):
-                return _Term(abs(value))
+                return _constant(value)
+            case ir.Read(origin=ir.Origin.BOUND):  # the guard of a slow step repeats the tests for room
+                return _Term()
             case ir.Read(name, type=ty.Int() | ty.Range()) if name in self._world.constants:
-                return _Term(abs(self._world.constants[name]))
+                return _constant(self._world.constants[name])
             case ir.Read(name):
                 return self._of_type(self._types[name])
             case ir.Local(uid=uid):
                 return self._names.get(uid) or self._of_type(expr.type)
             case ir.Binary("+" | "-" as operator, left, right):
                 return self._sum(self._term(left), self._term(right), subtracts=operator == "-")
+            case ir.Divide("%", left, right):
+                return self._remainder(self._term(left), self._term(right))
             case ir.Binary("*", left, right) | ir.Divide(_, left, right):
                 a, b = self._term(left), self._term(right)
+                if isinstance(expr, ir.Binary) and a.exact is not None and b.exact is not None:
+                    return _constant(a.exact * b.exact)
                 return self._other(a, b) if a.is_unbounded or b.is_unbounded else _Term(max(a.most, 1) * max(b.most, 1))
             case ir.Size(whole) | ir.QueueLength(whole):
                 items, parts = self._term(whole), [*ty.types_in(whole.type, self._spec)]
@@ -170,7 +183,7 @@ class Numbers:
                 most = max(term.most for term in terms)
                 return self._other() if any(term.is_unbounded for term in terms) else self._size(whole.type, most)
             case ir.SizeOf(of):
-                return _Term(self._world.domains.size(of))
+                return _constant(self._world.domains.size(of))
             case ir.Length(ir.Node(type=ty.Seq(index, _)) as whole):
                 self._term(whole)
                 return self._of_type(index)
@@ -182,7 +195,7 @@ class Numbers:
                 self._give([binder], [value])
                 return self._term(body)
             case _:
-                return self._of_structure(expr)
+                return self._of_structure(expr)._replace(exact=None)
 
     def _of_structure(self, expr: ir.Expr) -> _Term:
         match expr:
@@ -238,6 +251,8 @@ class Numbers:
         return a
 
     def _sum(self, a: _Term, b: _Term, *, subtracts: bool) -> _Term:
+        if a.exact is not None and b.exact is not None:
+            return _constant(a.exact - b.exact if subtracts else a.exact + b.exact)
         b = _Term(b.most, b.minus, b.plus) if subtracts else b
         found = _Term(a.most + b.most, a.plus or b.plus, a.minus or b.minus)
         if (a.plus and b.plus) or (a.minus and b.minus) or (found.minus and found.minus != found.plus):
@@ -245,6 +260,15 @@ class Numbers:
         if found.plus in self._growing:
             self._moved += sum(term.most for term in (a, b) if not term.is_unbounded)
         return found
+
+    def _remainder(self, dividend: _Term, divisor: _Term) -> _Term:
+        if divisor.is_unbounded or dividend.plus == _OTHER:
+            return self._other(dividend, divisor)
+        if dividend.plus in self._growing:
+            if divisor.exact is None and divisor.most > _MOST_DIVISOR:
+                return self._other(dividend, divisor)
+            self.modulus = lcm(self.modulus, *([divisor.exact] if divisor.exact else range(1, int(divisor.most) + 1)))
+        return _Term(divisor.most)
 
     def _size(self, type_: ty.Type, most: float = 0) -> _Term:
         """The term for the number of values in a collection, or of a type. Its integers may also be up to `most`."""
@@ -268,6 +292,10 @@ class Numbers:
     def _other(self, *operands: _Term) -> _Term:
         self._moved = inf
         return _Term(sum(term.most for term in operands), _OTHER)
+
+
+def _constant(value: int) -> _Term:
+    return _Term(abs(value), exact=value)
 
 
 def _has_integers(type_: ty.Type) -> bool:

@@ -7,7 +7,10 @@ from collections.abc import Iterator
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
-from quorate.support.budget import Budget
+from quorate.search.progress import OnProgress, Progress
+from quorate.support.budget import Budget, Stopwatch
+
+_BETWEEN_REPORTS = 256  # states
 
 
 class StepsWithin(FairSteps):
@@ -17,12 +20,15 @@ class StepsWithin(FairSteps):
     longer orders. So no run is lost that is fair there, but a run that is fair here needs to be confirmed.
     """
 
-    def __init__(self, instance: Interpreter, counterparts: Counterparts, budget: Budget) -> None:
+    def __init__(self, instance: Interpreter, counterparts: Counterparts, budget: Budget, progress: OnProgress) -> None:
         """Raises Stopped."""
         super().__init__(instance)
         self._gained: dict[State, frozenset[Group]] = {}
-        for state, counterpart in _pairs(instance, counterparts):
+        clock = Stopwatch()
+        for number, (state, counterpart) in enumerate(_pairs(instance, counterparts), start=1):
             budget.check()
+            if progress and number % _BETWEEN_REPORTS == 0:
+                progress(Progress(len(self._gained), 0, 0, 0, clock.seconds))
             groups = frozenset[Group]() if counterpart is None else counterparts.groups(counterpart)
             self._gained[state] = groups & self._gained.get(state, groups)
 

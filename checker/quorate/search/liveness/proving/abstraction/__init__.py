@@ -1,4 +1,4 @@
-"""A finite graph for a system whose counters and messages have no bounds. The entry point is `check.satisfies`.
+"""A finite graph for a system whose counters and messages have no bounds. The entry point is `check.failure_of`.
 
 A *counter* has an unbounded type, or an order that is not of nodes. An abstract state keeps only the order of its
 numbers, and their small differences (`layouts`). The interpreter takes the steps, with numbers that split into cases

@@ -6,8 +6,9 @@ used up the work that they share.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sized
+from collections.abc import Iterator
 from contextlib import suppress
+from enum import Enum
 from itertools import product
 from typing import NamedTuple
 
@@ -20,44 +21,39 @@ from quorate.search.liveness.proving.abstraction.network import Network
 from quorate.search.liveness.proving.abstraction.shapes import Growth
 from quorate.search.liveness.proving.abstraction.system import System, systems
 from quorate.search.liveness.proving.abstraction.zones import Refined, Unsupported
-from quorate.search.progress import OnProgress, Progress
+from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
-from quorate.support.budget import Budget, Stopwatch
+from quorate.support.budget import Budget
 from quorate.support.work import Meter, TooCostly
 
 WORK = 5_000_000  # for one clause
 _SHARED, _BRIEF = 0.7, 0.07  # parts of it
 _GAPS = 1, 2
-_BETWEEN_REPORTS = 20_000  # units of work
 
 
-def satisfies(
+class Failure(Enum):
+    """Why no abstraction shows a property. The values continue the words "the abstraction of counters"."""
+
+    UNSUPPORTED = "does not handle a construct of this spec"
+    COSTLY = "has used up its budget; fewer nodes may help"
+    COARSE = "cannot exclude a violation"
+
+
+def failure_of(
     spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget, progress: OnProgress = None, work: int = WORK
-) -> bool:
-    """Whether the only property of a result of `for_liveness` is shown to hold without bounds. Raises Stopped."""
+) -> Failure | None:
+    """None if the only property of a result of `for_liveness` is shown to hold without bounds. Raises Stopped."""
+    stage = f"proving {spec.liveness[0].name} beyond the bounds"
     try:
-        return all(_Attempts(each, _ReportingMeter(work, budget, progress)).succeed() for each in systems(spec, decl))
-    except (Unsupported, SpecError, TooCostly, OverflowError):  # a zone adds numbers to an infinite float
-        return False
-
-
-class _ReportingMeter(Meter):
-    """It also checks a budget, and reports the number of `states`."""
-
-    def __init__(self, limit: int, budget: Budget, progress: OnProgress) -> None:
-        super().__init__(limit)
-        self._budget, self._progress, self._clock, self._due = budget, progress, Stopwatch(), 0
-        self.states: Sized = ()
-
-    def spend(self, units: int) -> None:
-        self.spent += units
-        if self.spent > self.limit:
-            raise TooCostly
-        if self.spent >= self._due:
-            self._due = self.spent + _BETWEEN_REPORTS
-            self._budget.check()
-            if self._progress:
-                self._progress(Progress(len(self.states), 0, 0, 0, self._clock.seconds, is_brief=True))
+        for system in systems(spec, decl):
+            attempts = _Attempts(system, meter := StageMeter(stage, work, budget, progress))
+            if not attempts.succeed():
+                return Failure.COSTLY if meter.abandoned else attempts.failure
+    except (Unsupported, SpecError, OverflowError):  # a zone adds numbers to an infinite float
+        return Failure.UNSUPPORTED
+    except TooCostly:
+        return Failure.COSTLY
+    return None
 
 
 class _Keeping(NamedTuple):
@@ -76,10 +72,11 @@ _FEW, _LATEST, _MANY = _Keeping(1, latest=False), _Keeping(1, latest=True), _Kee
 
 
 class _Attempts:
-    def __init__(self, system: System, meter: _ReportingMeter) -> None:
+    def __init__(self, system: System, meter: Meter) -> None:
         self._system, self._meter, self._lines = system, meter, Lines()
         self._keepings = {_LATEST if system.slow else _FEW}  # those that can help; slow steps wait for the latest
         self._forgot_gaps = self._forgot_stale = False
+        self.failure = Failure.COARSE
 
     def succeed(self) -> bool:
         meter, costs = self._meter, dict[tuple[frozenset[int], _Keeping], int]()
@@ -108,7 +105,10 @@ class _Attempts:
         worlds = range(len(self._system.instance.worlds))
         try:
             return not any(may_be_violated(self._graph(each, precision, network, growth)) for each in worlds)
-        except (Unsupported, EvaluationError):
+        except Unsupported:
+            self.failure = Failure.UNSUPPORTED
+            return False
+        except EvaluationError:
             return False
         finally:
             self._keepings.update([_LATEST] * network.could_track_latest)
@@ -118,7 +118,6 @@ class _Attempts:
         while True:
             layouts = Layouts(self._lines, precision, self._meter)
             graph = Graph(self._system, world, layouts, network, growth)
-            self._meter.states = graph.nodes
             try:
                 with suppress(Refined):
                     graph.explore()

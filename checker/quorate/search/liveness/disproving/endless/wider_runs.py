@@ -1,0 +1,96 @@
+"""The replay of a run of a wider system in the real one, with larger bounds.
+
+The two systems differ in their counters and in their messages in transit. So a real step stands for a step of the wider
+run if it has the same name, and gives all other variables the same values. A step that changes none of these, such as
+the receipt of a duplicate, needs no counterpart.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.runs import Run
+from quorate.language import ir
+from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
+from quorate.search.liveness.disproving.endless.confirm import judge_loop
+from quorate.search.liveness.disproving.endless.graph import OutlineGraph
+from quorate.search.liveness.disproving.endless.loops import LoopCandidate
+from quorate.search.liveness.disproving.endless.showing import result_with_run
+from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
+from quorate.search.liveness.disproving.judgement import Judgement, Open, Refuted
+from quorate.search.liveness.disproving.longer.resizing import initial_states, label_of
+from quorate.search.liveness.questions import WiderRun
+
+
+def targets_of(wider: WiderRun, property_: ir.Liveness, instance: Instance) -> Iterator[ClauseChoice]:
+    """Yield the clause of a property and the world of the instance that a run is about, if there are such."""
+    constants = wider.instance.worlds[wider.run.start[-1]].constants
+    for clause in (each for each in property_.clauses if each.span == wider.clause.span):
+        names = {a.uid: wider.names[b.uid] for a, b in zip(clause.binders, wider.clause.binders, strict=True)}
+        for number, world in enumerate(instance.worlds):
+            if all(world.constants[name] == constants[name] for name in instance.open):
+                yield ClauseChoice(property_, clause, number, names)
+
+
+def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judgement:
+    """Judge a run by its counterpart in the system of a view. Raises Stopped and `OBSTACLES`."""
+    replay = _Replay(view, wider)
+    try:
+        if not replay.find_counterpart(attempt):
+            return Refuted()
+        first, edges = OutlineGraph(view).begin_after(replay.run).stem()
+    except OBSTACLES as obstacle:
+        if not replay.path:
+            raise
+        reason = f"a run may violate it after these steps, but was not tried to the end: {attempt.reason_of(obstacle)}"
+        return Open(result_with_run(view, replay.run), reason, view.system.bounds.doubled)
+    stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
+    candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
+    return judge_loop(view, candidate, attempt, exact=False)
+
+
+class _Replay:
+    """A depth-first search. For each state of the wider run so far, `path` has the real step, if any, and state."""
+
+    def __init__(self, view: ClauseView, wider: WiderRun) -> None:
+        self._system, self._wider, self._states = view.system, wider, wider.run.states
+        self._world = view.target.world
+        theirs = {variable.name: number for number, variable in enumerate(wider.instance.spec.variables)}
+        self._shared = [
+            (number, theirs[v.name])
+            for number, v in enumerate(view.system.bounds.spec.variables)
+            if v.name in theirs
+            and not (v.holds_messages or v.origin is ir.Origin.ARRIVALS or view.system.facts.mentions(v.type))
+        ]
+        self.path: list[tuple[Taken | None, State]] = []
+
+    @property
+    def run(self) -> Run:
+        return Run(self.path[0][1], tuple(step for step, _ in self.path if step is not None))
+
+    def find_counterpart(self, attempt: Attempt) -> bool:
+        starts = initial_states(self._system.interpreter, self._world)
+        todo: list[Iterator[tuple[Taken | None, State]]] = [((None, state) for state in starts)]
+        seen: set[tuple[int, State]] = set()
+        while todo and len(self.path) < len(self._states):
+            attempt.count_state()
+            at = len(self.path)
+            if (move := next(todo[-1], None)) is None:
+                del todo[-1], self.path[-1:]
+            elif (at, move[1]) not in seen and all(move[1][a] == self._states[at][b] for a, b in self._shared):
+                seen.add((at, move[1]))
+                self.path.append(move)
+                todo.append(self._moves(move[1], at))
+        return bool(todo)
+
+    def _moves(self, state: State, number: int) -> Iterator[tuple[Taken | None, State]]:
+        """The ways to follow the step with this number: with its choices, with others, or not at all."""
+        bounds, wanted = self._system.bounds, self._wider.run.steps[number]
+        name = self._wider.instance.spec.actions[wanted.action].qualified
+        actions = (n for n, each in enumerate(bounds.spec.actions) if each.qualified == name and not bounds.excludes(n))
+        steps = [each.taken for action in actions for each in self._system.steps_of_action(state, action)]
+        steps.sort(key=lambda step: label_of(step)[1] != label_of(wanted)[1])
+        yield from ((step, step.state) for step in steps)
+        yield None, state

@@ -1,0 +1,305 @@
+"""Each run that may violate a property beyond the bounds is confirmed, refuted, or shown as open."""
+
+from enum import Enum
+from random import Random
+from unittest.mock import patch
+
+import pytest
+from quorate.search.liveness.disproving.endless import attempt
+from quorate.search.liveness.disproving.endless.find import EndlessRuns
+from quorate.verdict import Outcome, Status
+
+from tests.catalogue import THOROUGH
+from tests.edits import replaced
+from tests.search.exploring import engine_named, result, verdict_of
+
+Answer = Enum("Answer", "VIOLATED UNKNOWN WARNING CLEAN")
+VIOLATED, UNKNOWN, WARNING, CLEAN = Answer
+
+
+def answer(text, engine="interpreter"):
+    """CLEAN: no run is shown. The three other answers have one."""
+    found = result(verdict_of(text, engine_named(engine), threads=1), "L")
+    if found.trace is not None:
+        return VIOLATED if found.status is Status.VIOLATED else UNKNOWN
+    return CLEAN if found.open_run is None else WARNING
+
+
+BACKOFF = """
+type Count = 0..
+state delay: Count = 1
+state total: Count = 0
+state done: Bool = false
+define twice(n in Count) = 2 * n
+action call
+    fair
+    require not done
+    pick answered in Bool
+    if answered
+        done := true
+    else
+        delay := delay * 2
+liveness L
+    eventually done
+instance small
+    Count <= 8
+    allow deadlock
+"""
+
+
+def backoff(*statements, more=""):
+    return replaced(BACKOFF, ("delay := delay * 2", "\n        ".join(statements)), ("liveness", f"{more}\nliveness"))
+
+
+def rescue(guard):
+    return f"action rescue\n    fair\n    require {guard}\n    done := true"
+
+
+@pytest.mark.parametrize(
+    "update",
+    [
+        "delay * 2",
+        "twice(delay) + 1",
+        "delay + delay",
+        "delay * 100",
+        "delay + 100",
+        "delay * delay + 1",
+        "delay * 3 / 2 + 1",
+        "max(delay * 2, 50)",
+        "if delay < 1000 then delay * 2 else 1",
+        "if delay < 1000 then delay * 2 else delay + 1",
+        "if delay % 2 == 0 then delay + 1 else delay * 2",
+    ],
+)
+def test_a_number_that_grows_can_repeat_a_loop(update):
+    assert answer(backoff(f"delay := {update}")) is VIOLATED
+    assert answer(backoff(f"let later = {update}", "delay := later")) is VIOLATED
+
+
+@pytest.mark.parametrize("total", ["total + 1", "total + delay", "delay", "3 * total + 1"])
+def test_numbers_can_grow_at_different_rates(total):
+    assert answer(backoff(f"total := {total}", "delay := delay * 2")) is VIOLATED
+
+
+@pytest.mark.parametrize(
+    ("guard", "expected"),
+    [
+        ("delay > 100", CLEAN),
+        ("delay > 1000000000", CLEAN),
+        ("delay / 1000 > 1000", CLEAN),
+        ("delay > 1000 * total", CLEAN),
+        ("delay % 1048576 == 0", CLEAN),
+        ("delay / 1000000000 > 1000000000", WARNING),
+        ("delay == 1048576", VIOLATED),  # it is enabled only once
+        ("delay % 3 == 0", VIOLATED),
+        ("delay < total", VIOLATED),
+    ],
+)
+def test_a_fair_step_can_end_a_backoff_late(guard, expected):
+    assert answer(backoff("total := total + 1", "delay := delay * 2", more=rescue(guard))) is expected
+
+
+@pytest.mark.parametrize("test", ["delay == 1048576", "delay in {1048576}", "size({delay, 1048576}) == 1"])
+def test_a_backoff_can_end_at_one_value(test):
+    assert answer(backoff("delay := delay * 2", f"done := {test}")) is CLEAN
+
+
+def test_a_backoff_can_count_its_attempts_with_an_order():
+    more = "order Try from zero\nstate now: Try = zero"
+    assert answer(backoff("delay := delay * 2", "now := now.next", more=more) + "    Try = 3\n") is VIOLATED
+
+
+def test_a_run_whose_rounds_get_longer_is_shown():
+    wait = "action wait\n    fair\n    require total > 0\n    total := total - 1"
+    text = backoff("delay := delay * 2", "total := delay", more=wait)
+    assert answer(replaced(text, ("not done", "not done and total == 0"))) is WARNING
+
+
+ROTATION = """
+sort Node
+type View = 0..
+constant F: 0..5
+state view: View = 0
+state leader: (0..40)? = 0
+timeout suspect
+    fair
+    require leader != none
+    view := view + 1
+    leader := none
+action install
+    fair
+    leader := view % 3
+liveness L
+    eventually always leader != none
+instance small
+    Node = 4
+    F = 2
+    View <= 6
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(
+    "leader", ["view % 3", "(view + 1) % size(Node)", "view % (2 * F + 1)", "view % 20", "view / 2 % 3", "2 * view % 5"]
+)
+def test_a_remainder_by_a_constant_is_periodic(leader):
+    assert answer(replaced(ROTATION, ("view % 3", leader))) is VIOLATED
+
+
+@pytest.mark.parametrize("last", ["view % 13 == 12", "view % 40 == 39", "view % 7 == 6 and view % 9 == 8"])
+def test_a_remainder_can_end_a_loop_late(last):
+    assert answer(replaced(ROTATION, ("require leader != none", f"require leader != none and not ({last})"))) is CLEAN
+
+
+RETRIES = """
+message Order from Client to Shop
+message Confirm from Shop to Client
+network fair lossy, reordering
+single role Client
+    durable tries: 0..30 = 0
+    durable confirmed: Bool = false
+    timeout retry
+        fair
+        require not confirmed and tries < 3
+        tries := tries + 1
+        send Order to Shop
+    on Confirm
+        confirmed := true
+single role Shop
+    on Order
+        send Confirm to Client
+liveness L
+    eventually Client.confirmed
+instance small
+    timeouts <= 2
+    allow deadlock
+"""
+UNBOUNDED = ("0..30", "Count"), ("message Order", "type Count = 0..\nmessage Order"), ("timeouts <= 2", "Count <= 2")
+NETWORKS = ["fair lossy, reordering", "fair lossy, duplicating, reordering", "lossy, reordering\nfair handlers"]
+
+
+@pytest.mark.parametrize("network", NETWORKS)
+@pytest.mark.parametrize("most", [3, 25])
+def test_a_client_that_gives_up_beyond_a_bound_is_violated(network, most):
+    text = replaced(RETRIES, (NETWORKS[0], network), ("tries < 3", f"tries < {most}"))
+    assert answer(text) is answer(replaced(text, *UNBOUNDED)) is VIOLATED
+    with patch.object(EndlessRuns, "find", return_value=None):  # the run of the wider system is enough
+        assert answer(text) is answer(text, "evaluator") is VIOLATED
+
+
+def test_a_request_can_carry_a_number_that_doubles():
+    edits = (" and tries < 3", ""), ("tries + 1", "2 * tries + 1"), ("Order to", "Order(tries) to")
+    assert answer(replaced(RETRIES, *UNBOUNDED, *edits, ("Order from", "Order(n: Count) from"))) is VIOLATED
+
+
+def test_a_limit_of_zero_excludes_a_run_of_the_wider_system():
+    assert answer(replaced(RETRIES, ("timeouts <= 2", "timeouts <= 0"))) is CLEAN
+
+
+RESTARTS = """
+single role Job
+    fault crash
+    durable starts: 0..3 = 0
+    durable done: Bool = false
+    volatile running: Bool = false
+    action start
+        fair
+        require not running and starts < 3
+        starts := starts + 1
+        running := true
+    action finish
+        fair
+        require running
+        done := true
+liveness L
+    assuming no Job.crash
+    eventually Job.done
+instance small
+    crashes <= 1
+    allow deadlock
+"""
+
+
+def test_a_run_with_more_faults_than_the_limit_is_a_warning():
+    verdict = verdict_of(RESTARTS)
+    assert verdict.outcome is Outcome.PASSED
+    assert verdict.open_runs[0].message.endswith("quorate check t.spec -i small --set crashes=3")
+    assert answer(replaced(RESTARTS, ("crashes <= 1", "crashes <= 3"))) is VIOLATED
+
+
+def test_a_limit_on_nodes_that_stop_is_a_claim_of_the_design():
+    edits = ("single role", "sort Job\nrole"), ("fault crash", "fault stop"), ("    assuming no Job.crash\n", "")
+    verdict = verdict_of(replaced(RESTARTS, *edits, ("Job.done", "exists j in Job: j.done")) + "    Job = 2\n")
+    assert verdict.outcome is Outcome.PASSED and not verdict.open_runs
+    assert "L needs its limit on crashes: it fails if 2 nodes stop" in verdict.notes
+
+
+def test_a_run_with_more_faults_does_not_hide_one_without():
+    tires = "    durable naps: 0..9 = 0\n    timeout nap\n        naps := min(naps + 1, 9)\n    action start"
+    text = replaced(RESTARTS, ("    action start", tires), ("require running", "require running and naps < 9"))
+    with patch.object(EndlessRuns, "find", return_value=None):
+        assert answer(text + "    timeouts <= 1\n") is VIOLATED
+
+
+PAGES = """
+order Id from zero
+state table: Set[Id] = {}
+state done: Set[Id] = {}
+state awake: Bool = true
+define first(ids in Set[Id]) = {i in ids | size({k in ids | k < i}) < 2}
+action insert(i in Id)
+    require i not in done
+    table := table union {i}
+action poll
+    fair
+    require awake
+    let page = first(table)
+    done := done union page
+    table := table minus page
+    awake := page != {}
+liveness L
+    forall i in Id: i in table leads to i in done
+instance small
+    Id = 3
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("page", ["first(table)", "{i in table | size({k in table | k < i}) < 2}"])
+def test_a_name_for_a_set_changes_no_verdict(page):
+    assert answer(replaced(PAGES, ("first(table)", page))) is VIOLATED
+
+
+def test_a_run_that_may_owe_its_fairness_to_an_end_is_shown():
+    found = result(verdict_of(replaced(PAGES, ("k in ids", "k in Id"))), "L")
+    assert found.status is Status.UNKNOWN and found.trace.loop_from == 2 and found.message.endswith("--set Id=6")
+
+
+@pytest.mark.parametrize("work", [3_000, 6_000, 10_000, 30_000])
+def test_a_loop_is_not_dropped_when_the_budget_ends(work, monkeypatch):
+    monkeypatch.setattr(attempt, "WORK", work)
+    assert answer(BACKOFF) is not CLEAN
+
+
+def random_counting(chance):
+    """The text of a spec with one run, and whether that run reaches its goal within 300 steps."""
+    updates = ["a + 1", "a + 3", "a * 2", "a * 3 + 1", "a + b", "a + a / 2 + 1", "a + a % 3 + 1", "max(a, b) + 2"]
+    tests = ["a % K == 1", "b % K == 0", "a > b * K", "b > a + K", "a / K == 5", "a == K * K", "(a + b) % K == 2"]
+    a, b = chance.choice(updates), chance.choice(["b", "b + 1", "b + 5", "b * 2", "a", "a % 7"])
+    goal = " and ".join(each.replace("K", str(chance.randint(2, 16))) for each in chance.sample(tests, 2))
+    values, is_reached = {"a": 1, "b": 1}, False
+    for _ in range(300):
+        is_reached |= eval(goal.replace("/", "//"), values)
+        exec(f"a = {a}; b = {b}".replace("/", "//"), values)
+    text = f"type N = 0..\nstate a: N = 1\nstate b: N = 1\naction go\n    fair\n    a := {a}\n    b := {b}\n"
+    return f"{text}liveness L\n    eventually {goal}\ninstance i\n    N <= 6\n", is_reached
+
+
+@pytest.mark.slow
+def test_random_arithmetic_is_violated_only_if_its_run_misses_the_goal():
+    answers = []
+    for seed in range(300 if THOROUGH else 12):
+        text, is_reached = random_counting(Random(seed))
+        answers.append(answer(text))
+        assert answers[-1] in ((CLEAN, WARNING) if is_reached else (VIOLATED, UNKNOWN, WARNING)), text
+    assert {VIOLATED, CLEAN} <= {*answers}
