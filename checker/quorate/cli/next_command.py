@@ -15,6 +15,7 @@ from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, report_of
+from quorate.cli.skipping import advice_to_skip
 from quorate.report.results import Result
 from quorate.report.stored_names import is_about_start
 from quorate.source import Diagnostic, SpecError, is_module
@@ -59,6 +60,8 @@ def recommend(
         recommend_manual(console, code)
         return
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
+    if result.verdict is not None and context.info_name == "check" and (skip := _how_to_skip(result.verdict)):
+        console.note(f"  {skip}")
     if result.verdict is not None and _lacks_coverage(result.verdict, context):
         console.note("  `--coverage` shows which variables make the states grow")
     if result.verdict is not None and _may_fill_network(result.verdict, result.file):
@@ -75,6 +78,14 @@ def recommend(
         console.note(str(advice))
     elif code not in _WITHOUT_ADVICE and not can_resume:
         console.note(str(_after(result, context) or _manual(context)))
+
+
+def _how_to_skip(verdict: Verdict) -> str:
+    """The advice for a check that was cut short when only deadlocks or liveness were open, or else an empty text."""
+    open_ = [p for p in verdict.properties if p.status is Status.UNKNOWN]
+    return (
+        advice_to_skip(open_) if verdict.cut and not verdict.failures and len(open_) < len(verdict.properties) else ""
+    )
 
 
 def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:

@@ -10,6 +10,7 @@ from quorate.language.passes.history import HistoryErrors
 from quorate.language.passes.lies import has_bound
 from quorate.language.passes.pipelines import for_instance, for_safety
 from quorate.search.reporting.expectations import as_written
+from quorate.verdict import PropertyResult, Status
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, REPEATED_LIES, WHOLE_PROOF, Item, Topic, expect_line
 
 
@@ -28,6 +29,15 @@ def checked_claims(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> t
     safety = (p for p in spec.properties if p.kind not in ("assume", "terminal"))
     claims = (*items_of(safety), *[NO_DEADLOCK] * (deadlock and not decl.allow_deadlock), *items_of(spec.liveness))
     return tuple(item for item in claims if decl.only is None or item.name in decl.only)
+
+
+def open_results(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> tuple[PropertyResult, ...]:
+    """The properties on the agenda of an instance, all undecided."""
+    kinds = {claim.name: claim.kind for claim in spec.claims}
+    return tuple(
+        PropertyResult(item.name, "deadlock" if item == NO_DEADLOCK else kinds[item.name], Status.UNKNOWN, item.place)
+        for item in checked_claims(spec, decl, deadlock=deadlock)
+    )
 
 
 def _bounds_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:

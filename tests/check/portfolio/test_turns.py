@@ -14,13 +14,14 @@ from quorate.check import instance as checking
 from quorate.check.portfolio import follow_up, team
 from quorate.check.portfolio.attempt import NoVerdict, Pulse
 from quorate.check.portfolio.members import HUNT, REDUCED
-from quorate.check.portfolio.merge import Contradiction, Results, harmless, wanted
+from quorate.check.portfolio.merge import Contradiction, Results, harmless
 from quorate.check.portfolio.policy import Policy, needs_plain_search
 from quorate.cli import run
 from quorate.report.formats.cache import is_answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.text.exploration import answer, report
 from quorate.report.text.style import Style
+from quorate.search.agenda import open_results
 from quorate.search.check import check
 from quorate.search.interpreted.reference import INTERPRETER, up_to
 from quorate.search.problem import Options
@@ -218,7 +219,7 @@ def test_a_member_without_memory_begins_again_after_the_plain_search():
 def test_a_member_can_begin_after_a_peak_of_memory(monkeypatch):
     spec = quorate.loads(COUNTER.format("", "allow deadlock")).typed
     decl, options = spec.instances[0], Options(budget=Budget(memory=1 << 30))
-    members = team.Team(spec, Results(decl, options, wanted(spec, decl, options)), Policy())
+    members = team.Team(spec, Results(decl, options, open_results(spec, decl, deadlock=True)), Policy())
     for used, ready in ((1 << 30, []), (0, members.seats)):
         monkeypatch.setattr("quorate.support.budget.memory_used", lambda used=used: used)
         assert members.ready(["Small"]) == ready
@@ -256,7 +257,7 @@ def test_a_small_frontier_never_lowers_the_weight():
 def test_a_hunt_is_asked_once_for_its_witnesses_when_nothing_else_is_open(witnessed, is_safe, interrupts):
     spec = quorate.loads(COUNTER.format("", "allow deadlock")).typed
     decl, options = spec.instances[0], Options()
-    results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
+    results = Results(decl, options, open_results(spec, decl, deadlock=True), harmless=harmless(spec))
     if is_safe:
         results.add(PROVES, check(spec, replace(decl, only=("Small",))))
     members = team.Team(spec, results, Policy(members=(HUNT,)))

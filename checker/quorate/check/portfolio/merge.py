@@ -8,12 +8,11 @@ from dataclasses import dataclass, field, replace
 from quorate.check.portfolio.members import Member
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.search.agenda import checked_claims
 from quorate.search.capabilities import Preserves
 from quorate.search.problem import Options
 from quorate.search.reporting.expectations import expectations
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
-from quorate.verdict.agenda import NO_DEADLOCK, Standing
+from quorate.verdict.agenda import Standing
 from quorate.verdict.check import checklist
 
 _UNIVERSAL = (Status.HOLDS, Status.UNREACHED)
@@ -21,15 +20,6 @@ _UNIVERSAL = (Status.HOLDS, Status.UNREACHED)
 
 class Contradiction(Exception):
     """Two engines have different results for a property, which means that one of them has a bug."""
-
-
-def wanted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[PropertyResult, ...]:
-    """The properties on the agenda of an instance, all undecided."""
-    kinds = {claim.name: claim.kind for claim in spec.claims}
-    return tuple(
-        PropertyResult(item.name, "deadlock" if item == NO_DEADLOCK else kinds[item.name], Status.UNKNOWN, item.place)
-        for item in checked_claims(spec, decl, deadlock=options.deadlock)
-    )
 
 
 def harmless(spec: ir.Spec) -> frozenset[str]:

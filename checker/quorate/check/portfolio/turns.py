@@ -9,12 +9,13 @@ from math import inf
 
 from quorate.check.engines import has_compiler
 from quorate.check.portfolio.head_start import HeadStart, Uncompiled
-from quorate.check.portfolio.merge import Results, harmless, wanted
+from quorate.check.portfolio.merge import Results, harmless
 from quorate.check.portfolio.plain_search import PlainSearch
 from quorate.check.portfolio.policy import FEW_STATES, Policy, is_large
 from quorate.check.portfolio.team import Seat, Team
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
+from quorate.search.agenda import open_results
 from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.liveness.results import doubt_reason
@@ -31,7 +32,7 @@ def take_turns(
     spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, plain: Engine, policy: Policy
 ) -> Verdict:
     """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
-    results = Results(decl, options, wanted(spec, decl, options), harmless=harmless(spec))
+    results = Results(decl, options, open_results(spec, decl, deadlock=options.deadlock), harmless=harmless(spec))
     if results.has_liveness:
         policy = policy.for_liveness()
     search = PlainSearch(partial(check, spec, decl, options, engine=plain))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -13,6 +14,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.options import memory_option, module_options, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
 from quorate.cli.output.report_files import output_file, target
+from quorate.cli.skipping import check_without_liveness
 from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
@@ -47,6 +49,7 @@ if TYPE_CHECKING:
     is_flag=True,
     help="Store hashes instead of states. The report shows how many may be missed.",
 )
+@click.option("--liveness/--no-liveness", default=True, help="Check the liveness properties.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
 @click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
 @module_options
@@ -60,6 +63,7 @@ def command(
     run: Exploration,
     engine: EngineChoice,
     go_on: bool,
+    liveness: bool,
     storage: Storage | None,
     dot: str | None,
     graph: str | None,
@@ -76,6 +80,7 @@ def command(
     search that is steered by --from, --via or --waypoints covers only some states. FILE can also be a TLA+ module.
     """
     from quorate.check.instance import check_instance, require_compatible, require_plain_search, unsteerable
+    from quorate.search.agenda import open_results
     from quorate.search.problem import Options
 
     if by is not None and not (dot or graph):
@@ -91,12 +96,17 @@ def command(
         run = replace(run, formats=run.formats.beside(dump))
 
     def explore(spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any) -> Verdict:
+        check = partial(with_options, budget, progress)
+        return check(spec, decl) if liveness else check_without_liveness(check, spec, decl)
+
+    def with_options(budget: Budget, progress: Any, spec: Spec, decl: InstanceDecl) -> Verdict:
         chosen = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, **options)
         if chosen.symmetry is None and (module := run.modules.get(spec.source.name)):
             chosen = replace(chosen, symmetry=module.uses_symmetry)  # so that the states are those of TLC
         if dump is not None:
             symmetry = state_dump.symmetry_for_dump(decl, chosen.symmetry)
             chosen = replace(chosen, symmetry=symmetry, keep_states=kept.append)
+        progress.wanted = open_results(spec, decl, deadlock=run.deadlock)
         verdict = check_instance(
             spec,
             decl,

@@ -16,8 +16,8 @@ _GROUPS = {
     "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length",
     "Input": "--config --library --without --only-specs --format --ignore --follow --initial --negative-balances "
     "--merge --concatenate",
-    "Method": "--engine --deadlock --symmetry --hash-compact --assurance --finite --k --recheck --hunt --first "
-    "--seed --cache",
+    "Method": "--engine --deadlock --liveness --symmetry --hash-compact --assurance --finite --k --recheck --hunt "
+    "--first --seed --cache",
     "Steering": "--from --run --via --waypoints",
     "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
     "Output": "--json --brief --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 "

@@ -9,6 +9,7 @@ import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Self
 
+from quorate.cli.skipping import advice_to_skip
 from quorate.report.text.style import printable, seconds
 from quorate.support.budget import Stopwatch
 from quorate.support.waiting import on_wait
@@ -16,7 +17,7 @@ from quorate.support.waiting import on_wait
 if TYPE_CHECKING:
     from quorate.cli.output.console import Console
     from quorate.search.progress import Decision, DiskProgress, Progress
-    from quorate.verdict import ObligationResult
+    from quorate.verdict import ObligationResult, PropertyResult
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
 """Seconds before the first plain line, and between plain lines."""
@@ -32,7 +33,10 @@ def sentence(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
     from quorate.search.engine import ReducedProgress
     from quorate.search.interpreted.simulate import WalkProgress
+    from quorate.search.progress import WorkProgress
 
+    if isinstance(progress, WorkProgress):
+        return f"{progress.stage}, {seconds(progress.seconds)}, {100 * progress.used:.0f} % of its budget"
     reduced = isinstance(progress, ReducedProgress)
     states = "reduced states" if reduced else "states"
     if isinstance(progress, WalkProgress):
@@ -133,6 +137,8 @@ class SearchProgress(ProgressLine):
 
     warned = ""
     announced: frozenset[str] = frozenset()
+    wanted: Sequence[PropertyResult] = ()
+    """The properties of a check, until it has said how to skip the last open ones."""
 
     def __enter__(self) -> Self:
         self.listening = on_wait.set(self._wait)
@@ -154,10 +160,15 @@ class SearchProgress(ProgressLine):
         if progress.warning not in ("", self.warned):
             self.warned = progress.warning
             self.say(progress.warning)
-        if self.due(progress.seconds):
+        elapsed = max(progress.seconds, self.clock.seconds if progress.stage else 0)  # a stage counts from its start
+        if self.due(elapsed):
             from quorate.support.machine import memory_used
 
-            self.show(sentence(progress, memory_used()), progress.seconds)
+            decided = {each.name for each in (*progress.decided, *progress.results)}
+            if decided and (advice := advice_to_skip([each for each in self.wanted if each.name not in decided])):
+                self.wanted = ()
+                self.say(advice)
+            self.show(sentence(progress, memory_used()), elapsed)
 
 
 class CountProgress(ProgressLine):
