@@ -8,6 +8,8 @@ import time
 from collections.abc import Callable
 from math import inf
 
+from quorate.support.lost_interrupts import repeat_lost_interrupts
+
 _SWITCH_INTERVAL = 1e-5  # seconds
 _REPEAT = 1.0  # seconds
 
@@ -35,6 +37,7 @@ class Interrupts:
 
     def __init__(self) -> None:
         self.is_allowed = self.is_waiting = False
+        repeat_lost_interrupts()
         signal.signal(signal.SIGTERM, debounced(self._handle))
         if signal.getsignal(signal.SIGINT) is signal.default_int_handler:  # shells disable it for background jobs
             signal.signal(signal.SIGINT, self._handle)

@@ -37,10 +37,15 @@ class Runs:
 
     def confirmed(self, verdict: Verdict) -> Verdict:
         """Raises Misfit or Difference. A run that the module does not confirm for a known reason decides nothing."""
-        results = tuple(
-            self._confirmed(each) if each.status is Status.VIOLATED else self._plain(each)
-            for each in verdict.properties
-        )
+        try:
+            results = tuple(
+                self._confirmed(each) if each.status is Status.VIOLATED else self._plain(each)
+                for each in verdict.properties
+            )
+        except Misfit:
+            if verdict.cut == "interrupted":  # a misfit would start the next search
+                raise KeyboardInterrupt from None
+            raise
         doubts = [
             new.message for old, new in zip(verdict.properties, results, strict=True) if new.status is not old.status
         ]

@@ -1,0 +1,64 @@
+"""A signal stops the command even if it arrives where Python discards exceptions, or with a result that is discarded."""
+
+import subprocess
+import sys
+from dataclasses import replace
+
+import pytest
+from quorate.check.instance import check_instance
+from quorate.search.problem import Options
+from quorate.tla.importer import Import, Request
+
+from tests.tla.importing import written
+
+PROGRAM = """
+import ctypes, signal, sys, weakref
+from quorate.cli.interrupts import Interrupts
+
+class Noisy:
+    def __del__(self):
+        send()
+
+def send(*_):
+    {}
+
+signal.signal(signal.SIGINT, signal.default_int_handler)
+Interrupts().allow()
+try:
+    {}
+    sys.exit(int("0".strip()))
+except KeyboardInterrupt:
+    print("stopped")
+"""
+
+
+def output_of(*lines):
+    done = subprocess.run([sys.executable, "-c", PROGRAM.format(*lines)], capture_output=True, text=True, check=True)
+    return done.stdout, done.stderr
+
+
+@pytest.mark.parametrize("name", ["SIGINT", "SIGTERM"])
+@pytest.mark.parametrize(
+    "place", ["[Noisy(), Noisy()]", "r = weakref.ref(set(), send)", "ctypes.CFUNCTYPE(None)(send)()"]
+)
+def test_a_signal_in_a_callback_is_raised_after_it(name, place):
+    assert output_of(f"signal.raise_signal(signal.{name})", place) == ("stopped\n", "")
+
+
+def test_another_error_in_a_callback_is_still_printed():
+    printed, errors = output_of("1 / 0", "Noisy()")
+    assert not printed and "ZeroDivisionError" in errors
+
+
+@pytest.mark.slow
+def test_an_interrupted_search_of_a_module_is_not_repeated_with_a_wider_range(tmp_path):
+    module = Import(Request(written(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x' = x + 1")))
+    searches = []
+
+    def search(spec, decl):
+        assert not searches
+        searches.append(check_instance(spec, decl, Options(threads=1), None, engine="interpreter"))
+        return replace(searches[0], cut="interrupted")
+
+    with pytest.raises(KeyboardInterrupt):
+        module.checked(search)
