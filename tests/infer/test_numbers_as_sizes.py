@@ -87,3 +87,25 @@ def test_the_first_scope_has_all_integers_up_to_the_least_size(assumed, last):
     plan = planned(spec(DOORS.format(assumed=assumed, guard="false", n=10)))
     integers = ScopeSizes(plan).first()[0].integers
     assert set(range(last + 1)) <= set(integers) and last + 2 not in integers
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("item", ["Set[Key]", "Map[Key, Bool]", "Seq[0..1, Key]", "Bunch"])
+def test_a_size_that_proofs_do_not_support_is_not_used_as_a_lemma(item: str) -> None:
+    text = f"""
+spec Rings
+sort Key
+record Bunch(keys: Set[Key])
+state made: 0..2 = 0
+state rings: Set[{item}] = {{}}
+action make(r in {item})
+    require made < 2
+    made := made + 1
+    rings := rings union {{r}}
+invariant Few
+    forall a, b, c in rings: a == b or b == c or a == c
+instance small
+    Key = 2
+"""
+    found = repair(spec(text), OPTIONS)
+    assert found.proved or found.stuck == "Few by make"

@@ -17,6 +17,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import Environment, SymbolicState
 from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
+from quorate.prove.logic.values import NotInLogic
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.support.frozen import frozen_by_identity
 
@@ -73,6 +74,14 @@ class Goals:
         if isinstance(premise, str):
             return t.and_(*(fact.formula for fact in self.plan.invariants if fact.source == premise))
         return self.truth(premise, self.plan.state.__getitem__)
+
+    def has_formula(self, clause: Conjecture) -> bool:
+        """Whether proofs support the clause. A sample can also evaluate others, such as the size of a set of sets."""
+        try:
+            self.formula(clause)
+        except NotInLogic:
+            return False
+        return True
 
     def is_direct(self, clause: Conjecture, goal: InductionGoal) -> bool:
         """Whether a goal can use a clause without an argument from sums to single elements, which solvers find hard."""

@@ -250,7 +250,8 @@ class Strengthening:
         return found
 
     def _usable(self, goal: InductionGoal, clauses: Sequence[Conjecture]) -> list[Conjecture]:
-        return [clause for clause in clauses if self._effort > 0 or self.goals.is_direct(clause, goal)]
+        supported = filter(self.goals.has_formula, clauses)
+        return [clause for clause in supported if self._effort > 0 or self.goals.is_direct(clause, goal)]
 
     def _own(self, goal: InductionGoal) -> list[Premise]:
         """The support of a goal so far, in a fixed order."""
