@@ -33,7 +33,8 @@ assume """
 )
 def test_a_size_that_the_spec_names_is_tried(assumed: str) -> None:
     found = verdict(f"{TEXT}{assumed}\n")
-    assert found.assurance is Assurance.PROVED and not found.size_limit
+    assert found.assurance is Assurance.PROVED
+    assert found.size_limit == (f"it assumes {assumed}" if "==" in assumed else "")
     assert not any("not enabled" in note for note in found.notes)
 
 

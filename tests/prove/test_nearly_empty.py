@@ -13,6 +13,7 @@ from quorate.language.load import load
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
 from quorate.prove.reporting.remarks import remarks_on
+from quorate.prove.reporting.scope import scope_of
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
 from quorate.support.budget import Stopped
@@ -75,7 +76,7 @@ def headline(lines: str, cache: bool = False) -> str:
         ("assume size(Table) <= spare", "one element of Table"),
         ("assume forall r in Rank: r <= zero", "one element of Rank"),
         ("assume exists s, t in Table: forall u in Table: u == s or u == t", "two elements of Table"),
-        (f"{SLIP}\nassume size(Table) == 2", "one element of Guest and at most two elements of Table"),
+        (f"{SLIP}\nassume size(Table) <= 2", "one element of Guest and at most two elements of Table"),
     ],
 )
 def test_the_answer_names_a_sort_that_must_be_tiny(lines: str, limit: str) -> None:
@@ -95,6 +96,24 @@ def test_the_answer_names_a_sort_that_must_be_tiny(lines: str, limit: str) -> No
 )
 def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
     assert headline(lines) == PROVED
+
+
+@pytest.mark.parametrize(
+    ("lines", "assumed", "sizes"),
+    [
+        ("assume size(Guest) > 1 and 1 == spare", "1 == spare", "a fixed value of spare"),
+        ("assume size(Guest) == 4", "size(Guest) == 4", "a fixed number of Guest"),
+        ("constant vip: Bool\ndefine Plain = not vip\nassume Plain", "not vip", "a fixed value of vip"),
+        (
+            "assume size(Guest) == spare + 3\nassume spare == 0",
+            "spare == 0 and size(Guest) == spare + 3",
+            "any number of Table, Rank",
+        ),
+    ],
+)
+def test_the_answer_names_a_fixed_setting(lines: str, assumed: str, sizes: str) -> None:
+    assert headline(lines) == f"proved, but it assumes {assumed}"
+    assert sizes in scope_of(load("seats.spec").written).sizes
 
 
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:

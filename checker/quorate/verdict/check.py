@@ -79,7 +79,7 @@ class Verdict:
     one. `sizes` are the sizes and limits of the instance, as pairs of texts in order of declaration. Proofs have
     `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
     early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
-    `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
+    `size_limit` says how the assumptions of a proof fix a setting or keep a sort or an order tiny, if they do.
     A proof that calls a property proved has a `validation`, and a `scope` if it is for every size. A search
     `checks_assertions` if the spec has some; only a false one has a result.
 

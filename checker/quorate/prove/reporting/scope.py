@@ -9,6 +9,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.traverse import reached
+from quorate.prove.reporting.fixed_settings import fixed_settings
 from quorate.verdict import ProofScope
 
 _FAULTS = {
@@ -26,10 +27,14 @@ def scope_of(spec: ir.Spec) -> ProofScope:
 
 
 def _sizes(spec: ir.Spec) -> Iterator[str]:
+    sorts = [each.name for each in (*spec.sorts, *spec.orders) if each.name not in spec.fixed_sizes]
+    constants, fixed = [each for each in spec.constants if each.origin is None], fixed_settings(spec)
     groups = {
-        "any number of": [each.name for each in (*spec.sorts, *spec.orders) if each.name not in spec.fixed_sizes],
+        "any number of": [name for name in sorts if name not in fixed],
+        "a fixed number of": [name for name in sorts if name in fixed],
         "exactly one": [*spec.fixed_sizes],
-        "any value of": [_constant(each) for each in spec.constants if each.origin is None],
+        "any value of": [_constant(each) for each in constants if each.name not in fixed],
+        "a fixed value of": [each.name for each in constants if each.name in fixed],
         "no bound on": [each.name for each in spec.constants if each.origin is ir.Origin.BOUND],
     }
     yield from (f"{words} {', '.join(names)}" for words, names in groups.items() if names)

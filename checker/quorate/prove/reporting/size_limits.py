@@ -18,10 +18,11 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SetV
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
+from quorate.prove.reporting.fixed_settings import fixed_settings
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.smtlib import Writer
-from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.solver.strategies import ENCODINGS, QueryEncoding
 from quorate.prove.witness.start import Starts
 
 _SECONDS = 0.2  # of work for each limit
@@ -30,8 +31,15 @@ _SEVERAL = 3
 
 
 def size_limit(plan: ProofPlan, starts: Starts) -> str:
-    """How the sizes are limited, in words. Empty if each sort and order has a witness with several elements."""
-    sorts = [sort for sort in instance_sorts(plan.spec) if sort.name not in plan.spec.fixed_sizes]
+    """How the sizes and constants are limited, in words. Empty if none is fixed or tiny."""
+    fixed = fixed_settings(plan.spec)
+    sorts = [sort for sort in instance_sorts(plan.spec) if sort.name not in (*plan.spec.fixed_sizes, *fixed)]
+    assumed = f"it assumes {' and '.join(dict.fromkeys(fixed.values()))}" if fixed else ""
+    return ", and ".join(filter(None, (_tiny_sizes(plan, starts, sorts), assumed)))
+
+
+def _tiny_sizes(plan: ProofPlan, starts: Starts, sorts: Sequence[ty.Sort | ty.Order]) -> str:
+    """Empty if each of the sorts has a witness with several elements."""
     if starts.exist({sort.name: _SEVERAL for sort in sorts}, briefly=True):
         return ""
     facts = (*starts.facts, *_singletons(plan))
@@ -46,9 +54,9 @@ def size_limit(plan: ProofPlan, starts: Starts) -> str:
     return ", and ".join(parts)
 
 
-def follows(plan: ProofPlan, facts: Sequence[Assumption], goal: Term) -> bool:
+def follows(plan: ProofPlan, facts: Sequence[Assumption], goal: Term, encoding: QueryEncoding | None = None) -> bool:
     """Whether the solver shows with little work that the facts imply the goal."""
-    encoding = ENCODINGS["pairs of sums" if any(has_sum(plan, fact) for fact in facts) else "plain"]
+    encoding = encoding or ENCODINGS["pairs of sums" if any(has_sum(plan, fact) for fact in facts) else "plain"]
     script, limit = Writer(plan.vocabulary, encoding.style).script(facts, goal), steps(_SECONDS)
     with closing(SolverProcess()) as child:
         return child.ask(encoding.request(script, limit), patience(limit))["answer"] == "unsat"

@@ -123,7 +123,7 @@ class Parameters:
         formulas: dict[Definition, Term | None] = {}
         while new := [each for each in self._settings if each in self.fixed and each not in formulas]:
             formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
-        order = [stated("elements_are_ordered_as_configured")] if self.values.has_used_order else []
+        order = [CONFIGURED_ORDER] if self.values.has_used_order else []
         named = {setting for setting, formula in formulas.items() if formula and formula.form is Form.NAMED}
         replaced = (stated(f"{x.name}_is_replaced") for x in self._model.replaced_definitions if x not in named)
         return [*filter(None, map(formulas.get, self._settings)), *replaced, *order]
@@ -186,6 +186,9 @@ def elements(sort: Constant) -> frozenset[Value]:
 def stated(word: str) -> Term:
     """A true formula with this name."""
     return Term(Form.NAMED, BOOL, (TRUE,), Name(word, None, local=False))
+
+
+CONFIGURED_ORDER = stated("elements_are_ordered_as_configured")
 
 
 def _whole(sort: Constant) -> Term:

@@ -8,6 +8,8 @@ from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, number, truth
 from quorate.tla.translate.types import INT, Enum, Map, Record, Seq, SetOf, Sort, Tuple, Types, find
 
+_LEAST = "least"
+
 
 class Unordered(Exception):
     """The values of two members of a union alternate in the order."""
@@ -25,7 +27,12 @@ def first(ty: Types, among: Term) -> Term:
 
     if ty.is_ordered(sets.item_type(among)):
         return sets.chosen(sets.each_of("e", among), among, TRUE)
-    return logic.helper(ty, "least", {"items": among}, least)
+    return logic.helper(ty, _LEAST, {"items": among}, least)
+
+
+def is_order_written(ty: Types) -> bool:
+    """Whether `first` has spelled out the order. A proof can then use it, unlike the order of a plain `choose`."""
+    return any(each.word == _LEAST for each in ty.helpers.values())
 
 
 def _by_difference(ty: Types, a: Term, b: Term, if_equal: Term) -> Term:

@@ -13,7 +13,7 @@ from quorate.tla.resolve.expressions import Level
 from quorate.tla.translate import logic
 from quorate.tla.translate.cases import Case
 from quorate.tla.translate.fairness import Bounds, Fairness, Pattern
-from quorate.tla.translate.parameters import elements
+from quorate.tla.translate.parameters import CONFIGURED_ORDER, elements
 from quorate.tla.translate.properties import Goal, Kind, Property
 from quorate.tla.translate.sharing import with_lets
 from quorate.tla.translate.statements import Statement, Verb, writes
@@ -28,6 +28,7 @@ from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.expressions import OLD, Expressions, Style
 from quorate.tla.write.layout import INDENT, Doc, Group, Mark, has_word, lines, listed
 from quorate.tla.write.names import Names, identifier
+from quorate.tla.write.ordering import is_order_written
 from quorate.tla.write.ranges import Ranges
 from quorate.tla.write.scope import Precedence
 
@@ -86,6 +87,7 @@ class _Writer:
         assumptions = self._section(self._assumptions)
         self._expressions.constants |= translation.parameters.used()
         instance = self._section(lambda: self._instance(sorts))
+        assumptions += self._section(self._assumed_order)
         constants = self._section(lambda: self._constants(sorts)) + self._section(self._distinct_elements)
         parts = [self._section(self._head), constants + assumptions, self._section(self._declarations), state]
         parts += [self._section(self._definitions), body, instance]
@@ -135,6 +137,12 @@ class _Writer:
             self._add("# The translation depends on these settings of the configuration.")
         for term in self._translation.fixed:
             self._add(Group("assume ", self._expressions.formula(term)))
+
+    def _assumed_order(self) -> None:
+        """Any formula can spell out the order, so this is written after all of them."""
+        if is_order_written(self._translation.ty) and CONFIGURED_ORDER not in self._translation.fixed:
+            self._add("# If several values fit a `CHOOSE`, another configuration can make it take another one.")
+            self._add(Group("assume ", self._expressions.formula(CONFIGURED_ORDER)))
 
     def _distinct_elements(self) -> None:
         """Model values differ, and the translation can depend on that."""
