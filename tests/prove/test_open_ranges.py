@@ -43,9 +43,7 @@ def test_the_properties_are_proved_and_the_range_is_reported():
     assert (found.assurance, statuses(found)) == (Assurance.INCONCLUSIVE, {"Behind": Status.HOLDS})
     assert found.open_ranges == ("range of entries",)
     assert found.properties[0].message == "the range of `entries`, `read` is open"
-    assert any(
-        "`entries` is not proved to fit `0..3`" in x and "`type Count = 0..` would fit" in x for x in found.notes
-    )
+    assert any("`entries` is not proved to fit `0..3`" in x and "`type Count = 0..`" in x for x in found.notes)
 
 
 @pytest.mark.parametrize("claim", ["length(entries) <= 3", "read <= 3", "read < 100 or entries == []"])
@@ -60,7 +58,7 @@ def test_a_range_that_fails_at_both_ends():
     assert statuses(found)["Modest"] is Status.UNKNOWN
     found = verdict(f"{text}invariant InDebt\n    balance <= 0\n")
     assert statuses(found)["InDebt"] is Status.HOLDS
-    assert any("`type Count = ..` would fit" in note for note in found.notes)
+    assert any("`type Count = ..`" in note for note in found.notes)
 
 
 def test_an_undefined_operation_beside_the_range_still_blocks():
@@ -83,7 +81,7 @@ instance three
 """
     found = verdict(text)
     (line,) = {o.diagnosis.advice.split("`")[1] for o in found.obligations if o.diagnosis} | {
-        note.split("`")[1] for note in found.notes if note.startswith("the spec needs")
+        note.split("`")[1] for note in found.notes if note.startswith("if the real system")
     }
     assert line == "assume slots-1 >= 0"
     assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
@@ -117,7 +115,7 @@ invariant Some
 )
 def test_the_advised_assumption_about_a_constant_completes_the_proof(lines, assumption):
     text = CONSTANTS.format(lines)
-    (line,) = (note.split("`")[1] for note in verdict(text).notes if note.startswith("the spec needs"))
+    (line,) = (note.split("`")[1] for note in verdict(text).notes if note.startswith("if the real system"))
     assert line == f"assume {assumption}"
     assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
 
@@ -138,7 +136,7 @@ def test_the_advised_assumption_about_a_constant_completes_the_proof(lines, assu
 def test_no_assumption_is_advised_that_is_contradictory_or_does_not_help(lines):
     found = verdict(CONSTANTS.format(lines))
     assert found.assurance is not Assurance.PROVED
-    assert not any(note.startswith("the spec needs") for note in found.notes)
+    assert not any(note.startswith("if the real system") for note in found.notes)
 
 
 def test_a_spec_with_only_liveness_keeps_its_report():
@@ -170,3 +168,21 @@ def test_safety_is_not_claimed_while_an_error_is_possible_without_the_range(stat
     assert verdict(JOURNAL).is_safe_without_ranges
     found = verdict(f"{JOURNAL}action look\n    {statement}\n")
     assert not found.is_safe_without_ranges and "the properties hold" not in found.reason
+
+
+def test_nothing_is_claimed_about_a_wider_type():
+    """With `type Seat = 0..`, `board` violates the invariant."""
+    found = verdict("""
+spec Seats
+type Seat = 0..2
+state sold: Seat = 0
+state standing: Bool = false
+action sell
+    sold := sold + 1
+action board(s in Seat)
+    standing := s > 2
+invariant Seated
+    not standing
+""")
+    assert found.reason == "the range of `sold` is open; the properties hold until a value leaves it"
+    assert not any("would fit" in note for note in found.notes)

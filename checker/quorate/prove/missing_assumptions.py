@@ -1,4 +1,4 @@
-"""The `assume` that a spec lacks about its constants, such as `N >= 0`. It is only advice."""
+"""The `assume` about constants, such as `N >= 0`, that proves a failed obligation. A lemma may do so too."""
 
 from __future__ import annotations
 
@@ -53,7 +53,8 @@ def with_advice(
         replace(o, diagnosis=replace(o.diagnosis, advice=advice)) if o.diagnosis and o.name in helped else o
         for o in found.obligations
     )
-    return replace(found, obligations=tuple(obligations), notes=(*found.notes, f"the spec needs {advice}"))
+    note = f"if the real system guarantees it, add {advice}"
+    return replace(found, obligations=tuple(obligations), notes=(*found.notes, note))
 
 
 def ranges_in(plan: ProofPlan, type_: ty.Type) -> Iterator[ty.Range]:

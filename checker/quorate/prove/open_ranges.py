@@ -1,7 +1,8 @@
 """Proofs of the properties when only the declared ranges of some variables are not proved.
 
 The properties are proved again by a plan that neither assumes nor demands the failed ends of these ranges. Its steps
-include those of the spec, so what the kernel accepts of it holds in each state that the spec reaches.
+include those of the spec, so what the kernel accepts of it holds in each state that the spec reaches. This says
+nothing about a spec with wider types, because parameters, quantifiers and `any` keep their declared ranges.
 """
 
 from __future__ import annotations
@@ -27,6 +28,8 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
     """The verdict with the properties that hold without the failed ends, and with advice about ranges and constants."""
     if missing := missing_assumptions(plan, _failed(plan, results)):
         found = with_advice(found, plan, _failed(plan, results), missing)
+    if found.violations:
+        return found
     kept, accepted = dict[str, RangeEnds](), Accepted()
     while (names := _open_variables(plan, results)) and any(kept.get(name) is not RangeEnds.NONE for name in names):
         kept |= {name: RangeEnds.NONE if name in kept else RangeEnds.LOW for name in names}
@@ -34,7 +37,7 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
     failed, listed = _failed(plan, results), ", ".join(f"`{name}`" for name in kept)
     notes = [_advice(plan, name, ends) for name, ends in kept.items() if not missing and not failed]
     if kept and failed:
-        notes.append(f"without the range of {listed}, the proof fails at `{failed[0].name}`")
+        notes.append(f"if it does not assume the range of {listed}, the proof fails at `{failed[0].name}`")
 
     def row(p: PropertyResult) -> PropertyResult:
         if p.status is not Status.UNKNOWN or p.name not in accepted.proved or p.kind == "liveness":
@@ -46,7 +49,7 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
     is_safe = accepted.safe and not failed and all(p.status is Status.HOLDS or p.kind == "liveness" for p in rows)
     found = replace(found, properties=rows, notes=(*found.notes, *notes), is_safe_without_ranges=is_safe)
     if is_safe and all(p.status is Status.HOLDS for p in rows):
-        return replace(found, reason=f"the properties hold without the range of {listed}, which is open")
+        return replace(found, reason=f"the range of {listed} is open; the properties hold until a value leaves it")
     return found
 
 
@@ -69,4 +72,4 @@ def _advice(plan: ProofPlan, name: str, ends: RangeEnds) -> str:
     ranges = [*dict.fromkeys(ranges_in(plan, next(v.type for v in plan.spec.variables if v.name == name)))]
     declared = " or ".join(f"`{ty.show(x)}`" for x in ranges)
     wider = " or ".join(dict.fromkeys(f"`type Count = {text(x.low.span) * (ends is RangeEnds.LOW)}..`" for x in ranges))
-    return f"`{name}` is not proved to fit {declared}. It needs a lemma, or else an unbounded type: {wider} would fit"
+    return f"`{name}` is not proved to fit {declared}. Add a lemma, or try an unbounded type such as {wider}"

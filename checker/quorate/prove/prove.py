@@ -142,7 +142,7 @@ def _proof(
     found = _cut_short(replace(found, seconds=clock.seconds, seed=options.seed), discharger.cut)
     if (not options.portfolio and not accepted.complete) or (options.is_abstract and not accepted.safe):
         return found, accepted
-    if not (accepted.complete or found.cut or found.violations):
+    if not (accepted.complete or found.cut):
         loosely = partial(_loose_proof, spec, options, known, cache, _Witnesses(starts, has_start), progress)
         try:
             found = with_open_ranges(found, obligations, results, loosely)
