@@ -94,7 +94,7 @@ def test_violation_in_a_cut_proof_is_not_a_final_answer():
     assert (found.assurance, found.cut, is_answer(found)) == (Assurance.VIOLATED, "interrupted", False)
 
 
-def test_vacuity_check_that_ran_out_of_time_is_not_cached(monkeypatch):
+def test_vacuity_check_that_ran_out_of_time_claims_nothing(monkeypatch):
     decide = FiniteCheck.decide
 
     def slow_for_guards(check, facts, *rest, **options):
@@ -103,5 +103,4 @@ def test_vacuity_check_that_ran_out_of_time_is_not_cached(monkeypatch):
 
     with monkeypatch.context() as patch:
         patch.setattr(FiniteCheck, "decide", slow_for_guards)
-        assert any("not enabled" in note for note in prover.prove(spec(TRUE), OPTIONS).notes)
-    assert not any("not enabled" in note for note in prover.prove(spec(TRUE), OPTIONS).notes)
+        assert not any("not enabled" in note for note in prover.prove(spec(TRUE), OPTIONS).notes)

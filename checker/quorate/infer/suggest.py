@@ -24,7 +24,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.engine import Unavailable
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
-from quorate.verdict import ObligationResult, Verdict
+from quorate.verdict import InductionFailure, ObligationResult, Verdict
 
 _SECONDS = 10.0  # for one obligation, unless the budget has another limit
 _BRIEF = 8.0  # for the first suggestion, with its sample
@@ -73,13 +73,15 @@ def _suggested(
     goals = Goals(planned(spec, in_transit=verdict.needs_declared_network))
     done = ProofProgress(len(verdict.obligations), len(verdict.obligations))
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
+    failures = {o.name: o.failure for o in verdict.obligations if o.failure}
     found: dict[str, tuple[str, ...]] = {}
     note = "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"
     try:
         source()
         for o in (o for o in goals.plan.obligations if o.name in wanted):
             progress(done)
-            found[o.name] = clause_texts(spec, [clause.formula for clause in _support(goals, o, source, options)])
+            clauses = _support(goals, o, failures[o.name], source, options)
+            found[o.name] = clause_texts(spec, [clause.formula for clause in clauses])
         note = note if any(found.values()) else "no lemma was found to suggest; `quorate infer` tries harder"
     except Unavailable as reason:
         note = f"no lemmas are suggested, because that needs native code: {reason}"
@@ -106,7 +108,7 @@ class _TooLong(Exception):
 
 
 def _support(
-    goals: Goals, o: Obligation, source: Callable[[], ClauseSource], options: ProofOptions
+    goals: Goals, o: Obligation, failure: InductionFailure, source: Callable[[], ClauseSource], options: ProofOptions
 ) -> list[Conjecture]:
     """Clauses from which the obligation follows in the first small scope in which it needs any."""
     turn = options.total.turn(options.budget.suggest)
@@ -117,7 +119,8 @@ def _support(
 
     with closing(Strengthening(goals, source, working)) as search:
         search.require([o])
-        for scope in ScopeSizes(goals.plan).first():
+        sizes = ScopeSizes(goals.plan)
+        for scope in (*sizes.first(), sizes.of(failure)):
             search.add_scope(scope)
         with suppress(_Enough):
             search.attempt(_LIMITS)

@@ -17,9 +17,10 @@ from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.finite_scope import COUNTED_SIZES, FiniteCheck, contradiction, scope
+from quorate.prove.solver.finite_scope import COUNTED_SIZES, FiniteCheck, contradiction, scope, with_integers
 from quorate.prove.solver.grounding import FiniteScope, instances
 from quorate.verdict import InductionFailure
+from quorate.verdict.values import BagValue, MapValue, RecordValue, SeqValue, SetValue
 
 _CHEAP = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
 _LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
@@ -50,13 +51,16 @@ class ScopeSizes:
         return (each for each in scopes if sum(instances(formula, each) for formula in formulas) <= _CHEAP)
 
     def of(self, failure: InductionFailure) -> FiniteScope:
-        """The scope with the sizes of a counterexample."""
+        """The scope with the sizes and the integers of a counterexample."""
         spec, two, sizes = self.plan.spec, scope(self.plan, 2), dict(failure.sizes)
         own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
         found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
         names = size_constants(spec)
         numbers = (x for name, x in failure.trace.constants if name in names and isinstance(x, int))
-        return _up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
+        found = _up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
+        trace = failure.trace
+        values = (trace.constants, trace.states[:1], *(step.arguments for step in trace.steps))
+        return with_integers(found, _integers_in(values))
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
         spec, found = self.plan.spec, scope(self.plan, sorts)
@@ -68,6 +72,18 @@ class ScopeSizes:
         integers = range(_LONGEST_QUEUE + 1) if _counts_only_in_queues(spec) else found.integers
         found = replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
         return _up_to(self.plan, found, self.least_number)
+
+
+def _integers_in(value: object) -> Iterator[int]:
+    """The integers in the values of a trace. A map lists all its keys, so these do not count."""
+    match value:
+        case int():
+            yield int(value)
+        case MapValue(entries):
+            yield from _integers_in(tuple(entry for _, entry in entries))
+        case tuple(parts) | RecordValue(fields=parts) | SetValue(parts) | BagValue(parts) | SeqValue(parts):
+            for part in parts:
+                yield from _integers_in(part)
 
 
 def _up_to(plan: ProofPlan, small: FiniteScope, number: int) -> FiniteScope:

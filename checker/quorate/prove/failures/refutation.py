@@ -20,6 +20,7 @@ from quorate.prove.solver.finite_scope import (
     without_slots,
 )
 from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.solver.model_integers import scopes_from_model
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork
 from quorate.prove.solver.results import Discharged
@@ -77,7 +78,9 @@ class Refuter:
             outcome, found = self._within(other, work, _COUNTED)
             yield found
             if isinstance(outcome, FiniteUnknown):
-                return
+                break
+        for other in scopes_from_model(self.plan, o.facts, o.goal):
+            yield self._within(other, work, _COUNTED)[1]
 
     def _within(
         self, other: FiniteScope, work: ObligationWork, limit: float | None

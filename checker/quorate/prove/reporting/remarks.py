@@ -1,5 +1,8 @@
 """Remarks on a proof that is true but nearly empty: an action is never enabled, the assumptions keep a sort tiny, or
-the image of a refinement never changes. Finite scopes suggest them, and they do not affect what is proved."""
+the image of a refinement never changes. They do not affect what is proved.
+
+Finite scopes suggest them, and the solver must confirm them, because a scope lacks most sizes and integers.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,8 @@ from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.reporting.size_limits import follows, has_sum, size_limit
-from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, other_scopes, without_slots
+from quorate.prove.solver.finite_scope import Core, FiniteCheck, contradiction, other_scopes, without_slots
+from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.witness.start import Starts
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
@@ -24,10 +28,10 @@ _SECONDS = 10.0
 
 @frozen
 class Remarks:
-    """`is_contradictory`: no state tried satisfies all properties. `idle`: the actions that none of them enables.
+    """`is_contradictory`: no state satisfies all properties. `idle`: the actions that no such state enables.
 
     `size_limit`: how the assumptions limit the sizes, or empty. `unchanged`: the refinements whose image no step
-    changes in any state tried.
+    changes in such a state.
     """
 
     is_contradictory: bool = False
@@ -48,16 +52,15 @@ def remarks_on(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: Starts) -
     premises = (*plan.axioms, *plan.ranges, *(fact for fact in plan.invariants if fact.source not in derived))
     found = Remarks(size_limit=size_limit(plan, starts))
     if not _seems_possible(plan, checks, premises):
-        is_tried = _seems_possible(plan, checks, plan.axioms) and not any(check.too_large for check in checks)
-        return replace(found, is_contradictory=is_tried)
+        return replace(found, is_contradictory=_has_contradiction(plan, checks, premises))
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
     changes = {name: [(*premises, *facts) for facts in ways] for name, ways in _image_changes(plan)}
     return replace(
         found,
-        idle=tuple(name for name, ways in guards.items() if not _seems_possible(plan, checks, *ways)),
-        unchanged=tuple(name for name, ways in changes.items() if not _seems_possible(plan, checks, *ways)),
+        idle=tuple(name for name, ways in guards.items() if _are_impossible_ways(plan, checks, ways)),
+        unchanged=tuple(name for name, ways in changes.items() if _are_impossible_ways(plan, checks, ways)),
     )
 
 
@@ -69,6 +72,21 @@ def _image_changes(plan: ProofPlan) -> Iterator[tuple[str, list[tuple[Assumption
             same = build.all_of([build.compare(x, "==", build.old(x)) for x in images])
             changes = ((step, t.not_(plan.evaluator.truth(same, step.after))) for step in plan.transitions)
             yield refinement.name, [(*step.guards, Assumption("change", x)) for step, x in changes if x != t.FALSE]
+
+
+def _are_impossible_ways(plan: ProofPlan, checks: Sequence[FiniteCheck], ways: Sequence[Sequence[Assumption]]) -> bool:
+    return not _seems_possible(plan, checks, *ways) and all(_has_contradiction(plan, checks, way) for way in ways)
+
+
+def _has_contradiction(plan: ProofPlan, checks: Sequence[FiniteCheck], facts: Sequence[Assumption]) -> bool:
+    """Whether the solver refutes the facts for every size. In a large spec, it needs the core of a finite scope."""
+    if follows(plan, facts, t.FALSE):
+        return True
+    if any(has_sum(plan, fact) for fact in facts):
+        return False
+    cores = (x for check in checks if isinstance(x := check.decide(facts, t.FALSE, model=False), Core))
+    encodings = (ENCODINGS["sizes"], ENCODINGS["marks"])
+    return any(follows(plan, [facts[i] for i in core.few], t.FALSE, each) for core in cores for each in encodings)
 
 
 def _seems_possible(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:

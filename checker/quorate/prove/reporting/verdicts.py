@@ -20,7 +20,7 @@ _NO_START = (
     "no initial state was found that satisfies the assumptions, so a proof may be vacuous; "
     "declare an instance that has one, and try it with `quorate check`"
 )
-_CONTRADICTORY = "no state with a few elements of each sort satisfies all properties: they are contradictory"
+_CONTRADICTORY = "no state satisfies all properties: they are contradictory"
 
 
 def verdict(plan: ProofPlan, remarks: Remarks, results: Sequence[Discharged], accepted: Accepted) -> Verdict:
@@ -134,6 +134,6 @@ def _notes(plan: ProofPlan, remarks: Remarks) -> Iterable[str]:
     if any(p.kind == "terminal" for p in plan.spec.properties):
         yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
     for name in remarks.idle:
-        yield f"{name} is not enabled in any small state that satisfies the properties"
+        yield f"{name} is not enabled in any state that satisfies the properties"
     if plan.spec.provable and not stated(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"

@@ -32,6 +32,7 @@ from quorate.support.frozen import frozen
 from quorate.support.work import TooCostly
 
 _MOST_LITERALS = 8
+_MOST_ADDED = 24  # integers of a model or a counterexample
 _GROUNDING = 20.0  # seconds of work for the formulas of one query
 _MOST_ROWS = 1024  # possible members of a wide set without slots
 _MORE_ROWS = 10  # of a wide set, if a few were not enough; three nodes can each send to all
@@ -205,6 +206,12 @@ def scope(plan: ProofPlan, each: int) -> FiniteScope:
     sizes |= dict.fromkeys(plan.evaluator.signature.reified, each)
     integers, rows = range(each + 2), 0 if _lists_wide_type(plan) else max(3, each + 1)
     return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})), rows=rows)
+
+
+def with_integers(small: FiniteScope, integers: Iterable[int]) -> FiniteScope:
+    """The scope with these integers too; only the least ones if there are many."""
+    added = sorted({*integers}.difference(small.integers), key=abs)[:_MOST_ADDED]
+    return replace(small, integers=tuple(sorted((*small.integers, *added)))) if added else small
 
 
 def _lists_wide_type(plan: ProofPlan) -> bool:

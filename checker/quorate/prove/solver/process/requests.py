@@ -14,6 +14,7 @@ class Prove(TypedDict):
 
     `fresh`: use a new context. `statistics`: the answer has the `instances` of the quantifiers.
     `incremental`: share a solver with the other such queries of the context.
+    `integers`: the answer `sat` has the `integers` of the model.
     """
 
     op: Literal["prove"]
@@ -25,6 +26,7 @@ class Prove(TypedDict):
     thorough: bool
     fresh: bool
     incremental: NotRequired[bool]
+    integers: NotRequired[bool]
     statistics: NotRequired[bool]
     steps: int
 
@@ -93,6 +95,7 @@ class SolverAnswer(TypedDict, total=False):
     used: list[str]
     text: str
     instances: list[int]
+    integers: list[int]
     core: list[int]
     smallest: list[int]
     model: list[int]

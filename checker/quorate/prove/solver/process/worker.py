@@ -21,7 +21,7 @@ import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.incremental import IncrementalSolver
 from quorate.prove.solver.process.requests import Prove, Recheck, Request, SolverAnswer
-from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, in_core, taken
+from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, in_core, model_integers, taken
 from quorate.support.host import thread_time
 from quorate.support.processes import READY, collect_garbage_rarely
 
@@ -97,6 +97,8 @@ class Prover:
         if result == z3.unsat:
             used = (int(name.removeprefix("core ")) for name in _names_in_core(solver))
             answer["used"] = sorted({assertions[i][0] for i in used})
+        elif result == z3.sat and request.get("integers"):
+            answer["integers"] = model_integers(solver.model())
         return answer
 
 

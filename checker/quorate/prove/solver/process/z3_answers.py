@@ -31,6 +31,21 @@ def answer_of(solver: z3.Solver, result: z3.CheckSatResult) -> SolverAnswer:
     return {"answer": str(result), "reason": reason, "steps": taken(solver)}
 
 
+def model_integers(model: z3.ModelRef) -> list[int]:
+    """The numerals in the values of all constants and functions."""
+    todo, seen, found = [model[symbol] for symbol in model.decls()], set[int](), set[int]()
+    for part in todo:
+        if isinstance(part, z3.FuncInterp):
+            *entries, default = part.as_list()
+            todo += [default, *(x for entry in entries for x in entry)]
+        elif z3.is_int_value(part):
+            found.add(part.as_long())
+        elif z3.is_app(part) and part.get_id() not in seen:
+            seen.add(part.get_id())
+            todo += part.children()
+    return sorted(found)
+
+
 def taken(solver: z3.Solver) -> int:
     """The total number of steps in the solver's context."""
     statistics = solver.statistics()
