@@ -234,7 +234,7 @@ def test_a_definition_that_hides_one_of_the_library_gets_a_warning(quorate):
     [
         ('\\A n \\in {Len(s) : s \\in {IF x > 0 THEN "ab" ELSE "abcd"}} : n < 2', "a string is computed"),
         ('Tail(IF x > 0 THEN "ab" ELSE <<1, 2>>) # "b"', "the translation of this is undefined"),
-        ('Tail(IF x > 0 THEN "ab" ELSE <<1>>) \\in {"ab"} \\cup Seq(Int)', "the translation of this is undefined"),
+        ('Tail(IF x > 0 THEN "ab" ELSE <<1>>) \\in {"b"} \\cup Seq(Int)', "the translation of this is undefined"),
         ('(IF x > 0 THEN "a" ELSE "a") \\o "a" = "a"', "the translation of this is undefined|a string is computed"),
         ("IsLast(Cons(1, Cons(x, Nil)))", "the field `next`"),
         ("Cardinality([kids |-> {[kids |-> {x}]}].kids) = 0", "the field `kids`"),

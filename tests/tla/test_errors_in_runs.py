@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
+from quorate.tla.errors import Undefined
+from quorate.tla.importer import Import, Request
 
 from tests.tla.importing import result_of, verdict_of, written
 
@@ -108,3 +110,53 @@ def test_safety_beside_liveness_can_be_undefined(formula: str, section: str, las
 def test_liveness_is_not_evaluated_after_a_cut(tmp_path: Path) -> None:
     more = f"Cut == x < 2\nP == [](x >= 0) /\\ []<>({ONE} = 1)\n-- CONSTRAINT Cut PROPERTY P"
     assert result_of(verdict_of(written(tmp_path, f"{START}{EAGER}{COUNT}{more}"))) == "2"
+
+
+COMPARING = r"""CONSTANT Nil
+VARIABLES x, r, mixed
+Init == x = 0 /\ r = [t |-> "a", v |-> 0] /\ (mixed = "z" \/ mixed = 1)
+Next == x < LAST /\ x' = x + 1 /\ r' = r /\ mixed' = IF x = 0 THEN Nil ELSE "a"
+Inv == x = LAST => IF FORMULA THEN x > 0 ELSE x > 1
+-- INVARIANT Inv CONSTANT Nil = Nil
+"""
+
+
+def comparing(directory: Path, formula: str, last: int) -> str:
+    return written(directory, COMPARING.replace("FORMULA", formula).replace("LAST", str(last)))
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        'r = "a"', "mixed # 1", r'r \in {"a", "b"}', r"r \notin Nat \cup {Nil}", r"x - x \in {FALSE}", '{r} = {"a"}',
+        r'{r} \subseteq {"a"}', r'{r} \ {"a"} = {}', r"{r} \cap Nat = {}", '<<x, r>> = <<x, "a">>', "<<x, x>> = r",
+        r'r \in {[t |-> "a", v |-> "b"], [t |-> "c", v |-> "b"]}',
+    ],
+)  # fmt: skip
+def test_a_comparison_of_different_kinds_is_an_error_also_beyond_the_samples(formula: str, tmp_path: Path) -> None:
+    [error] = verdict_of(comparing(tmp_path, formula, 70)).violations
+    assert (error.code, error.place.line, len(error.trace.steps)) == ("Q1105", 7, 70)
+    assert error.message.startswith("this compares a")
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "mixed = 1", r"mixed \in Nat", "r = Nil", r"r \in 2..x", "r = <<>>", r'x > 1 /\ r = "a"',
+        'r = [t |-> "b", v |-> "b"]', '{r} = {"a", "b"}', r'{Nil, x} \subseteq {"a"}',
+    ],
+)  # fmt: skip
+def test_a_comparison_that_tlc_decides_or_skips_is_not_an_error(formula: str, tmp_path: Path) -> None:
+    assert result_of(verdict_of(comparing(tmp_path, f"~({formula})", 1))) == "3"
+
+
+def test_a_comparison_that_only_tlc_skips_gets_a_warning(tmp_path: Path) -> None:
+    module = Import(Request(comparing(tmp_path, r'\E k \in DOMAIN r : r[k] = "a"', 1)))
+    assert [each.code for each in module.warnings] == ["Q1113"]
+
+
+def test_import_reports_a_comparison_of_different_kinds(tmp_path: Path) -> None:
+    with pytest.raises(Undefined, match="compares a record or a function with a string"):
+        Import(Request(comparing(tmp_path, 'r = "a"', 2), is_kept=True))
+    [warning] = Import(Request(comparing(tmp_path, 'r = "a"', 70), is_kept=True)).warnings
+    assert (warning.code, warning.span.text) == ("Q1113", 'r = "a"')

@@ -43,7 +43,7 @@ def test_an_empty_view_leaves_one_state(view: str, tmp_path: Path) -> None:
     assert outcome(tmp_path, f"{COUNTER}V == {view}\n-- VIEW V") == "1"
 
 
-@pytest.mark.parametrize(("formula", "states"), [("On", "1"), ("~On", "3"), ("FALSE", "1"), ('x\' = "a"', "1")])
+@pytest.mark.parametrize(("formula", "states"), [("On", "1"), ("~On", "3"), ("FALSE", "1"), ("x' \\in {}", "1")])
 def test_a_constant_action_constraint_cuts_only_steps(formula: str, states: str, tmp_path: Path) -> None:
     text = f"CONSTANT On\n{COUNTER}Cut == {formula}\n-- CONSTANT On = FALSE ACTION_CONSTRAINT Cut"
     assert outcome(tmp_path, text) == states
@@ -239,7 +239,7 @@ Inv == Listed(IF x = 0 THEN All ELSE {}) = Listed(All)
         ("{<<2>>, <<1, 1>>, 0 :> 1, 3 :> 0}", "1"),
         (r"A \cup Z \cup {Early}", "1"),
         (r"[by : Z \cup {Late}]", "1"),
-        ("{[p |-> 1, q |-> 2], [r |-> 2], <<1>>, {1}, 3}", "1"),
+        ("{[p |-> 1, q |-> 2], [r |-> 2], <<1, 2, 3>>}", "1"),
         (r"[IF x = 0 THEN Z \cup {Early, Late} ELSE {} -> {1}]", "1"),
         ("{<<0 :> 1>>, <<2 :> 0>>}", "1"),
         (r"Z \cup {Early, Late}", "1"),
@@ -296,13 +296,19 @@ def test_an_unused_environment_needs_no_value(tmp_path: Path) -> None:
 # --- numbers and Booleans ---------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(
-    "text",
-    [
+def test_liveness_does_not_take_a_number_for_a_boolean(tmp_path: Path) -> None:
+    text = (
         "Init == x = <<>> /\\ n = 0\nTick == n < 300 /\\ n' = n + 1 /\\ x' = x\n"
         "A == n = 300 /\\ n' = n /\\ x' = <<1>>\nB == n = 300 /\\ n' = n /\\ x' = <<TRUE>>\n"
         "Next == Tick \\/ A \\/ B\nSpec == Init /\\ [][Next]_<<n, x>> /\\ WF_n(Tick) /\\ WF_x(B)\n"
-        "Live == <>(x = <<1>>)\n-- SPECIFICATION Spec PROPERTY Live",
+        "Live == <>(x = <<1>>)\n-- SPECIFICATION Spec PROPERTY Live"
+    )
+    assert outcome(tmp_path, f"VARIABLES n, x\n{text}") == "error"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
         "Init == n = 0 /\\ x \\in {TRUE, 1, 5}\nNext == UNCHANGED <<n, x>>",
         "Init == n = 0 /\\ (x = FALSE \\/ x = 0 \\/ x = 5)\nNext == UNCHANGED <<n, x>>",
     ],

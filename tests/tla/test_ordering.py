@@ -9,7 +9,7 @@ from tests.tla.importing import result_of, verdict_of, written
 DRAIN = """CONSTANTS Early, N, Late, n1, n2
 VARIABLE s
 Init == s = {{{}}}
-Next == s # {{}} /\\ s' = s \\ {{CHOOSE x \\in s: TRUE}}
+Next == s # {{}} /\\ s' = {{e \\in s: Cardinality({{e, CHOOSE x \\in s: TRUE}}) = 2}}  \\* it compares no kinds
 -- CONSTANTS Early = Early N = {{n1, n2}} Late = Late n1 = n1 n2 = n2
 """
 

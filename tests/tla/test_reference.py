@@ -36,7 +36,6 @@ def run(*numbers: int) -> list[State]:
         r"[a |-> <<{1}>>] \in [a : Seq(SUBSET {n \in Nat : n > 0})] \cup [b : STRING]",
         r"<<7, 7>> \in UNION {[1..n -> Int \ {0}] : n \in 0..3}",
         r"[n \in Nat |-> 0] [3] = 0 /\ <<3>> \notin [Nat -> Nat]",
-        r"1 # TRUE /\ 1 \notin BOOLEAN /\ TRUE \notin 0..1 /\ {} # <<>>",
         r"(CASE 1 > 2 -> 1 [] 2 > 1 -> 2 [] 3 > 1 -> 3) = 2",
         r"\E n \in {0, 1} : n = 0 \/ 1 \div 0 = 1",
     ],

@@ -38,6 +38,7 @@ _LIMITS = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 _AMBIGUOUS = "Q1108", "this result depends on the order of values, so TLC may get another", "make the choice unique"
 _HIDING = "Q1110", "this replaces an operator of a library, so TLC may get another result", "use a name of your own"
 _WEAKER = "Q1111", "the spec may have weaker fairness than this", "confirm a violation of liveness with the module"
+_CLASH = "Q1113", "this may compare values of different kinds, on which TLC stops", "make sure that the kinds agree"
 _UNCHECKED = "Q1109", "this assumption cannot be evaluated, so it is not checked", "make sure that it is true"
 
 
@@ -95,6 +96,7 @@ class Import:
                 found.append((span, "Q1112", message, f"write a tuple of all variables, with `{name}`"))
         weaker = dict.fromkeys(each.span for each in self._translation.fairness if not each.is_exact)
         found += ((each, *_WEAKER) for each in weaker if each and self._request.is_kept)
+        found += ((each, *_CLASH) for each in self._translation.ty.clashes if each and not self._choices.is_strict)
         return tuple(Diagnostic(code, text, span, hint, severity=Severity.WARNING) for span, code, text, hint in found)
 
     def checked(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
@@ -182,6 +184,8 @@ class Import:
             return
         if not misfit.is_too_small and not self._choices.cautious:
             self._choices = replace(self._choices, cautious=True)
+        elif not misfit.is_too_small and self._choices.is_strict and self._translation.ty.clashes:
+            self._choices = replace(self._choices, allows_clashes=True)  # a spec tries elements that TLC skips
         elif self._slack < _MOST_SLACK:
             self._slack += 1
             self._choices = replace(self._choices, deepest_action=2 * self._choices.deepest_action)

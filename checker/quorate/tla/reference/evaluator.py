@@ -96,7 +96,10 @@ class Evaluator:
 
     def is_initial(self, state: State) -> bool:
         conjuncts = self._specification.init
-        return bool(conjuncts) and all(self._holds(t, frame, [state], None) for t, frame in conjuncts)
+        try:
+            return bool(conjuncts) and all(self._holds(t, frame, [state], None) for t, frame in conjuncts)
+        except Undefined:  # as a test, `x = 1 \/ x = "a"` compares what TLC only assigns
+            return state in self.initial_states()
 
     def successors(self, state: State) -> Iterator[State]:
         """Constraints are ignored, and a state can occur several times."""

@@ -6,10 +6,11 @@ import operator
 from collections.abc import Callable
 from typing import Any
 
+from quorate.tla.clashes import clash_of
 from quorate.tla.errors import Refusal, TooLarge, Undefined
 from quorate.tla.reference.machine import Machine, Rule, placed, taking
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import check_size, mismatch
+from quorate.tla.reference.unlisted import check_size, incomparable, mismatch
 from quorate.tla.values import Function, entries, function
 
 _MOST_BITS = 63
@@ -104,7 +105,13 @@ def _joined(a: Any, b: Any) -> Any:
 def _equality(wanted: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
         left, right = map(m.code, t.parts)
-        return lambda frame: ((a := left(frame)) == (b := right(frame)) and type(a) is type(b)) is wanted
+
+        def run(frame: Frame) -> bool:
+            if clash := clash_of(a := left(frame), b := right(frame)):
+                raise placed(incomparable(clash), t)
+            return (a == b) is wanted
+
+        return run
 
     return taking(2, rule)
 

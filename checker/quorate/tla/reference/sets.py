@@ -7,6 +7,7 @@ from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
+from quorate.tla.clashes import KINDS, Clash, clash_in
 from quorate.tla.errors import Refusal, Unsupported
 from quorate.tla.reference.calls import unfolded
 from quorate.tla.reference.machine import Machine, Rule, lazy, placed, taking
@@ -17,6 +18,7 @@ from quorate.tla.reference.unlisted import (
     UnlistedFunction,
     UnlistedSet,
     check_size,
+    incomparable,
     listed,
     mismatch,
 )
@@ -77,7 +79,32 @@ def contains(items: AnySet, value: Any) -> bool:
         return items.has(value)
     if type(value) is bool:  # Python takes it for a number
         return any(each is value for each in items)
-    return value in items and not (type(value) is int and items == _BOOLEANS and bool in map(type, items))
+    return value in items and not (type(value) is int and items <= _BOOLEANS and bool in map(type, items))
+
+
+def _clash_with(items: AnySet, value: Any) -> Clash | None:
+    if isinstance(items, frozenset):
+        return clash_in(items, value)
+    kind = KINDS.get(type(value))
+    return next(((kind, KINDS[each]) for each in items.kinds if kind and kind != KINDS[each]), None)
+
+
+def _is_element(items: AnySet, value: Any) -> bool:
+    """Like `contains`, but a value that is missing must be comparable with the elements."""
+    if not (is_inside := contains(items, value)) and (clash := _clash_with(items, value)):
+        raise incomparable(clash)
+    return is_inside
+
+
+def _are_elements(m: Machine, part: AnySet, whole: AnySet) -> bool:
+    """`\\subseteq`. TLC can meet a comparable value that is missing before the others."""
+    clash = None
+    for each in m.each(part):
+        if not contains(whole, each) and not (clash := _clash_with(whole, each)):
+            return False
+    if clash:
+        raise incomparable(clash)
+    return True
 
 
 def _product(m: Machine, sets: Sequence[AnySet], has: Callable[[Any], bool], make: Callable[[Any], Any]) -> UnlistedSet:
@@ -87,7 +114,8 @@ def _product(m: Machine, sets: Sequence[AnySet], has: Callable[[Any], bool], mak
         return () if 0 in sizes else map(make, product(*[m.sorted(listed(each))[::way] for each in sets]))
 
     size = None if None in sizes else prod(each or 0 for each in sizes)
-    return UnlistedSet(has, elements, size, 0 not in sizes and any(map(_is_infinite, sets)), lambda: elements(-1))
+    is_infinite = 0 not in sizes and any(map(_is_infinite, sets))
+    return UnlistedSet(has, elements, size, is_infinite, lambda: elements(-1), (Function,))
 
 
 def _functions(m: Machine, ranges: dict[Any, AnySet]) -> UnlistedSet:
@@ -102,17 +130,17 @@ def _functions(m: Machine, ranges: dict[Any, AnySet]) -> UnlistedSet:
 
 def _all_functions(m: Machine, keys: AnySet, values: AnySet) -> UnlistedSet:
     return (
-        _infinite(lambda _: False)
+        _infinite(Function, lambda _: False)
         if _is_infinite(keys)
         else _functions(m, dict.fromkeys(m.sorted(listed(keys)), values))
     )
 
 
-def _infinite(has: Callable[[Any], bool]) -> UnlistedSet:
+def _infinite(kind: type, has: Callable[[Any], bool] = lambda _: True) -> UnlistedSet:
     def elements() -> Iterable[Any]:
         raise Unsupported("an infinite set cannot be listed", None, "use a finite set, for example with `<-`")
 
-    return UnlistedSet(has, elements, None, True)
+    return UnlistedSet(lambda value: type(value) is kind and has(value), elements, None, True, kinds=(kind,))
 
 
 def _is_infinite(items: AnySet) -> bool:
@@ -122,7 +150,7 @@ def _is_infinite(items: AnySet) -> bool:
 def _sequences(m: Machine, items: AnySet) -> AnySet:
     if items == frozenset():
         return frozenset({()})
-    return _infinite(lambda value: type(value) is tuple and all(contains(items, each) for each in value))
+    return _infinite(tuple, lambda value: all(contains(items, each) for each in value))
 
 
 def _subsets(m: Machine, items: AnySet) -> AnySet:
@@ -134,7 +162,7 @@ def _subsets(m: Machine, items: AnySet) -> AnySet:
         return (frozenset(each) for size in range(len(members) + 1)[::way] for each in combinations(members, size))
 
     size = 2 ** len(items) if isinstance(items, frozenset) else None
-    return UnlistedSet(has, elements, size, _is_infinite(items), lambda: elements(-1))
+    return UnlistedSet(has, elements, size, _is_infinite(items), lambda: elements(-1), (frozenset,))
 
 
 def _is_subset(part: AnySet, whole: AnySet) -> bool:
@@ -150,6 +178,7 @@ def _union(m: Machine, *sets: AnySet) -> AnySet:
         lambda: chain.from_iterable(map(m.each, sets)),
         is_infinite=any(map(_is_infinite, sets)),
         backwards=lambda: chain.from_iterable(map(m.backwards, sets[::-1])),
+        kinds=tuple(kind for each in sets if isinstance(each, UnlistedSet) for kind in each.kinds),
     )
 
 
@@ -161,18 +190,21 @@ def _kept(m: Machine, items: AnySet, keeps: Callable[[Any], bool]) -> AnySet:
         lambda v: items.has(v) and keeps(v),
         lambda: filter(keeps, m.counted(items)),
         backwards=lambda: filter(keeps, m.counted(m.backwards(items))),
+        kinds=items.kinds,
     )
 
 
 def _intersection(m: Machine, a: AnySet, b: AnySet) -> AnySet:
     if isinstance(a, frozenset) and isinstance(b, frozenset):
-        return a & b
+        return frozenset(each for each in m.sorted(a) if _is_element(b, each))
     a, b = (b, a) if isinstance(b, frozenset) or _is_infinite(a) else (a, b)
-    return _kept(m, a, b.__contains__)
+    return _kept(m, a, lambda each: _is_element(b, each))
 
 
 def _difference(m: Machine, a: AnySet, b: AnySet) -> AnySet:
-    return a - b if isinstance(a, frozenset) and isinstance(b, frozenset) else _kept(m, a, lambda each: each not in b)
+    if isinstance(a, frozenset) and isinstance(b, frozenset):
+        return frozenset(each for each in m.sorted(a) if not _is_element(b, each))
+    return _kept(m, a, lambda each: not _is_element(b, each))
 
 
 def _finished(m: Machine, t: Term, loose: bool, code: Code) -> Code:
@@ -217,7 +249,12 @@ def _interval(m: Machine, t: Term, loose: bool) -> Code:
             return frozenset(range(low, high + 1))
         whole = range(low, high + 1)
         return UnlistedSet(
-            lambda v: type(v) is int and low <= v <= high, whole.__iter__, high - low + 1, backwards=whole.__reversed__
+            lambda v: type(v) is int and low <= v <= high,
+            whole.__iter__,
+            high - low + 1,
+            False,
+            whole.__reversed__,
+            (int,),
         )
 
     return _finished(m, t, loose, run)
@@ -276,9 +313,9 @@ def _membership(wanted: bool) -> Rule:
 
         def run(frame: Frame) -> bool:
             value = element(frame)
-            return contains(items(frame), value) is wanted
+            return _is_element(items(frame), value) is wanted
 
-        return run
+        return _finished(m, t, True, run)
 
     return taking(2, rule)
 
@@ -290,16 +327,16 @@ RULES: dict[str, Rule] = {
     "set_of_records": _records,
     "set_of_functions": _on_sets(_all_functions),
     "boolean_set": lambda m, t, loose: lambda frame: _BOOLEANS,
-    "string_set": _on_sets(lambda m: _infinite(lambda value: type(value) is str)),
-    "Nat": taking(0, _on_sets(lambda m: _infinite(lambda value: type(value) is int and value >= 0))),
-    "Int": taking(0, _on_sets(lambda m: _infinite(lambda value: type(value) is int))),
+    "string_set": _on_sets(lambda m: _infinite(str)),
+    "Nat": taking(0, _on_sets(lambda m: _infinite(int, lambda value: value >= 0))),
+    "Int": taking(0, _on_sets(lambda m: _infinite(int))),
     "Seq": taking(1, _on_sets(_sequences)),
     "\\times": _on_sets(tuples),
     "\\powerset": taking(1, _on_sets(_subsets, needs_all=True)),
     "\\cup": taking(2, _on_sets(_union, needs_all=True)),
     "\\cap": taking(2, _on_sets(_intersection)),
     "\\setminus": taking(2, _on_sets(_difference)),
-    "\\subseteq": taking(2, _on_sets(lambda m, part, whole: _is_subset(part, whole))),
+    "\\subseteq": taking(2, _on_sets(_are_elements)),
     "\\union": taking(1, _flattened),
     "\\domain": taking(1, _domain),
     "\\dots_2": taking(2, _interval),

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeAlias
 
+from quorate.tla.clashes import Clash
 from quorate.tla.errors import TooLarge, Undefined
 from quorate.tla.values import Function, ModelValue, Value
 
@@ -22,7 +23,7 @@ _KINDS = {
 class UnlistedSet:
     """`elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
 
-    `backwards` gives the elements from the other end, if that is as cheap.
+    `backwards` gives the elements from the other end, if that is as cheap. `kinds` has types of its elements.
     """
 
     has: Callable[[Any], bool]
@@ -30,6 +31,7 @@ class UnlistedSet:
     size: int | None = None
     is_infinite: bool = False
     backwards: Callable[[], Iterable[Any]] | None = None
+    kinds: tuple[type, ...] = ()
 
     def __contains__(self, value: object) -> bool:
         return self.has(value)
@@ -59,6 +61,11 @@ def listed(items: AnySet) -> frozenset[Any]:
 def check_size(size: int) -> None:
     if size > MOST_ELEMENTS:
         raise TooLarge(f"this has more than {MOST_ELEMENTS:,} elements", None, "use smaller sets")
+
+
+def incomparable(clash: Clash) -> Undefined:
+    hint = "correct an operand; only a model value can be compared with values of any kind"
+    return Undefined("this compares {} with {}".format(*clash), None, hint)
 
 
 def mismatch(wanted: str, *values: object) -> Undefined:

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Any
 
+from quorate.tla.clashes import clash_in, clash_of
 from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Definition, Op
 from quorate.tla.values import Function, Order, Value, entries, function, has_one_text, is_same, mixes_kinds
@@ -26,9 +27,10 @@ _SIGNS: dict[str, Callable[[Any, Any], Any]] = {
 }  # fmt: skip
 _STRICT: dict[Op, Callable[..., Any]] = {
     Op.NOT: operator.not_, Op.IFF: operator.eq, Op.NEGATIVE: operator.neg,
-    Op.EQUAL: is_same,
+    Op.EQUAL: lambda a, b: is_same(a, b) or (bool(clash_of(a, b)) and _fail()),
+    Op.IN: lambda item, among: item in among or (bool(clash_in(among, item)) and _fail()),
     Op.SET: lambda *items: frozenset(items), Op.UNION: frozenset.union, Op.INTERSECTION: frozenset.intersection,
-    Op.DIFFERENCE: frozenset.difference, Op.SUBSET_EQ: frozenset.issubset, Op.IN: lambda item, among: item in among,
+    Op.DIFFERENCE: frozenset.difference, Op.SUBSET_EQ: frozenset.issubset,
     Op.FLATTEN: lambda sets: frozenset().union(*(_of_kind(each, _SET) for each in sets)),
     Op.CARDINALITY: len, Op.LENGTH: len, Op.CONCAT: operator.add,
     Op.TUPLE: lambda *items: items, Op.APPEND: lambda items, item: (*items, item), Op.HEAD: lambda items: items[0],

@@ -12,6 +12,7 @@ from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.actions import Actions
 from quorate.tla.translate.calls import Calls
+from quorate.tla.translate.clashes import clash_in, clash_of, for_some
 from quorate.tla.translate.context import Context, placed, primed
 from quorate.tla.translate.definedness import strict_operands, with_operands
 from quorate.tla.translate.membership import member
@@ -49,11 +50,13 @@ def enabling(formula: Closure) -> Sequence[Definition]:
 
 
 class Formulas(Context):
-    """One pass of the translation."""
+    """One pass of the translation. If it `is_strict`, a comparison on which TLC stops is undefined."""
 
-    def __init__(self, ty: Types, parameters: Parameters, variables: frozenset[str], deepest_action: int) -> None:
+    def __init__(
+        self, ty: Types, parameters: Parameters, variables: frozenset[str], deepest_action: int, is_strict: bool
+    ) -> None:
         super().__init__(ty, parameters)
-        self._deepest_action = deepest_action
+        self._deepest_action, self._is_strict = deepest_action, is_strict
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
 
@@ -67,6 +70,8 @@ class Formulas(Context):
                 if folded := self.calls.folded(closure):
                     return folded
                 raise
+        if closure.expr.span and None in self.ty.clashes:  # one in the library gets the place of its call
+            self.ty.clashes[closure.expr.span] = self.ty.clashes.pop(None)
         if len(self.ty.refusals) > earlier and (folded := self.calls.folded(closure)):
             del self.ty.refusals[earlier:]
             self.calls.forget()
@@ -132,7 +137,8 @@ class Formulas(Context):
                     return self.term(parts[1 if test is TRUE else 2])
                 return logic.conditional(ty, test, self.term(parts[1]), self.term(parts[2]))
             case Op.EQUAL | Op.IFF:
-                return logic.equality(ty, *map(self.term if closure.op is Op.EQUAL else self.formula, parts))
+                sides = [*map(self.term if closure.op is Op.EQUAL else self.formula, parts)]
+                return self._unless_clash(closure, logic.equality(ty, *sides), clash_of(ty, *sides))
             case Op.NEGATIVE:
                 return logic.arithmetic("-", number(0), self.integer(parts[0]))
             case Op.ARITHMETIC if data == "^":
@@ -142,6 +148,37 @@ class Formulas(Context):
             case Op.COMPARE:
                 return logic.comparison(data, *map(self.integer, parts))
         return self._of_sets(closure, parts) or self._of_functions(closure, parts) or _refuse(closure)
+
+    def _unless_clash(self, comparison: Closure, result: Term, clash: Term) -> Term:
+        if clash is FALSE:
+            return result
+        self.ty.clashes[comparison.expr.span] = None
+        return logic.conditional(self.ty, clash, UNDEFINED, result) if self._is_strict else result
+
+    def _membership(self, closure: Closure) -> Term:
+        """`\\in`, or an operator that tests each element of its first set in the second."""
+        ty, op, parts = self.ty, closure.op, closure.parts
+        left, right = parts[::-1] if op is Op.INTERSECTION and parts[0].is_unlisted() else parts
+        first = self.term(left) if op is Op.IN else self.set(left)
+        among = right if right.is_unlisted() or not first.type else self.set(right)
+
+        def is_inside(item: Term) -> Term:
+            return sets.contains(ty, among, item) if isinstance(among, Term) else member(self, item, among)
+
+        def stops(item: Term) -> Term:
+            clash = clash_in(ty, among, item)
+            return clash if clash is FALSE else logic.conjunction([logic.negation(is_inside(item)), clash])
+
+        if op is Op.IN:
+            return self._unless_clash(closure, is_inside(first), stops(first))
+        if isinstance(among, Term):
+            result = sets.related(ty, _RELATIONS[op], first, among)
+        else:
+            result = sets.restricted(_RELATIONS[op], first, is_inside)
+        if (clash := for_some(first, stops)) is not FALSE and op is Op.SUBSET_EQ:  # any other element can decide first
+            no_other = sets.for_all(first, lambda item: logic.disjunction([is_inside(item), clash_in(ty, among, item)]))
+            clash = logic.conjunction([clash, no_other])
+        return self._unless_clash(closure, result, clash)
 
     def _enabled_in_instance(self, action: Closure, mapped: Sequence[Definition]) -> Term:
         """There, an action chooses values for the variables of the instance, and not for what they stand for."""
@@ -153,7 +190,7 @@ class Formulas(Context):
                 raise Unsupported(message, action.expr.span, "write the action directly after `ENABLED`")
             values[names[each]] = value = self.term(Closure(Expr(Op.CALL, (), each.span, each), action.env))
             self.ty.assign(names[each], value.type)
-        inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action)
+        inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._deepest_action, self._is_strict)
         inner.mapped = names
         return Substitution(before=values)(inner.actions.enabled(action))
 
@@ -184,13 +221,8 @@ class Formulas(Context):
                 return sets.size(self.set(parts[0]))
             case Op.SUBSETS:
                 return sets.subsets(ty, self.set(parts[0]))
-            case Op.IN:
-                return member(self, self.term(parts[0]), parts[1])
-            case _ if op in _RELATIONS:
-                left, right = parts[::-1] if op is Op.INTERSECTION and parts[0].is_unlisted() else parts
-                if right.is_unlisted():
-                    return sets.restricted(_RELATIONS[op], self.set(left), lambda item: member(self, item, right))
-                return sets.related(ty, _RELATIONS[op], self.set(left), self.set(right))
+            case _ if op is Op.IN or op in _RELATIONS:
+                return self._membership(closure)
             case Op.FORALL | Op.EXISTS | Op.CHOOSE | Op.FILTER:
                 [(name, among)], body = self.bounds(closure)
                 test = self.formula(body) if name.type else TRUE

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from functools import partial
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -36,6 +37,7 @@ class Choices:
 
     It leaves out the properties and fairness conditions `without`. A spec that one keeps `is_kept`: it gets the
     assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to read.
+    One that is kept or `allows_clashes` takes values of different kinds to be unequal.
     """
 
     without: Collection[str] = ()
@@ -44,6 +46,11 @@ class Choices:
     cautious: bool = False
     deepest_action: int = 4
     symmetric: frozenset[Value] | None = None
+    allows_clashes: bool = False
+
+    @property
+    def is_strict(self) -> bool:
+        return not (self.is_kept or self.allows_clashes)
 
 
 @dataclass
@@ -89,7 +96,8 @@ class _Pass:
     def __init__(self, result: Translation, choices: Choices) -> None:
         self._result, self._choices, self._model = result, choices, result.model
         self._variables = frozenset(self._model.variables)
-        self._formulas = Formulas(result.ty, result.parameters, self._variables, choices.deepest_action)
+        self._new_formulas = partial(Formulas, result.ty, result.parameters, self._variables, choices.deepest_action)
+        self._formulas = self._new_formulas(is_strict=choices.is_strict)
         self._init, self._next, _, self._temporal = self._model.behaviour()
         self._whole = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
 
@@ -103,9 +111,19 @@ class _Pass:
         with placed(case.span):
             self._result.actions.append((case, self._formulas.actions.step(case.conjuncts)))
 
+    def _start(self) -> Start:
+        """A spec tests `Init` on values that TLC never tries, so only the reference evaluator reports a clash there."""
+        ty, unbounded = self._result.ty, self._choices.unbounded
+        clashes = ty.clashes.copy()
+        start = initial(self._formulas, self._init, self._variables, unbounded=unbounded)
+        if ty.clashes and start.conditions and self._choices.is_strict:
+            start = initial(self._new_formulas(is_strict=False), self._init, self._variables, unbounded=unbounded)
+        ty.clashes = clashes
+        return start
+
     def claims(self) -> None:
         result, formulas, config, named = self._result, self._formulas, self._model.config, self._model.named
-        result.start = initial(formulas, self._init, self._variables, unbounded=self._choices.unbounded)
+        result.start = self._start()
         for word in self._wanted(config.invariants):
             with _optional(word.text, word.span):
                 result.properties.append(properties.invariant(formulas, word.text, named(word)))

@@ -12,6 +12,7 @@ from dataclasses import field
 from itertools import pairwise
 from typing import Any, TypeAlias
 
+from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.errors import Unsupported
 from quorate.tla.values import Atom, Function, Order, Value
@@ -180,6 +181,8 @@ class Types:
         self.helpers: dict[Hashable, Any] = {}
         self.refusals: list[Unsupported] = []
         """Those that only count in the last pass, because wider types can remove their cause."""
+        self.clashes: dict[Span | None, None] = {}
+        """The comparisons whose operands may be of different kinds."""
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
@@ -375,7 +378,7 @@ class Types:
     def refresh(self) -> None:
         """Begins a pass."""
         self._table = {key: self._current(type_) for key, type_ in self._table.items()}
-        self.changed, self.helpers, self.refusals = False, {}, []
+        self.changed, self.helpers, self.refusals, self.clashes = False, {}, [], {}
 
     def _widen(self, key: Hashable, type_: Type, what: str) -> None:
         old = self._table.get(key, EMPTY)
