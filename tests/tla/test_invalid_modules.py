@@ -49,3 +49,35 @@ def test_no_substitution_is_ignored(given: str, message: str, tmp_path: Path) ->
     text = f"VARIABLE x\nInit == x = 0\nNext == x' = x\nI == INSTANCE A WITH {given}\nInv == I!P\n-- INVARIANT Inv\n"
     with pytest.raises(BadModule, match=message):
         Import(Request(written(tmp_path, f"{text}++ A\nVARIABLE x\nP == x # 5")))
+
+
+def with_definitions(directory: Path, text: str) -> Import:
+    own = "EXTENDS Sequences, A\nVARIABLE x\nInit == x = 0\nNext == x' = x\n" + text
+    others = "++ A\nLOCAL INSTANCE B WITH c <- 1\nLOCAL private == 1\npublic == 1\n++ B\nCONSTANT c\ninner(x) == 1"
+    return Import(Request(written(directory, f"{own}\n{others}")))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        r"F == \E x \in {} : TRUE", "F(public) == 1", "F(Len) == 1", "F(a, a) == 1", "F == LET Init == 1 IN Init",
+        r"F(a) == {1 : <<b, a>> \in {}}", "F(a) == SelectSeq(a, LAMBDA a : TRUE)", "F(F) == 1",
+        r"f[a \in {}] == CHOOSE f \in {} : TRUE", "RECURSIVE F(_) G(F) == 1 F(a) == 1",
+        "INSTANCE B WITH c <- 1 F(inner) == 1",
+    ],
+)  # fmt: skip
+def test_a_name_that_hides_another_is_refused(text: str, tmp_path: Path) -> None:
+    with pytest.raises(BadModule, match="is already declared"):
+        with_definitions(tmp_path, text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "F(later) == 1 later == 1", r"F == \E F \in {} : TRUE", "F(private, inner, Int) == [x |-> 1]",
+        r"F == CHOOSE a \in {a \in {} : TRUE} : TRUE", "F == LET RECURSIVE G(_) G(b) == 1 b == 2 IN b",
+        "INSTANCE B WITH c <- 1 F(c) == 1", "I == INSTANCE B WITH c <- 1 F(inner) == 1",
+    ],
+)  # fmt: skip
+def test_a_name_that_is_not_visible_can_be_declared_again(text: str, tmp_path: Path) -> None:
+    assert not with_definitions(tmp_path, text).warnings

@@ -83,7 +83,7 @@ def test_a_copy_has_the_value_that_tlc_gives_it(lines, expected, tmp_path: Path)
     ("head", "expected"),
     [
         ("Local, N\nV == F", "already has as a local name"),
-        ("OfM\nV == LET I == INSTANCE N IN I!F", "two instances have the name `I`"),
+        ("OfM\nV == LET I == INSTANCE N IN I!F", "`I` is already declared"),
         ("OfM, OfN\nV == I!G", "two instances have the name `I`"),
         ("M\nF == 1\nV == F", "`F` is declared twice"),
         ("OfM, Again\nV == I!F", 1),

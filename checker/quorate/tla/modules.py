@@ -45,7 +45,7 @@ _WITHOUT_OPERATORS = {
 }
 """Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends."""
 
-_PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
+PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
 _MISREAD = re.compile(r"\[\s*(?:Nat|Int|Real)(?=\s*(?:\|->|↦|:|\\in\b|∈))|\b(?:Nat|Int|Real)(?=\s*\()")
 """Fields, bound names and operators that the grammar takes for sets of numbers."""
@@ -201,7 +201,7 @@ def _outside_proofs(node: Node, kind: str) -> Iterator[Node]:
     while todo:
         if (node := todo.pop()).type == kind:
             yield node
-        if node.type not in _PROOFS and (kind == "instance" or node.type in ("source_file", "module")):
+        if node.type not in PROOFS and (kind == "instance" or node.type in ("source_file", "module")):
             todo += reversed(node.named_children)
 
 
@@ -221,7 +221,7 @@ def _check(file: Module) -> None:
         if not errors and not node.has_error and (prefix := misread_prefix(node)):
             message = f"`{text_of(prefix)}` applies to more than the parentheses after it, which is not supported"
             raise Unsupported(message, file.span(prefix), "put its whole operand in parentheses, as in `~((a) = b)`")
-        if node.type not in _PROOFS:
+        if node.type not in PROOFS:
             todo += ((child, depth + 1) for child in reversed(node.children if node.has_error else node.named_children))
     if errors or file.node.children[0].type != "module":
         first = next((each for each in errors if not any(c.has_error for c in each.children)), file.node)

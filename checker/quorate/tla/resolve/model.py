@@ -14,6 +14,7 @@ from quorate.tla.errors import BadConfiguration, BadModule, Refusal, Unsupported
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
+from quorate.tla.resolve.hidden_names import HiddenNames
 from quorate.tla.resolve.omitted import omitted
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
 from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of, origin
@@ -60,6 +61,7 @@ class Model(Reader):
         self._everywhere: set[Definition] = set()
         self._statements: set[Span | str] = set()
         self.root = self._load(modules.root, self._declare, {}, None)
+        HiddenNames(modules, _BUILT_IN_NAMES).check_modules()
         for setting in config.settings:
             self._apply(setting)
         for word in filter(None, (each.replacement for each in config.settings)):
@@ -292,7 +294,7 @@ class Model(Reader):
             if is_of_library(old):
                 self.hiding[meaning.span] = None
             elif isinstance(old, Instance) and isinstance(meaning, Instance):
-                if scope.parent or not old.span or old.span.text != meaning.span.text:
+                if not old.span or old.span.text != meaning.span.text:
                     raise Unsupported(f"two instances have the name `{name}`", meaning.span, "rename one of them")
             elif isinstance(old, Definition) and old.span and old.span.text != meaning.span.text:
                 for each in (each for each in self.modules.used_by_library if each.contains(old.span)):
