@@ -531,3 +531,27 @@ def test_a_proof_lists_that_the_translation_may_lack_steps(action, tmp_path):
     path = written(tmp_path, f"{text}\n-- CONSTANT N = 2 INVARIANT Inv")
     lines = importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
     assert [line for line in lines if line.startswith("assume")] == ["assume translation_lacks_no_step"]
+
+
+CHOOSING = r"""---- MODULE Lock ----
+EXTENDS Naturals, Sequences
+VARIABLES x, y
+Site == {"east", "west"}
+Some == CHOOSE s \in Site : x >= 0
+RECURSIVE Listed(_)
+Listed(S) == IF S = {} THEN <<>> ELSE LET e == CHOOSE s \in S : TRUE IN <<e>> \o Listed(S \ {e})
+Spec == x = 0 /\ y = "east" /\ [][x' = (x + 1) % 71 /\ y' = IF x = 70 THEN LATE ELSE y]_<<x, y>>
+View == <<x, y, Some>>
+====
+"""
+
+
+@pytest.mark.parametrize(
+    ("late", "config", "warnings"),
+    [("Some", "", 1), ("Listed(Site)[1]", "", 1), ("y", "VIEW View", 1), (r"CHOOSE s \in Site : s = y", "", 0)],
+)
+def test_a_tie_in_any_state_is_reported(late, config, warnings, quorate):
+    code, output = quorate(
+        "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"
+    )
+    assert (code, output.count("warning[Q1108]")) == (0, warnings), output

@@ -106,7 +106,9 @@ class Exploration:
                 break
         if len(verdicts) > 1:
             self._print_recap(verdicts)
-        return conclude(self.console, self.formats, results, found.warnings)
+        late = [each for module in self.modules.values() for each in module.warnings if each not in found.warnings]
+        self.console.diagnose(late)
+        return conclude(self.console, self.formats, results, (*found.warnings, *late))
 
     def _imported(self, path: str, *, is_plain: bool) -> Loaded | None:
         """The spec for a module of TLA+. Options that keep or read states need a spec that the user has."""

@@ -179,8 +179,11 @@ class Comparison:
             visible = (
                 v for each, v in zip(self._spec.variables, state, strict=False) if each.name not in declared.view.hidden
             )
-            found = (*visible, *(self._interpreter.evaluate(each, state) for each in declared.view.values))
             wanted = self._reference.value(self._config.view.text, samples.state(row))
+            try:
+                found = (*visible, *(self._interpreter.evaluate(each, state) for each in declared.view.values))
+            except EvaluationError as error:
+                raise Misfit(row, error.code, error.message, error.span) from None
             if self._views[0].setdefault(found, wanted) != wanted or self._views[1].setdefault(wanted, found) != found:
                 raise self._difference("the view", row)
         return True

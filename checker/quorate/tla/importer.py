@@ -66,6 +66,7 @@ class Import:
 
     def __init__(self, request: Request) -> None:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
+        self._possible_ties: list[Span] = []
         with self._working():
             modules, config = Modules(request.path, request.libraries), _configuration(request)
             order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
@@ -75,7 +76,8 @@ class Import:
             self._model.behaviour()
             self._samples.explore(request.without)
             self._choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
-            self._style = Style(request.unbounded, has_unique_choices=self._choices.symmetric is not None)
+            finds_ties = not request.is_kept and not self._samples.reference.ambiguous  # one warning is enough
+            self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties)
             self._translate()
             self._settle()
 
@@ -85,9 +87,11 @@ class Import:
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
+        """A search can add some."""
         found = [(each, *_UNCHECKED) for each in self._unchecked]
         found += ((each, *_HIDING) for each in self._model.hiding)
-        found += ((each, *_AMBIGUOUS) for each in self._samples.reference.ambiguous)
+        ties = self._samples.reference.ambiguous or self._possible_ties or self._translation.parameters.values.ties
+        found += ((each, *_AMBIGUOUS) for each in ties)
         if (subscript := self._model.behaviour().subscript) and (span := subscript.expr.span):
             for name in self._model.outside_subscript():
                 message = (
@@ -167,6 +171,11 @@ class Import:
     def _correct(self, misfit: Misfit) -> None:
         """Changes the guess that most likely causes an error. Raises Unsupported if none is left."""
         span = self._origin(misfit.span)
+        is_reported = bool(self._samples.reference.ambiguous)
+        if misfit.is_tie and self._style.finds_ties and (is_reported or not self._style.has_unique_choices):
+            self._style, root = replace(self._style, finds_ties=False), self._model.modules.root
+            self._possible_ties.append(span or root.span(root.node))  # no further tie is found, so this must warn
+            return
         if misfit.is_tie and self._style.has_unique_choices:
             self._style = replace(self._style, has_unique_choices=False)
             return

@@ -5,16 +5,18 @@ from __future__ import annotations
 import itertools
 import math
 import operator
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
+from quorate.source import Span
 from quorate.tla.clashes import clash_in, clash_of
 from quorate.tla.resolve.closures import Closure, known
 from quorate.tla.resolve.expressions import Definition, Op
 from quorate.tla.values import Function, Order, Value, entries, function, has_one_text, is_same, mixes_kinds
 
 _MUCH_WORK, _MOST_WORK, _WORK_OF_A_CHOICE = 1000, 300_000, 3_000_000
+_FAILURES = ValueError, TypeError, LookupError, ArithmeticError, AttributeError, RecursionError
 
 _ANY, _BOOL, _INT, _SET = (), (bool,), (int,), (frozenset,)
 _SEQ, _TEXT, _TABLE = (tuple,), (tuple, str), (tuple, Function)
@@ -82,11 +84,13 @@ class Constants:
         self._failed: set[object] = set()
         self.has_used_order = False
         """Whether a value may depend on the order of values other than numbers, which the configuration decides."""
+        self.ties: list[Span] = []
+        """The first `CHOOSE` that several such values may fit. No search sees a choice that is evaluated here."""
 
     def value(self, closure: Closure) -> Value | None:
         if closure.is_constant and closure.expr not in self._failed:
             self._work = 0
-            with suppress(ValueError, TypeError, LookupError, ArithmeticError, AttributeError, RecursionError):
+            with suppress(*_FAILURES):
                 return self._value(closure)  # type: ignore[no-any-return]
             self._failed.add(closure.expr)
         return None
@@ -158,6 +162,8 @@ class Constants:
                 fitting = (item for item in self._ascending(parts[0]) if truth(closure.inside(known(item))))
                 chosen = next(itertools.chain(fitting, iter(_fail, None)))
                 self.has_used_order |= not isinstance(chosen, int)
+                if not (isinstance(chosen, int) or self.ties) and closure.expr.span and self._may_have_more(fitting):
+                    self.ties.append(closure.expr.span)
                 return chosen
             case Op.FOLD:
                 result = value(parts[1])
@@ -166,6 +172,15 @@ class Constants:
                     result = value(parts[0].applied(known(item), known(result)))
                 return result
         return self._bound(closure, parts) if closure.expr.binds else self._listed(op, data, self._operands(op, parts))
+
+    def _may_have_more(self, values: Iterator[Value]) -> bool:
+        work = self._work
+        try:
+            return next(values, None) is not None
+        except _FAILURES:
+            return True
+        finally:
+            self._work = work
 
     def _defined(self, call: Closure, definition: Definition) -> tuple[Value, int]:
         """The value of a definition, and its work. A choice gets more work, which a spec would repeat in each state."""

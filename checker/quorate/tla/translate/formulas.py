@@ -18,7 +18,7 @@ from quorate.tla.translate.definedness import strict_operands, with_operands
 from quorate.tla.translate.membership import member
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, number
+from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Choice, Form, Local, Term, number
 from quorate.tla.translate.types import BOOL, INT, Enum, SetOf, Types, find, is_inhabited
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
@@ -228,7 +228,7 @@ class Formulas(Context):
                 test = self.formula(body) if name.type else TRUE
                 if op is Op.CHOOSE or op is Op.FILTER:
                     return (
-                        sets.chosen(name, among, test)
+                        sets.chosen(name, among, test, Choice.WRITTEN)
                         if op is Op.CHOOSE
                         else sets.image([(name, among)], name.term, test)
                     )

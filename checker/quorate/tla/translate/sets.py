@@ -198,7 +198,7 @@ def _bound(term: Term) -> tuple[Hashable, int | None]:
 # --- loops ------------------------------------------------------------------------------------------
 
 
-def chosen(name: Local, among: Term, condition: Term) -> Term:
+def chosen(name: Local, among: Term, condition: Term, choice: Choice = Choice.FIRST) -> Term:
     """`CHOOSE`. A greatest or least number is written as such, which proofs understand."""
     if not name.type:
         return UNDEFINED
@@ -207,7 +207,7 @@ def chosen(name: Local, among: Term, condition: Term) -> Term:
         if test.form is Form.COMPARE and test.data in ("<=", ">=") and {each.data for each in test.args} == {*names}:
             word = "max" if (test.data == ">=") == (test.args[0].data is name) else "min"
             return Term(Form.EXTREME, INT, (among,), word, (name,))
-    return Term(Form.CHOOSE, name.type, (among, condition), Choice.FIRST, (name,))
+    return Term(Form.CHOOSE, name.type, (among, condition), choice, (name,))
 
 
 def any_of(name: Local, among: Term, condition: Term) -> Term:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.tla.translate import logic, sets
-from quorate.tla.translate.terms import TRUE, UNDEFINED, Form, Local, Routine, Term, same
+from quorate.tla.translate.terms import TRUE, UNDEFINED, Choice, Form, Local, Routine, Term, same
 from quorate.tla.translate.types import INT, SetOf, Types
 
 
@@ -25,7 +25,7 @@ def as_sum(ty: Types, routine: Routine, body: Term) -> Term | None:
             return None
     if whole is None or body.type != INT or not (item := sets.each_of("item", whole.term)).type:
         return None
-    chosen = sets.chosen(item, whole.term, TRUE)
+    chosen = sets.chosen(item, whole.term, TRUE, Choice.WRITTEN)
     others = sets.related(ty, Form.MINUS, whole.term, sets.enumeration(ty, [chosen]))
     again = Term(Form.RECUR, INT, tuple(others if each is whole else each.term for each in routine.parameters), routine)
     for call, added in (operands, operands[::-1]):

@@ -47,10 +47,14 @@ _SET_OPERATORS = {Form.UNION: ("union", P.SUM), Form.MINUS: ("minus", P.SUM), Fo
 
 @frozen
 class Style:
-    """`unbounded`: numbers have no guessed ranges. `has_unique_choices`: `CHOOSE` is symmetric; a tie fails."""
+    """`unbounded`: numbers have no guessed ranges. `has_unique_choices`: `CHOOSE` is symmetric; a tie fails.
+
+    If it `finds_ties`, a tie fails in each `CHOOSE` of the module among values other than numbers.
+    """
 
     unbounded: bool = False
     has_unique_choices: bool = False
+    finds_ties: bool = False
 
 
 OLD = "old("
@@ -58,7 +62,7 @@ OLD = "old("
 
 class Expressions:
     def __init__(self, ty: Types, names: Names, ranges: Ranges, style: Style) -> None:
-        self._has_unique_choices = style.has_unique_choices
+        self._has_unique_choices, self._finds_ties = style.has_unique_choices, style.finds_ties
         self.ty, self.names, self.scope = ty, names, Scope(names)
         self.types = Declarations(ty, names, ranges, self._interval, style.unbounded)
         self.definitions = Definitions(self)
@@ -239,7 +243,10 @@ class Expressions:
                 own = P.COMPARE if term.form is Form.COMPARE else P.SUM if data in "+-" else P.PRODUCT
                 left, right = self.code(args[0], INT).at(max(own, P.SUM)), self.code(args[1], INT).at(P(own + 1))
                 return Code(Group(left, f" {data}", Mark.GAP, right), own)
-            case Form.CHOOSE if data is Choice.FIRST and not self.ty.is_ordered(term.type):
+            case Form.CHOOSE if data is Choice.WRITTEN and self._finds_ties and term.type != INT:
+                with self.scope.block():
+                    return self._loop(term, is_unique=True)
+            case Form.CHOOSE if data is not Choice.ANY and not self.ty.is_ordered(term.type):
                 candidates = sets.image([(name := term.binds[0], args[0])], name.term, args[1])
                 with suppress(ordering.Unordered):
                     return self.code(ordering.first(self.ty, candidates), term.type)
