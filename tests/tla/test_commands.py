@@ -555,3 +555,15 @@ def test_a_tie_in_any_state_is_reported(late, config, warnings, quorate):
         "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"
     )
     assert (code, output.count("warning[Q1108]")) == (0, warnings), output
+
+
+@pytest.mark.parametrize("command", ["check", "hunt", "import"])
+def test_a_second_configuration_is_refused(command, quorate):
+    code, output = quorate(f"{command} Lock.tla --config Other.cfg --config Lock.cfg")
+    assert code == 2 and "`--config` takes one file" in output
+
+
+def test_ci_names_the_modules_that_it_leaves_out(quorate):
+    Path("Base.tla").touch()
+    output = quorate("ci")[1]
+    assert "`quorate check` for Lock.tla" in output and "Base" not in output

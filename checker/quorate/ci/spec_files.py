@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import start_of
-from quorate.source import Diagnostic, SpecError, has_spec_suffix
+from quorate.source import Diagnostic, SpecError, has_spec_suffix, is_module
 from quorate.support.cache_directory import is_tracked
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
@@ -28,7 +28,7 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     found: dict[str, None] = {}
     for path in paths:
         if path.is_dir():
-            found |= dict.fromkeys(map(_shown, _specs_in(path)))
+            found |= dict.fromkeys(map(_shown, filter(looks_like_spec, filter(has_spec_suffix, _files_in(path)))))
         elif path.exists():
             found[_shown(path)] = None
         else:
@@ -36,13 +36,19 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     return tuple(found)
 
 
-def _specs_in(directory: Path) -> Iterator[Path]:
+def modules_in(directories: Iterable[Path]) -> list[str]:
+    """The modules of TLA+ that have a configuration of their name."""
+    found = (file for each in directories for file in _files_in(each) if is_module(file.name))
+    return [_shown(each) for each in found if os.path.isfile(each.with_suffix(".cfg"))]
+
+
+def _files_in(directory: Path) -> Iterator[Path]:
     for here, directories, files in os.walk(directory):
         place = Path(here)
         directories[:] = sorted(
             d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_environment(place / d)
         )
-        yield from (place / name for name in sorted(files) if has_spec_suffix(name) and looks_like_spec(place / name))
+        yield from (place / name for name in sorted(files))
 
 
 def _is_environment(directory: Path) -> bool:

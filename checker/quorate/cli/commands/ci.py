@@ -68,7 +68,7 @@ def command(
     since the last check are not checked again. For the settings, see `quorate explain ci`.
     """
     from quorate.ci.settings import find_settings
-    from quorate.ci.spec_files import without_foreign
+    from quorate.ci.spec_files import modules_in, without_foreign
     from quorate.cli.output.ci_report import publish
     from quorate.cli.project_run import ProjectRun
 
@@ -76,6 +76,8 @@ def command(
         console.note("none of the files is a spec")
         return Exit.OK
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
+    if modules := modules_in([*map(Path, paths)] or [settings.root / each for each in settings.paths]):
+        console.note(f"`ci` does not check modules of TLA+; use `quorate check` for {', '.join(modules)}")
     report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed, instances)
     publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
     if report.exit_code:
