@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.tla.errors import BadModule, Unsupported
+from quorate.tla.errors import BadModule, TooLarge, Unsupported
 from quorate.tla.importer import Import, Request
 from quorate.tla.modules import Modules
 
@@ -81,3 +81,15 @@ def test_a_name_that_hides_another_is_refused(text: str, tmp_path: Path) -> None
 )  # fmt: skip
 def test_a_name_that_is_not_visible_can_be_declared_again(text: str, tmp_path: Path) -> None:
     assert not with_definitions(tmp_path, text).warnings
+
+
+@pytest.mark.parametrize("part", ["/\\ ", "\\/ IF a THEN ", "/\\ \\A x \\in S : ", "(", "<<", "\n<+> TRUE"])
+def test_deep_nesting_does_not_reach_the_parser(part: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr("quorate.tla.modules._parsed")
+    with pytest.raises(TooLarge, match="levels deep"):
+        Modules(written(tmp_path, f"THEOREM {part * 600} TRUE"))
+
+
+@pytest.mark.parametrize("part", ["a' /\\ ", "(/\\ a) /\\ ", '"((" /\\ ', "\n /\\ a \n /\\ \\/ b"])
+def test_a_long_formula_is_not_taken_for_a_deep_one(part: str, tmp_path: Path) -> None:
+    assert Modules(written(tmp_path, f"F == {part * 300}c")).root.name == "Main"

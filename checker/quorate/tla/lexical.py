@@ -15,9 +15,9 @@ from quorate.tla.errors import BadModule, TooLarge
 MOST_BYTES = 10_000_000
 
 _HEADER = r"(?<!-)-{4,}\s*MODULE\b"
-_STRING = r'"(?:[^"\\\n]|\\.)*"'
+STRING = r'"(?:[^"\\\n]|\\.)*"'
 _WIDE = re.compile("[\U00010000-\U0010ffff]")
-_MARKS = re.compile(rf"{_STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
+_MARKS = re.compile(rf"{STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
 _NESTING = re.compile(r"\(\*|\*\)")
 
 
@@ -93,7 +93,7 @@ def _aligned(source: Source, module: int | None) -> Source:
         parts.append(own[len(indent) :] + " " * (column - len(own.rpartition("\n")[2])))
 
     for start, end, is_comment in (*_ignored(text, Places(source), module), (len(text), len(text), False)):
-        for number, part in enumerate(re.split(f"({_STRING})", text[done:start])):
+        for number, part in enumerate(re.split(f"({STRING})", text[done:start])):
             add(part, is_kept=number % 2 == 1)
         add(text[start:end], is_kept=not is_comment)
         done = end

@@ -17,10 +17,8 @@ from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
+from quorate.tla.nesting import DEEPEST, check_nesting
 from quorate.tla.precedence import conflict, misread_prefix
-
-DEEPEST = 500
-"""The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level."""
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
@@ -123,6 +121,7 @@ class Modules:
             hint = "begin it with `---- MODULE Name ----`"
             raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
         text = separated(source, starts[0])
+        check_nesting(text)
         tree = _parsed(text.code)
         _check(Module(source.name, text, tree, in_library))
         nodes = _outside_proofs(tree, "module")

@@ -1,0 +1,49 @@
+"""Limits on nesting that are tested before parsing.
+
+The parser overflows a buffer of 1,024 bytes, in which an open list of bullets takes three, and an open proof four.
+"""
+
+from __future__ import annotations
+
+import re
+
+from quorate.tla.errors import TooLarge
+from quorate.tla.lexical import STRING, Places, Text
+
+DEEPEST = 500
+"""The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level, and a list is two."""
+_DEEPEST_PROOF = 50
+
+_TOKENS = re.compile(
+    r"(?P<bullet>/\\|\\/|[\u2227\u2228])|\[\]|\\[a-zA-Z]+"
+    r"|(?P<step><(?P<level>\d{1,9}|\+)>(?!>)|PROOF\s*<\*>)\w*"
+    r"|(?:IF|THEN|ELSE|CASE|IN|ENABLED|UNCHANGED|SUBSET|UNION|DOMAIN|QED)\b"
+    rf"|(?P<open><<|[(\[{{⟨〈])|(?P<close>>>|[)\]}}⟩〉])|(?P<operand>{STRING}|\w+|')|\S|\n"
+)
+
+
+def check_nesting(text: Text) -> None:
+    """Raises TooLarge. A `/\\` or `\\/` is a bullet unless it follows an operand."""
+    lists: list[tuple[int, int]] = []  # for each, its column and the number of brackets around it
+    proofs: list[int] = []
+    brackets, line_start, follows_operand = 0, 0, False
+    for token in _TOKENS.finditer(text.code):
+        if token[0] == "\n":
+            line_start = token.end()
+            continue
+        kind, column = token.lastgroup, token.start() - line_start
+        brackets = max(0, brackets + (kind == "open") - (kind == "close"))
+        while lists and (lists[-1][0] >= column + (kind == "bullet") or lists[-1][1] > brackets):
+            lists.pop()
+        if kind == "bullet" and not follows_operand and (not lists or lists[-1][0] < column):
+            lists.append((column, brackets))
+        elif kind == "step":
+            level = int(token["level"]) if token["level"] not in (None, "+") else max(proofs, default=0) + 1
+            proofs = [*(each for each in proofs if each < level), level]
+        elif token[0] == "QED":
+            del proofs[-1:]
+        follows_operand = kind in ("operand", "close")
+        if (is_proof := len(proofs) > _DEEPEST_PROOF) or brackets + 2 * len(lists) > DEEPEST:
+            what, most = ("proof", _DEEPEST_PROOF) if is_proof else ("expression", DEEPEST)
+            span = Places(text.source).span(*token.span())
+            raise TooLarge(f"this {what} is nested more than {most} levels deep", span, "give a part of it a name")
