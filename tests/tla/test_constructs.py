@@ -55,3 +55,15 @@ def test_tlc_confirms_the_result(model, tmp_path, monkeypatch):
         assert model.result == (
             "deadlock" if "Deadlock reached" in output else "violated" if is_violated(output) else "error"
         ), output
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize("most", [1, 20, 1000])
+def test_an_empty_function_is_compiled_for_keys_of_any_width(most, tmp_path):
+    text = rf"""VARIABLE post
+Letter(n) == [a |-> n, b |-> n, c |-> n, d |-> n, e |-> n, f |-> n, g |-> n]
+Init == post = <<>>
+Next == \/ \E n \in {{0, {most}}} : post' = post @@ (Letter(n) :> 1)
+        \/ \E gone \in DOMAIN post : post' = [m \in DOMAIN post \ {{gone}} |-> post[m]]
+"""
+    assert result_of(verdict_of(written(tmp_path, text), "native")) == "4"

@@ -31,6 +31,7 @@ from quorate.native.compiler.lower.values import (
     items_of,
     named,
     number,
+    zero,
 )
 
 MOST_CHOICES = 1 << 32
@@ -138,7 +139,7 @@ def items(whole: Lowered, name_hint: str, expected: sh.Shape | None = None) -> t
     """
     let_whole, whole = named(whole, "items")
     if isinstance(whole.shape, sh.Collection) and isinstance(whole.shape.item, sh.Nothing) and expected is not None:
-        whole = Lowered(sh.Collection(expected, None), c.ZERO)
+        whole = zero(sh.Collection(expected, 1))
     source, name, item = items_of(whole, name_hint)
     let, value = named(item, name_hint)
     return [*let_whole, c.Loop(name, source, ()), *let], value
