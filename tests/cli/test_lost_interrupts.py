@@ -1,11 +1,14 @@
-"""A signal stops the command even if it arrives where Python discards exceptions, or with a result that is discarded."""
+"""A signal stops the work even if it arrives in a callback, or with a result that is discarded."""
 
+import signal
 import subprocess
 import sys
+import weakref
 from dataclasses import replace
 
 import pytest
 from quorate.check.instance import check_instance
+from quorate.prove.validation import cross_check
 from quorate.search.problem import Options
 from quorate.tla.importer import Import, Request
 
@@ -62,3 +65,21 @@ def test_an_interrupted_search_of_a_module_is_not_repeated_with_a_wider_range(tm
 
     with pytest.raises(KeyboardInterrupt):
         module.checked(search)
+
+
+def test_the_time_limit_of_a_cross_check_is_not_lost_when_a_term_is_freed(monkeypatch):
+    class Key:
+        def __hash__(self):
+            if callable(handler := signal.getsignal(signal.SIGVTALRM)):
+                handler(signal.SIGVTALRM, sys._getframe())
+            return 0
+
+    terms = weakref.WeakValueDictionary({Key(): (term := set())})
+    monkeypatch.setitem(globals(), "__name__", "quorate.terms")
+    monkeypatch.setattr(signal, "setitimer", lambda *_: None)
+    with cross_check._time_limit(1):
+        monkeypatch.setattr(cross_check, "thread_time", lambda: float("inf"))
+        del term
+        assert not terms
+        with pytest.raises(cross_check._OutOfTime):
+            hash(Key())

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import signal
 import threading
+import traceback
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -165,6 +166,8 @@ def _time_limit(seconds: float) -> Iterator[None]:
         nonlocal running
         module = frame.f_globals.get("__name__", "") if frame else ""
         if running and thread_time() > end and module.startswith("quorate.") and module != __name__:
+            if any(each.f_globals.get("__name__") == "weakref" for each, _ in traceback.walk_stack(frame)):
+                return  # its callbacks hash terms, and Python discards their exceptions
             running = False
             raise _OutOfTime
 
