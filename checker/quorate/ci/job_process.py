@@ -16,6 +16,7 @@ from quorate.ci.run_job import perform
 from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
+from quorate.support.lost_interrupts import repeat_lost_interrupts
 from quorate.support.processes import collect_garbage_rarely
 from quorate.support.resource_limits import ResourceGuard
 
@@ -25,6 +26,7 @@ _EVERY = 0.5  # seconds between progress messages
 def main(pipe: Connection, job: Job, threads: int) -> None:
     """Runs the job and sends the answer through the pipe. There is none after an interrupt just before or after it."""
     collect_garbage_rarely()
+    repeat_lost_interrupts()
     with suppress(KeyboardInterrupt):
         try:
             signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs

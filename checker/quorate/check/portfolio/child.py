@@ -20,6 +20,7 @@ from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support import processes
 from quorate.support.budget import STOPS
+from quorate.support.lost_interrupts import repeat_lost_interrupts
 from quorate.support.machine import memory_used
 from quorate.verdict import Verdict
 
@@ -90,6 +91,7 @@ def _wake_without_parent() -> None:
 def main(file: Path) -> None:
     _wake_without_parent()
     processes.collect_garbage_rarely()
+    repeat_lost_interrupts()
     processes.keep_children_in_group()
     tempfile.tempdir = os.environ["TMPDIR"] = str(file.parent)  # so the parent can delete all files
     work = _Work(file)

@@ -167,8 +167,10 @@ class _Scheduler:
         if not self.has_members:
             return plain
         if not has_answer:
-            with suppress(*STOPS):
+            try:
                 self.team.collect()
+            except STOPS as late:
+                stop = late if isinstance(late, KeyboardInterrupt) else stop
         cut: Cut = "" if plain.cut == "superseded" else plain.cut
         if stop is not None:
             cut = cause_of(stop)
@@ -185,7 +187,7 @@ class _Scheduler:
 
     def _plain_verdict(self, stop: BaseException) -> Verdict:
         """Its verdict, which is empty if it was stopped outside of its searches. Raises `stop` if no engine has one."""
-        with suppress(*STOPS):
+        with suppress(Stopped, MemoryError, type(stop)):  # but not a first interrupt
             self.plain.stop(stop)
         if self.plain.verdict is not None:
             return self.plain.verdict
