@@ -44,3 +44,15 @@ def test_random_values(seed, tmp_path):
     chance = Random(seed)
     values = ", ".join(random_value(chance, 1 + seed % 2) for _ in range(7))
     assert 2 < int(result_of(verdict_of(written(tmp_path, DRAIN.format(values)), "interpreter"))) <= 8
+
+
+def test_the_reason_of_a_violation_has_the_names_of_the_model_values(tmp_path):
+    text = r"""-- CONSTANT Shop = {north, south} INVARIANT Stocked
+CONSTANT Shop
+VARIABLE chain
+Init == chain = [shops |-> [s \in Shop |-> [stock |-> 1]], open |-> TRUE]
+Next == \E s \in Shop : chain.shops[s].stock > 0 /\ chain' = [chain EXCEPT !.shops[s].stock = 0]
+Stocked == \A s \in Shop : chain.shops[s].stock > 0
+"""
+    (violation,) = verdict_of(written(tmp_path, text)).violations
+    assert "chain.shops[north].stock" in repr(violation.clauses)

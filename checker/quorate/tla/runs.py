@@ -215,7 +215,7 @@ class Runs:
         names = self._written.variables
         return Clause(
             self._translation.model.modules.code(span) if span and is_whole else self._text(clause.text),
-            tuple((name, self._value(value)) for name, value in clause.witnesses),
+            tuple((self._text(name), self._value(value)) for name, value in clause.witnesses),
             self._part(clause.place),
             tuple(self._clause(each, is_whole=False) for each in clause.because),
             tuple(
