@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from quorate.report.text.style import wrap
 from quorate.verdict import Status
 
@@ -38,3 +39,35 @@ def test_pasting_the_first_suggestions_makes_the_property_hold() -> None:
             assert re.findall(r"`(fair .*?)`", "\n".join(wrap(note, width))) == [line, "fair distract"]
         text += f"{line}\n"
     assert result(verdict_of(text), "Delivered").status is Status.HOLDS
+
+
+LINK = """
+state up: Bool = true
+state pending: Bool = true
+state seen: Bool = false
+action drop
+    up := false
+    pending := false
+action restore
+    fair
+    up := true
+action receive
+    fair
+    require up and pending
+    seen := true
+liveness L
+    {}
+    eventually seen
+"""
+
+
+@pytest.mark.parametrize(("line", "is_advised"), [("", True), ("assuming no drop", False), ("assuming up", False)])
+def test_no_advice_contradicts_an_assumption(line, is_advised):
+    found = result(verdict_of(LINK.format(line)), "L")
+    assert found.status is Status.VIOLATED and ("fair drop" in found.message) == is_advised
+
+
+@pytest.mark.parametrize("line", ["fair drop", "strongly fair drop", "fair any drop or receive"])
+def test_a_fair_step_that_is_assumed_to_stop_and_cannot_does_not_pass(line):
+    found = result(verdict_of(LINK.format("assuming no drop") + line), "L")
+    assert found.status is Status.UNKNOWN and "`assuming no drop` contradicts" in found.message

@@ -28,7 +28,8 @@ class Board(ProgressLine):
         self.running[event.job] = ""
         if isinstance(event, Advanced):
             states = "reduced states" if isinstance(event.progress, ReducedProgress) else "states"
-            self.running[event.job] = f" {event.progress.states:,} {states}"
+            counted = f" {event.progress.states:,} {states}" * bool(event.progress.states or not event.progress.stage)
+            self.running[event.job] = f" ({event.progress.stage})" * bool(event.progress.stage) + counted
         elif isinstance(event, Postponed):
             del self.running[event.job]
             if not self.live:
