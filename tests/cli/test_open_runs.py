@@ -27,7 +27,7 @@ def quorate(capsys, monkeypatch, tmp_path):
 
 def test_each_report_has_the_open_run(quorate):
     code, printed = quorate("check late.spec --watch delay+7 --json=a.json --html a.html --sarif a.sarif")
-    assert code == 0 and "warning: a run may violate L" in printed and "delay: 2 → 3" in printed
+    assert code == 0 and "warning: a run may violate L" in printed and "delay: 1 → 2" in printed
     assert "L may be violated" in Path("a.html").read_text() and '"ruleId": "open-run"' in Path("a.sarif").read_text()
     document = json.loads(Path("a.json").read_text())
     jsonschema.validate(document, json.loads((ROOT / "docs" / "verdict.schema.json").read_text()))
@@ -48,7 +48,7 @@ def test_an_open_run_fails_a_build_that_denies_warnings(quorate):
     text = backoff("delay := delay + 1", "done := delay / 100 > 30", more="reachable Done\n    done")
     Path("late.spec").write_text(f"spec Late{text}")
     code, printed = quorate("ci late.spec")
-    assert code == 0 and "delay: 2 → 3" in printed
+    assert code == 0 and "delay: 1 → 2" in printed
     Path("quorate.toml").write_text("deny-warnings = true\n")
     assert quorate("ci late.spec")[0] != 0
 

@@ -249,11 +249,19 @@ def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[st
     return tuple(
         (
             trace.variables[i].full_name,
-            printable(brief(trace.states[n][i])),
+            printable(brief(_without_single_node(trace.variables[i], trace.states[n][i]))),
             n > 0 and trace.states[n][i] != trace.states[n - 1][i],
         )
         for i in shown
     )
+
+
+def _without_single_node(variable: Variable, value: ShownValue) -> ShownValue:
+    """The value of a variable. For a field of a single role, it is that of the only node."""
+    match value:
+        case MapValue(((node, own),)) if brief(node) == variable.role:
+            return own
+    return value
 
 
 # --- layout -----------------------------------------------------------------------------------------

@@ -260,11 +260,12 @@ class _Trial:
         else:
             why = run.obstacle if is_regular and run.obstacle else "its rounds differ by more than a shift"
         reason = f"a fair run misses the goal for {rounds} rounds, and may do so forever: {why}"
-        return Open(result, reason, self.further(run, counted), is_likely)
+        return Open(result, reason, self.further_bounds(run), is_likely)
 
-    def further(self, run: RepeatedRun, counted: float) -> dict[str, int]:
+    def further_bounds(self, run: RepeatedRun) -> dict[str, int]:
         """Bounds with room for twice the run, and for all that a guard may count."""
-        bounds, least = self.bounds, int(counted) + SPARE if counted < _MOST_ADVISED else 0
+        counts = (0, measured(run).fixed, self.counted_rounds(run))
+        bounds, least = self.bounds, int(max(each for each in counts if each < _MOST_ADVISED)) + SPARE
         tops = dict(zip(bounds.counters, run.tops, strict=True))
         sizes = {n: max(min(2 * tops[n], _MOST_ADVISED), 2 * bounds.counters[n], least) + 1 for n in run.moving}
         limits = {name: max(2 * count, least) for name, count in bounds.exceeded(run.steps).items()}
