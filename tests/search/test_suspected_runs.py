@@ -1,17 +1,21 @@
 """Each run that may violate a property beyond the bounds is confirmed, refuted, or shown as open."""
 
 from enum import Enum
+from pathlib import Path
 from random import Random
 from unittest.mock import patch
 
 import pytest
+from quorate.language.load import load
+from quorate.search.check import check
 from quorate.search.liveness.disproving.endless import attempt
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
+from quorate.search.problem import Options
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
 from tests.edits import replaced
-from tests.search.exploring import engine_named, result, verdict_of
+from tests.search.exploring import engine_named, first, result, verdict_of
 
 Answer = Enum("Answer", "VIOLATED UNKNOWN WARNING CLEAN")
 VIOLATED, UNKNOWN, WARNING, CLEAN = Answer
@@ -279,6 +283,24 @@ def test_a_run_that_may_owe_its_fairness_to_an_end_is_shown():
 def test_a_loop_is_not_dropped_when_the_budget_ends(work, monkeypatch):
     monkeypatch.setattr(attempt, "WORK", work)
     assert answer(BACKOFF) is not CLEAN
+
+
+def verdict_of_design(name):
+    spec = load(Path(__file__).parent / "designs" / f"{name}.spec").spec
+    return check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))
+
+
+@pytest.mark.slow
+def test_a_remainder_is_periodic_beside_slow_steps_and_old_messages():
+    found = result(verdict_of_design("deaf_replica"), "Settles")
+    assert found.status is Status.VIOLATED and found.trace.repeats.forever
+
+
+@pytest.mark.slow
+def test_a_result_within_the_bounds_has_its_reason():
+    verdict = verdict_of_design("clock_four_clients")
+    assert result(verdict, "Stays").only_within_bounds and not verdict.open_runs
+    assert any("has used up its budget" in note for note in verdict.notes)
 
 
 def random_counting(chance):
