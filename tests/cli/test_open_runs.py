@@ -39,6 +39,7 @@ def test_the_command_of_an_open_run_decides_it(quorate):
     Path("late.spec").write_text(f"spec Late{LATE}".replace("require not done", "require not done and delay <= 3000"))
     quorate("check late.spec --engine interpreter --set Count=9 --json=a.json")
     (verdict,) = read_document(json.loads(Path("a.json").read_text()))
+    assert verdict.open_runs[0].message.count("--set") == 1
     code, printed = quorate(verdict.open_runs[0].message.partition("run: quorate ")[2] + " --engine interpreter")
     assert code == 0 and "holds on all fair runs" in printed and "may violate" not in printed
 
@@ -62,6 +63,12 @@ def test_the_late_stages_have_names_and_can_be_skipped(quorate, monkeypatch):
     Path("late.spec").write_text(f"spec Late{LATE}    expect violated L\n")
     code, printed = quorate("check late.spec --no-liveness")
     assert code == 0 and "not checked, because of `--no-liveness`: L" in printed and "beyond the bounds" not in printed
+
+
+def test_an_option_that_skips_all_properties_is_refused(quorate):
+    Path("late.spec").write_text(f"spec Late{backoff('delay := delay + 1')}")
+    code, printed = quorate("check late.spec --no-liveness")
+    assert code == 2 and "skips all properties" in printed
 
 
 def test_a_check_that_ends_in_liveness_names_the_option(quorate, monkeypatch):

@@ -119,6 +119,45 @@ def test_a_run_whose_rounds_get_longer_is_shown():
     assert answer(replaced(text, ("not done", "not done and total == 0"))) is WARNING
 
 
+@pytest.mark.parametrize("period", [5, 10, 45])
+def test_a_loop_must_be_fair_for_a_whole_period(period):
+    more = replaced(rescue(f"delay % {period} == 0"), ("fair", "strongly fair"))
+    assert answer(backoff("delay := delay + 1", more=more)) is CLEAN
+
+
+@pytest.mark.parametrize(
+    ("clause", "expected"),
+    [
+        ("eventually always done or delay > 20", CLEAN),
+        ("eventually always done or delay < 20", VIOLATED),
+        ("eventually always done or delay % 16 != 0", VIOLATED),
+        ("delay > 20 leads to done", VIOLATED),
+    ],
+)
+def test_a_clause_can_change_its_value_beyond_the_bound(clause, expected):
+    assert answer(replaced(backoff("delay := delay + 1"), ("eventually done", clause))) is expected
+
+
+def test_a_harmless_fair_step_does_not_refute_a_livelock():
+    alarm = "state odd: Bool = false\nstate lit: Bool = false\naction alarm\n    strongly fair\n"
+    alarm += "    require odd and delay > 5000\n    lit := not lit"
+    assert answer(backoff("delay := delay * 2", "odd := not odd", more=alarm)) is VIOLATED
+
+
+@pytest.mark.parametrize("good", [1, 2])
+def test_each_choice_after_the_end_of_a_loop_is_tried(good):
+    choice = "state way: 0..2 = 0\naction choose_way\n    fair\n    require delay > 5000 and way == 0\n"
+    choice += f"    pick w in 1..2\n    way := w\n{rescue(f'way == {good}')}"
+    text = replaced(backoff("delay := delay * 2", more=choice), ("not done", "not done and delay <= 5000"))
+    with patch.object(EndlessRuns, "replay", return_value=None):
+        assert answer(text) is VIOLATED
+
+
+def test_a_choice_below_a_growing_number_keeps_that_number_small():
+    (run,) = verdict_of(backoff("pick jitter in 0..delay", "delay := 2 * delay + jitter")).open_runs
+    assert "for 7 rounds" in run.message
+
+
 ROTATION = """
 sort Node
 type View = 0..
@@ -189,6 +228,12 @@ def test_a_client_that_gives_up_beyond_a_bound_is_violated(network, most):
     assert answer(text) is answer(replaced(text, *UNBOUNDED)) is VIOLATED
     with patch.object(EndlessRuns, "find", return_value=None):  # the run of the wider system is enough
         assert answer(text) is answer(text, "evaluator") is VIOLATED
+
+
+@pytest.mark.parametrize("most", [20, 5000])
+def test_a_client_that_doubles_its_delay_and_gives_up_is_violated(most):
+    edits = ("tries < 3", f"tries < {most}"), ("tries + 1", "2 * tries + 1")
+    assert answer(replaced(RETRIES, *UNBOUNDED, *edits)) is VIOLATED
 
 
 def test_a_request_can_carry_a_number_that_doubles():

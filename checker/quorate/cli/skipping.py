@@ -6,6 +6,8 @@ from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from quorate.cli.errors import usage
+
 if TYPE_CHECKING:
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.verdict import PropertyResult, Verdict
@@ -27,9 +29,12 @@ def check_without_liveness(check: Callable[[Spec, InstanceDecl], Verdict], spec:
     from quorate.language.analyses.liveness import checked_liveness
     from quorate.language.ir import ExpectViolated
     from quorate.language.passes.claims import without_liveness
+    from quorate.verdict import Outcome
 
     skipped = [each.name for each in checked_liveness(spec, decl)]
     expected = tuple(each for each in decl.expected if not (isinstance(each, ExpectViolated) and each.name in skipped))
     verdict = check(without_liveness(spec), replace(decl, expected=expected))
+    if skipped and verdict.outcome is Outcome.NOTHING:
+        raise usage("Q0713", f"`--no-liveness` skips all properties of `{decl.name}`", "remove the option")
     note = f"not checked, because of `--no-liveness`: {', '.join(skipped)}"
     return replace(verdict, notes=(*verdict.notes, note)) if skipped else verdict

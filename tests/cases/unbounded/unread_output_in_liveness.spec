@@ -1,8 +1,8 @@
-# An unread message also cuts the runs for liveness, so the loop beyond the bound is not among them.
+# An unread message also cuts the runs for liveness, so this one is found only beyond the bound.
 #
 # command: check
-# status Returns: not violated
-# says Returns: only within the bounds of Count
+# status Returns: violated
+# says Returns: found beyond the bounds of this instance
 spec Unbounded
 type Count = 0..
 message Out(v: Count) from Node

@@ -185,9 +185,9 @@ class _Checker:
             return shown(run)
         if (failure := self.abstract_failure()) is None:
             return self.without_violation(all_runs=True)
-        further = self.wider.violations_with(property_.name, runs.states, endless.bounds.past_constants)
-        if run := endless.replay(property_, further):
-            return shown(run)
+        for larger in endless.bounds.past_constants() if endless.can_search(property_) else ():
+            if run := endless.replay(property_, self.wider.violations_with(property_.name, runs.states, larger)):
+                return shown(run)
         self.notes += endless.notes(property_)
         if doubt is not None:
             return shown(doubt)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import TypeAlias
@@ -38,8 +39,12 @@ class Open:
 
     def result(self, command: str) -> PropertyResult:
         """Return the undecided result that shows the run. `command` repeats the check of the instance."""
-        options = "".join(f" --set {name}={value}" for name, value in self.larger.items())
-        advice = f"; to test it with larger bounds, run: {command}{options}" if options else ""
+        words = shlex.split(command)
+        for name, value in self.larger.items():
+            given = (n for n, word in enumerate(words) if words[n - 1] == "--set" and word.startswith(f"{name}="))
+            place = next(given, len(words) + 1)
+            words[place - 1 : place + 1] = "--set", f"{name}={value}"
+        advice = f"; to test it with larger bounds, run: {shlex.join(words)}" if self.larger else ""
         return replace(self.run, status=Status.UNKNOWN, message=self.reason + advice)
 
 

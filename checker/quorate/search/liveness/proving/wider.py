@@ -40,6 +40,7 @@ from quorate.support.budget import Budget, Stopped
 
 _LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple of those of the instance
 _LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
+_MOST_TIMEOUTS = 100  # that greater numbers get
 _ROOM = 3  # the factor for larger bounds
 
 _Test = Callable[[FairSteps, FairRuns, Question], bool]
@@ -107,7 +108,10 @@ class WiderSystem:
         """
         timeouts, known = dict(self.decl.limits).get("timeouts", 0), len(self._violations)
         if timeouts and Limit("timeouts", timeouts) in self.met:
-            bounds = {**bounds, "timeouts": max([_ROOM * timeouts + 2, *bounds.values()])}
+            bounds = {
+                **bounds,
+                "timeouts": max(_ROOM * timeouts + 2, min(max(bounds.values(), default=0), _MOST_TIMEOUTS)),
+            }
         if bounds:
             system = _System(self.spec, self._with_bounds(name, bounds))
             self._each_graph(system, states, partial(self._holds, system))

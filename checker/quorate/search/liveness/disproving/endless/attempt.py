@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import assert_never
+from typing import NamedTuple, assert_never
 
 from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.runs import Run
+from quorate.search.liveness.disproving.endless.view import ClauseChoice
 from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted
 from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
@@ -16,10 +18,19 @@ from quorate.support.work import TooCostly
 WORK = 60_000_000
 """The budget of one search for loops, together with their trials."""
 
-_PER_STATE = 400  # work for the outline and the key of a state
+_AFTER_OPEN = 10  # divides the budget, once there is a run to show
+_PER_STATE = 300  # work for the outline and the key of a state
 
 OBSTACLES = (EvaluationError, SpecError, TooCostly)
 """The exceptions with which a step beyond the bounds can fail. They refute nothing."""
+
+
+class LooseEnd(NamedTuple):
+    """A run that has repeated a loop until it was no longer possible or fair, and its greatest elements there."""
+
+    target: ClauseChoice
+    run: Run
+    tops: tuple[int, ...]
 
 
 class Attempt:
@@ -30,11 +41,12 @@ class Attempt:
         self.name, self._budget, self._progress = name, budget, progress
         self.notes: dict[str, None] = {}
         self.open: Open | None = None
+        self.loose_ends: list[LooseEnd] = []
         self.renew_budget()
 
-    def renew_budget(self) -> None:
-        stage = f"looking for runs that violate {self.name} beyond the bounds"
-        self.meter = StageMeter(stage, WORK, self._budget, self._progress)
+    def renew_budget(self, activity: str = "looking for") -> None:
+        stage = f"{activity} runs that violate {self.name} beyond the bounds"
+        self.meter = StageMeter(stage, WORK // _AFTER_OPEN if self.open else WORK, self._budget, self._progress)
 
     def count_state(self) -> None:
         """Count the work for one state. Raises Stopped and TooCostly."""
@@ -48,6 +60,7 @@ class Attempt:
                 return judgement
             case Open():
                 self.open = self.open or judgement
+                self.meter.limit = min(self.meter.limit, self.meter.spent + WORK // _AFTER_OPEN)
             case Refuted():
                 pass
             case _:

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from functools import cache, cached_property, partial
 
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
@@ -17,42 +16,38 @@ from quorate.search.liveness.disproving.endless.forever import Period, measured,
 from quorate.search.liveness.disproving.endless.graph import SPARE
 from quorate.search.liveness.disproving.endless.growth import recurrent_start
 from quorate.search.liveness.disproving.endless.loops import LoopCandidate
+from quorate.search.liveness.disproving.endless.repeating import BLOCKED, EXTRA, LEAST_ROUNDS, NEEDED, NO_WORK, LoopRuns
 from quorate.search.liveness.disproving.endless.showing import Excerpt, result_with_run
-from quorate.search.liveness.disproving.endless.system import System
-from quorate.search.liveness.disproving.endless.unrolling import Blocked, NoRoom, RepeatedRun, Stuck
+from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun, Stuck
 from quorate.search.liveness.disproving.endless.view import ClauseView
 from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted
-from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.fairness import doubt_about_ends
 from quorate.search.liveness.disproving.longer.headroom import headroom
 from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.proving.scope import seen_whole
-from quorate.search.liveness.replay import loop_of
+from quorate.search.liveness.replay import Loop, loop_of
 from quorate.source import SpecError
-from quorate.support.frozen import frozen
 from quorate.support.work import TooCostly
 
 ROUNDS, MOST_ROUNDS = 12, 80
 """The number of times that a loop must repeat to be reported, and the most rounds to show that it does so forever."""
 
-_MOST = 400  # rounds, and elements of an order, beyond those of the instance
 _MOST_ADVISED = 1_000_000  # the greatest bound in a command
-_NO_WORK = "more rounds would exceed the budget"
-_LEAST = 4  # rounds, with which a run shows where it goes
-_NEEDED, _EXTRA = 1 / 2, 1 / 32  # shares of the remaining work: for rounds that a judgement needs, and for others
 
 
 def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *, exact: bool = True) -> Judgement:
     """Judge the run that repeats the loop, if that is `exact`, and else the run that adapts it. Raises Stopped.
 
-    Where the loop cannot go on, the system may give up, or go on in another loop. So only both runs refute it.
+    Where the loop cannot go on, the system may give up, or go on in another loop. So only both runs refute it, and
+    that place is kept for another search.
     """
     for adapts in (False, True) if exact else (True,):
         trial = _Trial(source, candidate, attempt, adapts)
         try:
             return trial.judgement()
         except (Stuck, NotARun):
-            continue
+            if exact and not adapts and trial.latest is not None and (end := trial.latest.loose_end()):
+                attempt.loose_ends.append(end)
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
             break
@@ -75,39 +70,21 @@ def _first_round(run: RepeatedRun, start: int) -> tuple[int, int]:
     return start, start + length
 
 
-@frozen
-class _Trial:
-    """The real runs for a candidate. Its methods raise Stuck or NotARun to refute it, EndsWith, and `OBSTACLES`."""
-
-    source: ClauseView
-    candidate: LoopCandidate
-    attempt: Attempt
-    adapts: bool
-
-    @cached_property
-    def bounds(self) -> Bounds:
-        """Those of the spec without the steps that neither the run nor fairness needs."""
-        bounds = self.source.system.bounds
-        losses = (number for number, action in enumerate(bounds.spec.actions) if self.adapts and action.kind == "lose")
-        return bounds.only({*losses, *(step.action for step in self.candidate.steps)})
-
-    @property
-    def most(self) -> int:
-        """The most rounds, and the size from which on an order is not made longer."""
-        return _MOST + max(self.bounds.counters.values(), default=0)
+class _Trial(LoopRuns):
+    """Judges the runs. Its methods raise Stuck or NotARun to refute them, EndsWith, and `OBSTACLES`."""
 
     def judgement(self) -> Judgement:
-        run = self.unrolled(ROUNDS, self.source.system.sizes, _EXTRA if self.adapts else _NEEDED)
+        run = self.unrolled(ROUNDS, self.source.system.sizes, EXTRA if self.adapts else NEEDED)
         if found := self.certain(run):
             return found
         if 0 < (counted := self.counted_rounds(run)) <= self.most and not run.obstacle:
-            run = self.continued(run, ROUNDS + int(counted), _EXTRA if self.adapts else _NEEDED)
+            run = self.continued(run, ROUNDS + int(counted), EXTRA if self.adapts else NEEDED)
             if found := self.certain(run):
                 return found
         found = self.uncertain(run)
         if found.is_likely or run.obstacle or (self.adapts and self.attempt.open is not None):
             return found
-        run = self.continued(run, self.most, _EXTRA)
+        run = self.continued(run, self.most, EXTRA)
         return self.certain(run) or self.uncertain(run)
 
     def has_numbers(self, run: RepeatedRun) -> bool:
@@ -124,7 +101,7 @@ class _Trial:
         """The judgement of a run that comes back to a state, or is shown to go on forever."""
         if run.is_closed:
             return self.closed(run)
-        if len(run.rounds) > _LEAST:
+        if len(run.rounds) > LEAST_ROUNDS:
             ignored = [ignores_the_end(run, order) for order in run.moving if order in self.bounds.orders]
             if not all(ignored):
                 return None
@@ -137,12 +114,12 @@ class _Trial:
 
     def closed(self, run: RepeatedRun) -> Judgement:
         """The judgement of a run that stops or comes back to a state. It must be fair with enough unused elements."""
-        bounds, hint = self.bounds, self.check_fair(run, _loop_start(run), None)
+        bounds, loop = self.bounds, self.fair_loop(run, _loop_start(run), None)
         longer = self.with_headroom(run, bounds.orders)
         if longer is not None and not longer.is_closed:
             raise Stuck
         if longer is not None and longer is not run:
-            self.check_fair(longer, _loop_start(longer), None)
+            self.fair_loop(longer, _loop_start(longer), None)
         shown = Excerpt(run, _loop_start(run), len(run.steps))
         given = shown.view.system.facts.domains.sizes.items() >= bounds.orders.items()
         if not given and (invented := run.system.start.tables):
@@ -150,7 +127,8 @@ class _Trial:
         elif longer is None or bounds.counted:
             reason = doubt_about_ends(bounds)
         else:
-            return self.confirmed(shown, hint)
+            with run.system.uncounted():
+                return self.confirmed(shown, advice(run.system.interpreter, loop, run.view.violation))
         is_near = self.candidate.start.inside or any(edge.grows for edge in self.candidate.loop)
         return Open(shown.result(), reason, bounds.doubled_orders | self.needed(shown), is_near and not self.adapts)
 
@@ -183,8 +161,8 @@ class _Trial:
         # It may also observe only one length, or only the ends of several orders together.
         if len(observable) > 1 or not all(ignores_earlier_ends(run, order, late) for order in observable):
             return None
-        hint = self.check_fair(run, len(run.steps) - found.length, found.front)
-        return self.confirmed(Excerpt(run, *found.first_round(run)), hint)
+        self.fair_loop(run, len(run.steps) - found.length, found.front)
+        return self.confirmed(Excerpt(run, *found.first_round(run)))
 
     def growing(self, short: RepeatedRun) -> Judgement | None:
         """The run, if its last rounds stay in a recurrent set."""
@@ -197,14 +175,14 @@ class _Trial:
         run, start = self.with_headroom(short, whole) if whole else short, None
         if run is None or run.moving != short.moving:
             return None
-        with suppress(SpecError, NotARun), meter.at_most(int(_EXTRA * meter.left)):
+        with suppress(SpecError, NotARun), meter.at_most(int(EXTRA * meter.left)):
             start = recurrent_start(run)
         if start is None:
             return None
         loop_of(run.system, run.execution, start, run.view.violation, lambda _: False)  # the goal must be pending
-        return self.confirmed(Excerpt(run, *_first_round(run, start)), "")
+        return self.confirmed(Excerpt(run, *_first_round(run, start)))
 
-    def confirmed(self, shown: Excerpt, hint: str) -> Judgement:
+    def confirmed(self, shown: Excerpt, hint: str = "") -> Judgement:
         """The judgement of a real run. A limit on faults may be a claim of the design, as that a majority survives.
 
         For nodes that stop for good, it is always such a claim: hardly any design survives the loss of all.
@@ -235,39 +213,54 @@ class _Trial:
     def uncertain(self, run: RepeatedRun) -> Open:
         """The judgement of a run that is fair so far, but is not shown to go on forever."""
         rounds, counted = len(run.rounds) - 1, self.counted_rounds(run)
-        if rounds < _LEAST:
+        if rounds < LEAST_ROUNDS:
             return self.untried(run.obstacle, run)
-        start, guess = run.rounds[rounds // 3 if self.adapts else -4], period(run)
-        before, after = run.view.outline(run.states[start]), run.view.outline(run.states[-1])
-        if after.extent == before.extent and not self.adapts:
-            raise Stuck
-        front = [top if top < later else math.inf for top, later in zip(before.tops, after.tops, strict=True)]
-        self.check_fair(run, start, front)
-        is_regular = guess is not None or not (self.adapts or self.has_numbers(run))
-        if guess is None and self.adapts:
+        guess, modulus = period(run), measured(run).modulus
+        shifts = guess.shift[len(self.bounds.orders) :] if guess else ()
+        cycle = max(3, modulus // math.gcd(modulus, *shifts))  # rounds, with each remainder of the numbers
+        is_regular = (guess is not None or not (self.adapts or self.has_numbers(run))) and cycle < rounds
+        if not (is_regular and self.is_fair_lately(run, cycle)):
+            if (is_regular and not self.adapts) or not self.is_fair_lately(run, rounds - rounds // 3):
+                raise Stuck
+            is_regular = False
+        if self.adapts and not is_regular:
             shown = Excerpt(run, run.rounds[0], run.rounds[min(rounds, ROUNDS)])
             result = result_with_run(shown.view, shown.run)
         else:
             shown = Excerpt(run, *(guess.first_round(run) if guess else run.rounds[:2]))
             result = shown.result(forever=False)
-        is_too_long = run.obstacle == _NO_WORK and not self.adapts and max([rounds, *run.tops]) > counted
+        is_too_long = run.obstacle == NO_WORK and not self.adapts and max([rounds, *run.tops]) > counted
         is_counted = rounds >= ROUNDS + counted or (is_too_long and (rounds >= ROUNDS or guess is not None))
         is_likely = is_regular and is_counted and counted <= self.most and not self.further_faults(shown)
         if is_likely:
             why = result.message
+        elif run.obstacle == BLOCKED or (run.obstacle and is_regular and counted <= self.most):
+            why = run.obstacle
         elif counted > self.most:
             why = "a step may end it later, since it computes with a number that grows"
         else:
-            why = run.obstacle if is_regular and run.obstacle else "its rounds differ by more than a shift"
+            why = "its rounds differ by more than a shift"
         reason = f"a fair run misses the goal for {rounds} rounds, and may do so forever: {why}"
-        return Open(result, reason, self.further_bounds(run), is_likely)
+        return Open(result, reason, {} if run.obstacle == BLOCKED else self.further_bounds(run), is_likely)
+
+    def is_fair_lately(self, run: RepeatedRun, rounds: int) -> bool:
+        """Whether so many last rounds are fair, violate the property, and use up more, unless they are adapted."""
+        start = run.rounds[-1 - rounds]
+        before, after = run.view.outline(run.states[start]), run.view.outline(run.states[-1])
+        if self.adapts or after.extent != before.extent:
+            with suppress(NotARun):
+                self.fair_loop(
+                    run, start, [a if a < b else math.inf for a, b in zip(before.tops, after.tops, strict=True)]
+                )
+                return True
+        return False
 
     def further_bounds(self, run: RepeatedRun) -> dict[str, int]:
-        """Bounds with room for twice the run, and for all that a guard may count."""
+        """Bounds with room for twice the rounds, and for all that a guard may count."""
         counts = (0, measured(run).fixed, self.counted_rounds(run))
         bounds, least = self.bounds, int(max(each for each in counts if each < _MOST_ADVISED)) + SPARE
         tops = dict(zip(bounds.counters, run.tops, strict=True))
-        sizes = {n: max(min(2 * tops[n], _MOST_ADVISED), 2 * bounds.counters[n], least) + 1 for n in run.moving}
+        sizes = {n: max(2 * min(tops[n], len(run.rounds)), 2 * bounds.counters[n], least) + 1 for n in run.moving}
         limits = {name: max(2 * count, least) for name, count in bounds.exceeded(run.steps).items()}
         return bounds.as_options(sizes) | limits or bounds.doubled
 
@@ -279,53 +272,8 @@ class _Trial:
         reason = f"a loop after these steps may miss the goal forever, but was not tried to the end: {obstacle}"
         return Open(result, reason, self.bounds.doubled)
 
-    # --- taking the steps ---------------------------------------------------------------------------
-
-    def continued(self, run: RepeatedRun, rounds: int, share: float) -> RepeatedRun:
-        """The run with this many rounds, or with as many as possible."""
-        longer = self.unrolled(rounds, run.system.sizes, share)
-        if longer.is_closed or len(longer.rounds) > len(run.rounds):
-            return longer
-        run.end_early(longer.obstacle)
-        return run
-
-    def unrolled(self, rounds: int, sizes: Sequence[int], share: float = _NEEDED) -> RepeatedRun:
-        """The run with this many rounds, or up to its first loop or an obstacle, in orders with at least these sizes.
-
-        It begins no round after it has used its `share` of the remaining work.
-        """
-        meter, sizes = self.attempt.meter, self.bounds.with_huge_numbers(sizes)
-        end = meter.spent + share * meter.left
-        while True:
-            view, run = ClauseView(self.system_of(tuple(sizes)), self.source.target), None
-            try:
-                run = RepeatedRun(view, self.candidate.start, self.source, self.attempt)
-                self.add_rounds(run, rounds, end)
-                return run
-            except NoRoom as short:
-                if run is not None and sizes[short.order] >= self.most:
-                    name = view.system.facts.orders[short.order]
-                    run.end_early(f"it needs more than {sizes[short.order]:,} values of {name}")
-                    return run
-                sizes = [size * (1 + (order == short.order)) for order, size in enumerate(sizes)]
-
-    @cached_property
-    def system_of(self) -> Callable[[tuple[int, ...]], System]:
-        return cache(partial(self.source.system.with_sizes, bounds=self.bounds, meter=self.attempt.meter))
-
-    def add_rounds(self, run: RepeatedRun, rounds: int, end: float) -> None:
-        try:
-            while len(run.rounds) <= rounds and not run.is_closed:
-                if self.attempt.meter.spent > end and len(run.rounds) > _LEAST:
-                    return run.end_early(_NO_WORK)
-                (run.adapt if self.adapts else run.repeat)(self.candidate.loop)
-        except Blocked:
-            run.end_early("a constraint or a fixed bound stops it")
-        except OBSTACLES as obstacle:
-            run.end_early(self.attempt.reason_of(obstacle))
-
-    def check_fair(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> str:
-        """Checks that the run violates the property, and is fair from a state on. Returns advice.
+    def fair_loop(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> Loop:
+        """The steps from a state on, after a check that they are fair, and that the run violates the property.
 
         Steps about elements from `front` on can still be taken later, unless a parameter is a table that extends to
         the end of an order: no run gets past that. Raises NotARun.
@@ -340,5 +288,4 @@ class _Trial:
             return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
 
         with self.attempt.meter.in_one_piece():  # or the work for the run would be lost
-            loop = loop_of(system, run.execution, start, run.view.violation, is_due)
-            return advice(run.system.interpreter, loop, run.view.violation)
+            return loop_of(system, run.execution, start, run.view.violation, is_due)

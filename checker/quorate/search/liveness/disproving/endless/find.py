@@ -15,7 +15,7 @@ from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import Attempt
 from quorate.search.liveness.disproving.endless.graph import SPARE, OutlineGraph
 from quorate.search.liveness.disproving.endless.leads import Follower
-from quorate.search.liveness.disproving.endless.near import MOST_WORK, in_more_detail, near_start
+from quorate.search.liveness.disproving.endless.near import MOST_WORK, in_more_detail, near_loose_ends, near_start
 from quorate.search.liveness.disproving.endless.system import System
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
 from quorate.search.liveness.disproving.endless.wider_runs import judge_wider_run, targets_of
@@ -82,24 +82,33 @@ class EndlessRuns:
         if not self.can_search(property_):
             return None
         attempt = self._attempt(property_)
+        attempt.renew_budget()
         near: Confirmed | Open | list[OutlineGraph] = []
         with attempt.of_a_search():
             near = near_start(self._system, property_, attempt)
         if isinstance(near, Confirmed | Open):
             return near
-        found = self.follow(property_, leads, self.bounds.instance, states)
+        found = self._follow(property_, leads, self.bounds.instance, states, lambda: None)
         with attempt.of_a_search():
-            found = found or in_more_detail(near, attempt)
-            if found is None and attempt.open is None and self.bounds.modulus > 1:  # a whole period can be too long
-                near = near_start(self._system.without_remainders(), property_, attempt)
-                found = near if isinstance(near, Confirmed | Open) else None
+            found = found or in_more_detail(near, attempt) or near_loose_ends(self._system, attempt)
+            for system in self._other_systems() if found is None and attempt.open is None else ():
+                if isinstance(near := near_start(system, property_, attempt), Confirmed | Open):
+                    return near
         return found
+
+    def _other_systems(self) -> Iterator[System]:
+        """Those with coarser outlines if a whole period may be too long, and with finer ones for large constants."""
+        if self.bounds.modulus > 1:
+            yield self._system.without_remainders()
+        fine = replace(self.bounds, is_fine=True)
+        if (fine.span, fine.modulus) != (self.bounds.span, self.bounds.modulus):
+            yield EndlessRuns(fine, self.budget)._system
 
     def replay(self, property_: ir.Liveness, runs: Iterable[WiderRun]) -> Confirmed | Open | None:
         """A real run that follows one of these runs of wider systems. Raises Stopped."""
         attempt, bounds = self._attempt(property_), self.bounds
         for wider in runs if self.can_search(property_) else ():
-            attempt.renew_budget()
+            attempt.renew_budget("replaying")
             sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + len(wider.run.steps)))
             for target in targets_of(wider, property_, bounds.instance.instance):
                 with attempt.of_a_search():
@@ -123,8 +132,18 @@ class EndlessRuns:
         """
         if not self.can_search(property_):
             return None
-        sizes = self._sizes(source.instance.worlds[0].domains.sizes, 2 * SPARE)
         self._attempt(property_).renew_budget()
+        return self._follow(property_, leads, source, states, on_loop)
+
+    def _follow(
+        self,
+        property_: ir.Liveness,
+        leads: Iterable[Lead],
+        source: Interpreter,
+        states: int,
+        on_loop: Callable[[], None],
+    ) -> Confirmed | Open | None:
+        sizes = self._sizes(source.instance.worlds[0].domains.sizes, 2 * SPARE)
         follower = Follower(self.bounds, sizes, self._attempt(property_), on_loop)
         for lead in sorted(leads, key=lambda each: -each.passes):
             run = Run.from_states(source, [*lead.states])

@@ -108,6 +108,10 @@ class OutlineGraph:
             if (found := self._add(state, None, (0,) * len(self.bounds.limits))) is not None:
                 self.initial.append(found[0])
             yield
+        yield from self.explore_pending()
+
+    def explore_pending(self) -> Iterator[None]:
+        """Explores breadth first from the nodes whose steps are not known. Yields after each state."""
         self._begun = True
         while self._inside or self._outside:
             self.expand((self._inside or self._outside).popleft())

@@ -1,4 +1,4 @@
-"""The search for a run that begins to repeat near the initial states.
+"""The search for a run that begins to repeat near the initial states, or near the end of another loop.
 
 Coarse outlines come first, since they close a loop soonest.
 """
@@ -6,8 +6,9 @@ Coarse outlines come first, since they close a loop soonest.
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from itertools import chain, islice
+from operator import add
 
 from quorate.language import ir
 from quorate.search.liveness.disproving.endless.attempt import Attempt
@@ -17,6 +18,7 @@ from quorate.search.liveness.disproving.endless.trials import Trials
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView, clause_choices
 from quorate.search.liveness.disproving.endless.walks import random_walks
 from quorate.search.liveness.disproving.judgement import Confirmed, Open
+from quorate.search.liveness.disproving.longer.resizing import retaken
 from quorate.support.work import PER_SECOND, Meter
 
 MOST_WORK = 8_000
@@ -24,6 +26,7 @@ MOST_WORK = 8_000
 
 _BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
 _FINER, _METERED = 3, PER_SECOND  # the further searches, and their work together
+_LOOSE_ENDS = 4  # near which a search goes on
 _FIRST = 128  # states in the first turn
 
 
@@ -49,6 +52,25 @@ def in_more_detail(graphs: Sequence[OutlineGraph], attempt: Attempt) -> Confirme
             if graphs[0].system.start.tables:  # no run can be shown to repeat with them, and they grow fast
                 break
             graphs = [new for old, new in zip(graphs, found, strict=False) if len(new.nodes) > len(old.nodes)]
+    return None
+
+
+def near_loose_ends(system: System, attempt: Attempt) -> Confirmed | Open | None:
+    """A run that takes other steps where a loop has ended. The first graph has merged those states with early ones."""
+    seen, bounds = set[Hashable](), system.bounds
+    while attempt.loose_ends and len(seen) < _LOOSE_ENDS:
+        target, run, tops = attempt.loose_ends.pop(0)
+        if (place := (id(target.clause), run.states[-1], *target.names.values())) in seen:
+            continue
+        seen.add(place)
+        longer = System(bounds, map(add, tops, system.sizes), meter=attempt.meter)
+        if (stem := retaken(run, longer.interpreter)) is not None:
+            graph = OutlineGraph(ClauseView(longer, target))
+            graph.expand(graph.begin_after(stem))
+            for _ in islice(graph.explore_pending(), _FIRST):
+                attempt.count_state()
+            if found := Trials(graph, attempt).run(last=True):
+                return found
     return None
 
 

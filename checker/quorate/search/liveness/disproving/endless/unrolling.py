@@ -12,7 +12,7 @@ from quorate.interpret.interpreter import CutStep, State, Taken
 from quorate.interpret.replay import consumed
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.attempt import Attempt
+from quorate.search.liveness.disproving.endless.attempt import Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.graph import SPARE, Node, ShiftEdge
 from quorate.search.liveness.disproving.endless.view import ClauseView, Key
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
@@ -67,6 +67,13 @@ class RepeatedRun:
         self.obstacle = obstacle
         del self.steps[self.rounds[-1] :], self.states[self.rounds[-1] + 1 :]
 
+    def loose_end(self) -> LooseEnd | None:
+        """The run up to its last whole round that leaves its numbers room to grow, if there is one."""
+        for end in reversed(self.rounds[1:]):
+            if max(tops := self.view.outline(self.states[end]).tops, default=0) ** 2 < HUGE_NUMBER:
+                return LooseEnd(self.view.target, Run(self.states[0], tuple(self.steps[:end])), tops)
+        return None
+
     @property
     def execution(self) -> Run:
         return Run(self.states[0], tuple(self.steps))
@@ -94,6 +101,7 @@ class RepeatedRun:
         return replace(spec, actions=tuple(a for number, a in enumerate(spec.actions) if a.fairness or number in taken))
 
     def _is_like(self, state: State, before: Key | None, node: Node) -> bool:
+        self.attempt.count_state()
         return self.view.key(state, before) == node.key and all(map(ge, self.view.outline(state).extent, node.extent))
 
     def _steps_for(self, edge: ShiftEdge) -> list[FairStep]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property
 
@@ -27,7 +27,8 @@ ALLOWED = Allowlist(
     "the search for runs beyond the bounds",
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
-_MOST_SPAN, _MOST_FIXED = 16, 2_000
+_MOST_SPAN, _MOST_FINE_SPAN = 16, 256
+_MOST_FIXED, _JUMP, _FAR = 2_000, 4, 10**9  # for `past_constants`: the greatest constant, its factor, and a bound
 
 HUGE_NUMBER = 10**15
 """The bound of numbers for which a greater bound costs nothing."""
@@ -50,6 +51,8 @@ class Bounds:
     messages: int | None
     counted: tuple[str, ...]
     numbers: Mapping[str, int]
+    is_fine: bool = False
+    """Whether a search tells large numbers apart too."""
 
     @property
     def counters(self) -> Mapping[str, int]:
@@ -64,32 +67,51 @@ class Bounds:
             *(each.name for each in _passed(self.spec, self.instance) if each.name not in self.numbers),
         ]
 
+    def _measured(self, names: Iterable[str]) -> Numbers:
+        """The measures for a search, for which the premises matter too."""
+        premises = (
+            replace(p, assumed=(*p.assumed, *(c.premise for c in p.clauses if c.premise))) for p in self.spec.liveness
+        )
+        return Numbers(replace(self.spec, liveness=tuple(premises)), self.instance.instance.worlds[0], names)
+
     @cached_property
     def _measures(self) -> Numbers:
-        return Numbers(self.spec, self.instance.instance.worlds[0], self.numbers)
+        return self._measured(self.numbers)
+
+    @property
+    def _most_span(self) -> int:
+        return _MOST_FINE_SPAN if self.is_fine else _MOST_SPAN
 
     @cached_property
     def span(self) -> int:
         """A guess at the least distance between two numbers that is like all greater ones."""
         if not self.numbers:
             return 2
-        return max(int(each) + 1 for each in (1, self._measures.moves, self._measures.fixed) if each < _MOST_SPAN)
+        fixed = self._measures.compared if self.is_fine else [self._measures.fixed]
+        return max(int(each) + 1 for each in (1, self._measures.moves, *fixed) if each < self._most_span)
 
     @cached_property
     def modulus(self) -> int:
         """The period of the remainders of numbers, if it is short enough for a search. Otherwise 1."""
-        return self._measures.modulus if self.numbers and self._measures.modulus < _MOST_SPAN else 1
+        return self._measures.modulus if self.numbers and self._measures.modulus < self._most_span else 1
 
     @property
     def has_jumps(self) -> bool:
-        """Whether a step can move a number further than the `span`, as by multiplying it."""
+        """Whether a step can move a number far, as by multiplying it."""
         return bool(self.numbers) and self._measures.moves >= _MOST_SPAN
 
-    @property
-    def past_constants(self) -> dict[str, int]:
-        """Greater bounds for the numbers, if these end before a constant with which a step compares them."""
-        fixed = self._measures.fixed if self.numbers else 0
-        return {name: int(fixed) + self.span for name, size in self.numbers.items() if size <= fixed < _MOST_FIXED}
+    def past_constants(self) -> Iterator[dict[str, int]]:
+        """Yield greater bounds for the numbers that end before a constant with which a step compares them.
+
+        A number that jumps can pass its constant by any distance, so it gets a second, very large bound.
+        """
+        measures = {name: self._measured([name]) for name in self.numbers}
+        jumping = [name for name, each in measures.items() if each.moves >= _MOST_SPAN]
+        fixed = {name: int(max(n for n in each.compared if n < _MOST_FIXED)) for name, each in measures.items()}
+        past = {name: most * _JUMP if name in jumping else most for name, most in fixed.items()}
+        yield (near := {name: most + self.span for name, most in past.items() if most >= self.numbers[name]})
+        if far := {name: _FAR for name in jumping if name in self._unlisted and self.numbers[name] < _FAR}:
+            yield near | far
 
     def with_huge_numbers(self, sizes: Iterable[int]) -> tuple[int, ...]:
         """Return the sizes with a huge one for each unbounded type whose values are never listed."""
@@ -99,7 +121,9 @@ class Bounds:
     @cached_property
     def _unlisted(self) -> set[str]:
         spec = self.spec
-        whole = whole_types(spec, (spec.actions, spec.variables, spec.properties)) if self.numbers else ()
+        if not self.numbers or self._measures.has_long_intervals:
+            return set()
+        whole = whole_types(spec, (spec.actions, spec.variables, spec.properties))
         return self.numbers.keys() - {name for type_ in whole for name in unbounded_in(type_, spec)}
 
     @property

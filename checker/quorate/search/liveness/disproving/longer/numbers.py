@@ -50,7 +50,7 @@ _MOST_DIVISOR = 16  # of those that are not constant
 class Numbers:
     """The measures of the steps and goals of a spec, in a world. `growing` names orders and types.
 
-    `fixed` is at least each bounded number that a growing one is compared with. `moves` is at least the sum of the
+    `fixed` is at least each bounded number that a growing one is `compared` with. `moves` is at least the sum of the
     distances in one step or formula, or infinite if a number is not used like an element of an order. A shift by
     `modulus` changes no remainder of a growing number.
     """
@@ -59,9 +59,10 @@ class Numbers:
         self._spec, self._world, self._growing = spec, world, {*growing, _OTHER}
         self._types = {v.name: v.type for v in spec.variables} | {c.name: c.type for c in spec.constants}
         self._names: dict[int, _Term] = {}
-        self.fixed: float = 0
+        self.compared: set[float] = {0}
         self.moves: float = 0
         self.modulus = 1
+        self.has_long_intervals = False  # such as `0..delay`, whose cost grows with the number
         for action in spec.actions:
             self._moved: float = 0
             self._fields: dict[tuple[ty.Type, str], _Term] = {}  # with what this step or formula has put there so far
@@ -77,6 +78,10 @@ class Numbers:
                 self._term(clause.goal)
             self._terms(property_.assumed)
             self.moves = max(self.moves, self._moved)
+
+    @property
+    def fixed(self) -> float:
+        return max(self.compared)
 
     def _run(self, body: Iterable[ir.Statement]) -> None:
         for statement in statements(body):
@@ -182,6 +187,10 @@ class Numbers:
                 terms = [items, *(term for (record, _), term in self._fields.items() if record in parts)]
                 most = max(term.most for term in terms)
                 return self._other() if any(term.is_unbounded for term in terms) else self._size(whole.type, most)
+            case ir.Interval(low, high):
+                a, b = self._term(low), self._term(high)
+                self.has_long_intervals |= b.is_unbounded
+                return self._meet(a, b)
             case ir.SizeOf(of):
                 return _constant(self._world.domains.size(of))
             case ir.Length(ir.Node(type=ty.Seq(index, _)) as whole):
@@ -247,7 +256,7 @@ class Numbers:
             return a._replace(most=max(a.most, b.most)) if is_alike else self._other()
         if a.plus in self._growing:
             self._moved += b.most if a.minus else 0
-            self.fixed = max(self.fixed, a.most + b.most)
+            self.compared.add(a.most + b.most)
         return a
 
     def _sum(self, a: _Term, b: _Term, *, subtracts: bool) -> _Term:
