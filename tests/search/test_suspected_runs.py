@@ -241,6 +241,49 @@ def test_a_request_can_carry_a_number_that_doubles():
     assert answer(replaced(RETRIES, *UNBOUNDED, *edits, ("Order from", "Order(n: Count) from"))) is VIOLATED
 
 
+@pytest.mark.parametrize("test", ["lost", "not lost"])
+def test_the_replay_of_a_wider_run_keeps_its_choices(test):
+    text = f"""
+        type Count = 0..
+        state n: Count = 1
+        state idle: Count = 0
+        state tries: 0..4 = 0
+        state heard: Bool = false
+        state done: Bool = false
+        timeout retry
+            tries := min(tries + 1, 4)
+        action finish
+            fair
+            require tries < 4 or idle > 5 or heard
+            done := true
+        action tick
+            fair
+            require tries == 4
+            pick lost in Bool
+            n := n + 1
+            heard := heard or {test}
+        liveness L
+            eventually done
+        instance i
+            timeouts <= 2
+            Count <= 4
+        """
+    with patch.object(EndlessRuns, "find", return_value=None):
+        assert answer(text) is VIOLATED
+
+
+def test_a_finite_run_of_the_wider_system_is_replayed():
+    text = replaced(RETRIES, ("eventually Client.confirmed", "initially Client.tries == 0: always Client.tries < 3"))
+    found = result(verdict_of(text), "L")
+    assert found.status is Status.VIOLATED and not found.trace.goes_on
+
+
+@pytest.mark.parametrize("guard", ["exists k in seen: k % 20 == 0", "size(seen) > 12"])
+def test_a_set_of_numbers_can_end_a_loop_late(guard):
+    more = f"state seen: Set[Count] = {{}}\n{rescue(guard)}"
+    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is CLEAN
+
+
 def test_a_limit_of_zero_excludes_a_run_of_the_wider_system():
     assert answer(replaced(RETRIES, ("timeouts <= 2", "timeouts <= 0"))) is CLEAN
 

@@ -162,8 +162,6 @@ class _Checker:
         found = self.violation()
         if found and isinstance(judgement := self.confirmation.judge(property_, *found), Confirmed):
             return judgement.violation
-        if property_.clauses[0].form == "always":
-            return _holds(property_, "", all_runs=self.covers_all_runs() or not self.abstract_failure())
         if found and (within := longer.steps_within) is not None:
             self.confirmation = replace(self.confirmation, steps=within)
             self.runs = ReferenceRuns(within, self.confirmation.endless.budget, longer.progress)
@@ -185,10 +183,10 @@ class _Checker:
             return shown(run)
         if (failure := self.abstract_failure()) is None:
             return self.without_violation(all_runs=True)
-        for larger in endless.bounds.past_constants() if endless.can_search(property_) else ():
+        for larger in endless.bounds.past_constants() if endless.can_replay(property_) else ():
             if run := endless.replay(property_, self.wider.violations_with(property_.name, runs.states, larger)):
                 return shown(run)
-        self.notes += endless.notes(property_)
+        self.notes += (*endless.notes(property_), *self.wider.notes)
         if doubt is not None:
             return shown(doubt)
         result = self.without_violation(all_runs=False)
@@ -221,6 +219,8 @@ class _Checker:
 
     def without_violation(self, *, all_runs: bool) -> PropertyResult:
         """The result for a property that no run violates. It is unknown if a bound disables a step of each run."""
+        if self.property_.clauses[0].form == "always":
+            return _holds(self.property_, "", all_runs=all_runs)
         property_ = as_stated(self.property_)
         unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
         self.vacuous += (Clause(text(clause.span), (), place(clause.span)) for clause in unused)

@@ -63,6 +63,7 @@ class WiderSystem:
     runs_of: RunsOf
     met: Collection[Bound]
     progress: OnProgress = None
+    notes: dict[str, None] = field(default_factory=dict)
     _known: dict[str, bool] = field(default_factory=dict)
     _violations: list[tuple[str, _System, WiderRun]] = field(default_factory=list)
 
@@ -187,7 +188,10 @@ class WiderSystem:
                         passed = [test(steps, runs, Question(property_, clause)) for clause in property_.clauses]
                         if not all(passed):
                             return False
-        except (TooManyStates, Undefined, SpecError):
+        except Undefined as undefined:
+            self.notes[f"a search beyond the bounds was cut short: `{undefined.error.span.text}` may fail there"] = None
+            return False
+        except (TooManyStates, SpecError):
             return False
         except Stopped as stop:
             if stop.limit != "memory":

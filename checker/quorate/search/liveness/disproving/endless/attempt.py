@@ -26,7 +26,7 @@ OBSTACLES = (EvaluationError, SpecError, TooCostly)
 
 
 class LooseEnd(NamedTuple):
-    """A run that has repeated a loop until it was no longer possible or fair, and its greatest elements there."""
+    """A real run to where a suspected one could not go on as expected, and its greatest elements there."""
 
     target: ClauseChoice
     run: Run

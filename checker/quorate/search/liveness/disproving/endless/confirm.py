@@ -46,7 +46,7 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
         try:
             return trial.judgement()
         except (Stuck, NotARun):
-            if exact and not adapts and trial.latest is not None and (end := trial.latest.loose_end()):
+            if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
@@ -91,9 +91,9 @@ class _Trial(LoopRuns):
         return not self.bounds.numbers.keys().isdisjoint(run.moving)
 
     def counted_rounds(self, run: RepeatedRun) -> float:
-        """The number up to which a guard may count the rounds."""
+        """The number up to which a guard may count the rounds, and then one period of the remainders."""
         numbers = measured(run)
-        return numbers.fixed + (numbers.moves + numbers.modulus - 1 if self.has_numbers(run) else 0)
+        return numbers.fixed + (numbers.moves + 2 * (numbers.modulus - 1) if self.has_numbers(run) else 0)
 
     # --- runs that are shown to be endless ----------------------------------------------------------
 
@@ -200,7 +200,8 @@ class _Trial(LoopRuns):
 
     def further_faults(self, shown: Excerpt) -> list[str]:
         """The limits on faults that a run exceeds, other than by repeating a loop that a graph has within them."""
-        return [name for name in self.bounds.exceeded(shown.run.steps) if self.adapts and name != "timeouts"]
+        stem = (edge.step.taken for edge in self.candidate.start.stem()[1])
+        return [name for name in self.bounds.exceeded(shown.run.steps if self.adapts else stem) if name != "timeouts"]
 
     def needed(self, shown: Excerpt) -> dict[str, int]:
         """The bounds that an instance needs for these steps, as far as they are larger."""
@@ -220,7 +221,9 @@ class _Trial(LoopRuns):
         cycle = max(3, modulus // math.gcd(modulus, *shifts))  # rounds, with each remainder of the numbers
         is_regular = (guess is not None or not (self.adapts or self.has_numbers(run))) and cycle < rounds
         if not (is_regular and self.is_fair_lately(run, cycle)):
-            if (is_regular and not self.adapts) or not self.is_fair_lately(run, rounds - rounds // 3):
+            # Many rounds show a strongly fair step that is neglected, and few show a weakly fair one that begins late.
+            windows = [rounds - rounds // 3] if self.adapts else [rounds - rounds // 3, max(3, rounds // 4)]
+            if (is_regular and not self.adapts) or not all(self.is_fair_lately(run, each) for each in windows):
                 raise Stuck
             is_regular = False
         if self.adapts and not is_regular:
@@ -256,11 +259,11 @@ class _Trial(LoopRuns):
         return False
 
     def further_bounds(self, run: RepeatedRun) -> dict[str, int]:
-        """Bounds with room for twice the rounds, and for all that a guard may count."""
+        """Bounds with room for twice the run, and for all that a guard may count."""
         counts = (0, measured(run).fixed, self.counted_rounds(run))
         bounds, least = self.bounds, int(max(each for each in counts if each < _MOST_ADVISED)) + SPARE
         tops = dict(zip(bounds.counters, run.tops, strict=True))
-        sizes = {n: max(2 * min(tops[n], len(run.rounds)), 2 * bounds.counters[n], least) + 1 for n in run.moving}
+        sizes = {n: max(min(2 * tops[n], _MOST_ADVISED), 2 * bounds.counters[n], least) + 1 for n in run.moving}
         limits = {name: max(2 * count, least) for name, count in bounds.exceeded(run.steps).items()}
         return bounds.as_options(sizes) | limits or bounds.doubled
 

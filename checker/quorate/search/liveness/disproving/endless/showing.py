@@ -53,12 +53,13 @@ class Excerpt:
 
     def result(self, advice: str = "", *, forever: bool = True) -> PropertyResult:
         """Return the violation in which the loop repeats, `forever` or so far."""
-        found = result_with_run(self.view, self.run, self.start if self.is_lasso else None)
+        is_finite = self.view.target.clause.form == "always"
+        found = result_with_run(self.view, self.run, self.start if self.is_lasso and not is_finite else None)
         spec = self.view.system.interpreter.spec
         assert found.trace is not None
-        if not self.uses:
+        if is_finite or not self.uses:
             larger = "the run was found beyond the bounds of this instance"
-            return replace(found, message=f"{advice}; {larger}" if advice else larger)
+            return replace(found, message=f"{advice}; {larger}" if advice and not is_finite else larger)
         uses = " and ".join(f"more {n}" if n in (*LIMITED, "messages") else f"a higher {n}" for n in self.uses)
         start = len(declared_steps(spec, self.run.steps[: self.start]))
         message = f"each round takes {uses}" + ", so only the bounds of the instance end this run" * forever

@@ -147,7 +147,7 @@ class RepeatedRun:
         waiting = self._groups(self.states[-1])
         for edge in loop:
             if steps := self._avoiding_goal(self._steps_for(edge)):
-                waiting = self._still_waiting(waiting, self._like(edge, steps) or steps[0])
+                waiting = self._still_waiting(waiting, self._closest(edge, steps))
             self._node = edge.target
         while waiting:
             if (step := self._relief(waiting)) is None:
@@ -155,6 +155,12 @@ class RepeatedRun:
                 raise Blocked if waiting <= self.system.enabled(self.states[-1]).cut else Stuck
             waiting = self._still_waiting(waiting, step)
         self.rounds.append(len(self.steps))
+
+    def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
+        """The step to a state like the target of an edge, or else one with its choices, apart from elements."""
+        wanted = self._source.system.facts.of_choices(edge.step.taken).shape
+        steps = sorted(steps, key=lambda step: self.system.facts.of_choices(step.taken).shape != wanted)
+        return self._like(edge, steps) or steps[0]
 
     def _groups(self, state: State) -> frozenset[Group]:
         return self.system.enabled(state).groups

@@ -13,7 +13,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State, Taken
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
+from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.confirm import judge_loop
 from quorate.search.liveness.disproving.endless.graph import OutlineGraph
 from quorate.search.liveness.disproving.endless.loops import LoopCandidate
@@ -48,6 +48,7 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
         return Open(result_with_run(view, replay.run), reason, view.system.bounds.doubled)
     stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
     candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
+    attempt.loose_ends.append(LooseEnd(view.target, replay.run, view.outline(replay.path[-1][1]).tops))
     return judge_loop(view, candidate, attempt, exact=False)
 
 

@@ -103,14 +103,19 @@ class Bounds:
     def past_constants(self) -> Iterator[dict[str, int]]:
         """Yield greater bounds for the numbers that end before a constant with which a step compares them.
 
-        A number that jumps can pass its constant by any distance, so it gets a second, very large bound.
+        A number that jumps can pass its constant by any distance, so it gets a second, very large bound. In a
+        collection, that would let the states become huge.
         """
         measures = {name: self._measured([name]) for name in self.numbers}
         jumping = [name for name, each in measures.items() if each.moves >= _MOST_SPAN]
         fixed = {name: int(max(n for n in each.compared if n < _MOST_FIXED)) for name, each in measures.items()}
         past = {name: most * _JUMP if name in jumping else most for name, most in fixed.items()}
         yield (near := {name: most + self.span for name, most in past.items() if most >= self.numbers[name]})
-        if far := {name: _FAR for name in jumping if name in self._unlisted and self.numbers[name] < _FAR}:
+        parts = (part for variable in self.spec.variables for part in ty.types_in(variable.type, self.spec))
+        collected = {
+            name for part in parts if isinstance(part, ty.Set | ty.Seq) for name in unbounded_in(part, self.spec)
+        }
+        if far := {name: _FAR for name in jumping if name in self._unlisted - collected and self.numbers[name] < _FAR}:
             yield near | far
 
     def with_huge_numbers(self, sizes: Iterable[int]) -> tuple[int, ...]:
