@@ -29,6 +29,7 @@ def run(*numbers: int) -> list[State]:
     [
         r"LET f[n \in Nat] == IF n < 2 THEN n ELSE f[n - 1] + f[n - 2] IN f[40] = 102334155",
         r"LET Twice(Op(_, _), a) == Op(a, a) IN Twice(+, 3) = 6 /\ Twice(LAMBDA a, b : a * b, 3) = 9",
+        r'"a" \notin {n \in 1..100000 : n < 0}',
         r"LET First(a, b) == a IN First(TRUE, 1 \div 0)",
         r"LET in == 1  a ++ b == a - b IN in ++ 1 \in {0}",
         r"{a + b : <<a, b>> \in {1, 2} \X {10}} = {11, 12} /\ <<1, 2, 3>> \in Nat \X Nat \X Nat",

@@ -190,7 +190,7 @@ def _kept(m: Machine, items: AnySet, keeps: Callable[[Any], bool]) -> AnySet:
         lambda v: items.has(v) and keeps(v),
         lambda: filter(keeps, m.counted(items)),
         backwards=lambda: filter(keeps, m.counted(m.backwards(items))),
-        kinds=items.kinds,
+        kinds=items.kinds if items.is_infinite else (),  # TLC may list the result, which can be empty
     )
 
 
