@@ -169,3 +169,8 @@ def test_an_unfair_behaviour_has_the_place_of_its_condition(tmp_path: Path) -> N
     reference = evaluator(tmp_path, COUNTER, "SPECIFICATION Spec")
     assert reference.unfair(run(0, 1), 0) is None
     assert (span := reference.unfair(run(0, 1), 1)) and span.line == 7
+
+
+def test_sets_of_one_kind_are_not_searched_for_clashes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr("quorate.tla.reference.sets.clash_in")
+    assert evaluator(tmp_path, HEAD + r"It == ({1, 2, 3} \ {1}) \cap {2}").value("It", {}) == {2}

@@ -43,6 +43,12 @@ def clash_in(items: frozenset[Value], value: Value) -> Clash | None:
     return min(filter(None, (clash_of(value, each) for each in items)), default=None)
 
 
+def have_same_kinds(first: frozenset[Value], second: frozenset[Value]) -> bool:
+    """Whether each part that the elements of both sets have is of one kind. Then no two of them clash."""
+    left, right = _kinds_in(id(first), first), _kinds_in(id(second), second)
+    return all(len(left[path] | right[path]) == 1 for path in left.keys() & right.keys())
+
+
 def _clash_of_all(pairs: Iterable[tuple[Value, Value]]) -> Clash | None:
     found = set()
     for pair in pairs:

@@ -7,7 +7,7 @@ from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
-from quorate.tla.clashes import KINDS, Clash, clash_in
+from quorate.tla.clashes import KINDS, Clash, clash_in, have_same_kinds
 from quorate.tla.errors import Refusal, Unsupported
 from quorate.tla.reference.calls import unfolded
 from quorate.tla.reference.machine import Machine, Rule, lazy, placed, taking
@@ -196,14 +196,14 @@ def _kept(m: Machine, items: AnySet, keeps: Callable[[Any], bool]) -> AnySet:
 
 def _intersection(m: Machine, a: AnySet, b: AnySet) -> AnySet:
     if isinstance(a, frozenset) and isinstance(b, frozenset):
-        return frozenset(each for each in m.sorted(a) if _is_element(b, each))
+        return a & b if have_same_kinds(a, b) else frozenset(each for each in m.sorted(a) if _is_element(b, each))
     a, b = (b, a) if isinstance(b, frozenset) or _is_infinite(a) else (a, b)
     return _kept(m, a, lambda each: _is_element(b, each))
 
 
 def _difference(m: Machine, a: AnySet, b: AnySet) -> AnySet:
     if isinstance(a, frozenset) and isinstance(b, frozenset):
-        return frozenset(each for each in m.sorted(a) if not _is_element(b, each))
+        return a - b if have_same_kinds(a, b) else frozenset(each for each in m.sorted(a) if not _is_element(b, each))
     return _kept(m, a, lambda each: not _is_element(b, each))
 
 
