@@ -557,6 +557,20 @@ def test_a_tie_in_any_state_is_reported(late, config, warnings, quorate):
     assert (code, output.count("warning[Q1108]")) == (0, warnings), output
 
 
+@pytest.mark.parametrize(("condition", "warnings"), [("v # Nil", 0), (r"v # Nil \/ x = 70", 1)])
+def test_a_tie_among_only_numbers_is_not_reported(condition, warnings, quorate):
+    module = rf"""---- MODULE Lock ----
+EXTENDS Integers
+CONSTANT Nil
+VARIABLES x, y
+Init == x = 0 /\ y = Nil
+Next == x' = (x + 1) % 71 /\ y' = CHOOSE v \in {{x, 7, Nil}} : {condition}
+Spec == Init /\ [][Next]_<<x, y>>
+===="""
+    code, output = quorate("check Lock.tla --jobs 1", module, "SPECIFICATION Spec CONSTANT Nil = Nil")
+    assert (code, output.count("warning[Q1108]")) == (0, warnings), output
+
+
 @pytest.mark.parametrize("command", ["check", "hunt", "import"])
 def test_a_second_configuration_is_refused(command, quorate):
     code, output = quorate(f"{command} Lock.tla --config Other.cfg --config Lock.cfg")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
@@ -105,7 +106,8 @@ def _choose(m: Machine, t: Term, loose: bool) -> Code:
             except Undefined as error:
                 raise in_order(error, [item]) from None
             if is_it:
-                _note_if(m, t, items, lambda: any(fits((*frame, other)) for other in rest))
+                rivals = (other for other in rest if type(other) is not int) if type(item) is int else rest
+                _note_if(m, t, items, partial(any, (fits((*frame, other)) for other in rivals)))
                 return item
         raise placed(Undefined("no value fits this `CHOOSE`", None, "exclude this case with a guard"), t)
 

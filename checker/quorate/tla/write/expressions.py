@@ -245,7 +245,7 @@ class Expressions:
                 return Code(Group(left, f" {data}", Mark.GAP, right), own)
             case Form.CHOOSE if data is Choice.WRITTEN and self._finds_ties and term.type != INT:
                 with self.scope.block():
-                    return self._loop(term, is_unique=True)
+                    return self._loop(ordering.without_greater_numbers(self.ty, term), is_unique=True)
             case Form.CHOOSE if data is not Choice.ANY and not self.ty.is_ordered(term.type):
                 candidates = sets.image([(name := term.binds[0], args[0])], name.term, args[1])
                 with suppress(ordering.Unordered):

@@ -30,6 +30,22 @@ def first(ty: Types, among: Term) -> Term:
     return logic.helper(ty, _LEAST, {"items": among}, least)
 
 
+def without_greater_numbers(ty: Types, choice: Term) -> Term:
+    """The same choice, which only the least of its numbers fits. A tie among numbers is harmless."""
+    if INT[0] not in choice.type:
+        return choice
+
+    def rivals(items: Term) -> Term:
+        one, other = sets.each_of("one", items), sets.each_of("other", items)
+        numbers = sets.image([(other, items)], logic.as_type(other.term, INT), logic.is_member(other.term, INT[0]))
+        is_least = logic.equality(ty, logic.as_type(one.term, INT), first(ty, numbers))
+        return sets.image([(one, items)], one.term, logic.implication(logic.is_member(one.term, INT[0]), is_least))
+
+    fitting = sets.image([(name := choice.binds[0], choice.args[0])], name.term, choice.args[1])
+    among = logic.helper(ty, "rivals", {"items": fitting}, rivals)
+    return sets.chosen(sets.each_of("e", among), among, TRUE) if sets.item_type(among) == choice.type else choice
+
+
 def is_order_written(ty: Types) -> bool:
     """Whether `first` has spelled out the order. A proof can then use it, unlike the order of a plain `choose`."""
     return any(each.word == _LEAST for each in ty.helpers.values())
