@@ -3,6 +3,7 @@
 from random import Random
 
 import pytest
+from quorate.tla.importer import Import, Request
 
 from tests.tla.importing import result_of, verdict_of, written
 
@@ -56,3 +57,13 @@ Stocked == \A s \in Shop : chain.shops[s].stock > 0
 """
     (violation,) = verdict_of(written(tmp_path, text)).violations
     assert "chain.shops[north].stock" in repr(violation.clauses)
+
+
+def test_a_unique_choice_from_a_large_set_gets_no_warning(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.tla.resolve.constants._MOST_WORK", 3000)
+    monkeypatch.setattr("quorate.tla.resolve.constants._WORK_OF_A_CHOICE", 3000)
+    text = r"""VARIABLE x
+Sorted == CHOOSE s \in [1..4 -> 1..4] : \A i, j \in 1..4 : i < j => s[i] < s[j]
+Init == x = 1
+Next == x' = Sorted[x]"""
+    assert not Import(Request(written(tmp_path, text))).warnings

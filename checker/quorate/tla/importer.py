@@ -90,7 +90,9 @@ class Import:
         """A search can add some."""
         found = [(each, *_UNCHECKED) for each in self._unchecked]
         found += ((each, *_HIDING) for each in self._model.hiding)
-        ties = self._samples.reference.ambiguous or self._possible_ties or self._translation.parameters.values.ties
+        reference, constants = self._samples.reference, self._translation.parameters.values
+        with self._working():
+            ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
         found += ((each, *_AMBIGUOUS) for each in ties)
         if (subscript := self._model.behaviour().subscript) and (span := subscript.expr.span):
             for name in self._model.outside_subscript():

@@ -42,6 +42,11 @@ class Evaluator:
         self._config, self._machine = config, Machine(order, _RULES, len(self.variables))
 
     @property
+    def choices(self) -> set[tuple[Span, Value]]:
+        """The place and the result of each `CHOOSE` so far. Each was tested for a tie."""
+        return self._machine.choices
+
+    @property
     def ambiguous(self) -> list[Span]:
         """The choices and folds whose result has depended on the order of values other than numbers."""
         return self._machine.ambiguous

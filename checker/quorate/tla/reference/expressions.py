@@ -106,6 +106,7 @@ def _choose(m: Machine, t: Term, loose: bool) -> Code:
             except Undefined as error:
                 raise in_order(error, [item]) from None
             if is_it:
+                m.choices.add((t.span, item))
                 rivals = (other for other in rest if type(other) is not int) if type(item) is int else rest
                 _note_if(m, t, items, partial(any, (fits((*frame, other)) for other in rivals)))
                 return item

@@ -41,6 +41,7 @@ class Machine:
         self.run: Sequence[State] = ()
         self.loop_from = self.position = 0
         self.work, self.most_work = 0, sys.maxsize
+        self.choices: set[tuple[Span, Any]] = set()
         self.ambiguous: list[Span] = []
         self.caller: Term | None = None
         self.enabling: Context | None = None

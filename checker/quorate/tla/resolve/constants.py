@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 import math
 import operator
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -84,8 +84,9 @@ class Constants:
         self._failed: set[object] = set()
         self.has_used_order = False
         """Whether a value may depend on the order of values other than numbers, which the configuration decides."""
-        self.ties: list[Span] = []
-        """The first `CHOOSE` that several such values may fit. No search sees a choice that is evaluated here."""
+        self._ties: list[Span] = []
+        self._choices: list[tuple[Span, Value, Iterator[Value]]] = []
+        """Each `CHOOSE` that is not yet tested for a tie, with its value and the further ones that fit."""
 
     def value(self, closure: Closure) -> Value | None:
         if closure.is_constant and closure.expr not in self._failed:
@@ -162,8 +163,8 @@ class Constants:
                 fitting = (item for item in self._ascending(parts[0]) if truth(closure.inside(known(item))))
                 chosen = next(itertools.chain(fitting, iter(_fail, None)))
                 self.has_used_order |= not isinstance(chosen, int)
-                if not (isinstance(chosen, int) or self.ties) and closure.expr.span and self._may_have_more(fitting):
-                    self.ties.append(closure.expr.span)
+                if not isinstance(chosen, int) and closure.expr.span:
+                    self._choices.append((closure.expr.span, chosen, fitting))
                 return chosen
             case Op.FOLD:
                 result = value(parts[1])
@@ -173,14 +174,23 @@ class Constants:
                 return result
         return self._bound(closure, parts) if closure.expr.binds else self._listed(op, data, self._operands(op, parts))
 
-    def _may_have_more(self, values: Iterator[Value]) -> bool:
-        work = self._work
+    def ties(self, tested: Container[tuple[Span, Value]]) -> list[Span]:
+        """The first `CHOOSE` that several values may fit. No search sees a choice that is evaluated here.
+
+        The reference evaluator has `tested` some places and results. They get a short test, as arguments can differ.
+        """
+        if not self._ties:
+            tied = (at for at, value, rest in [*self._choices] if self._may_have_values(rest, (at, value) in tested))
+            self._ties += itertools.islice(tied, 1)
+        self._choices.clear()
+        return self._ties
+
+    def _may_have_values(self, values: Iterator[Value], is_tested: bool) -> bool:
+        self._work = _MOST_WORK - (10 * _MUCH_WORK if is_tested else _WORK_OF_A_CHOICE)
         try:
             return next(values, None) is not None
         except _FAILURES:
-            return True
-        finally:
-            self._work = work
+            return not is_tested
 
     def _defined(self, call: Closure, definition: Definition) -> tuple[Value, int]:
         """The value of a definition, and its work. A choice gets more work, which a spec would repeat in each state."""
