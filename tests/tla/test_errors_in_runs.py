@@ -155,6 +155,17 @@ def test_a_comparison_that_only_tlc_skips_gets_a_warning(tmp_path: Path) -> None
     assert [each.code for each in module.warnings] == ["Q1113"]
 
 
+@pytest.mark.parametrize("first", [0, 60])
+def test_a_comparison_that_only_tlc_skips_does_not_hide_another(first: int, tmp_path: Path) -> None:
+    text = rf"""VARIABLES x, f
+Init == x = 0 /\ f = <<1, "a">>
+Next == x < 70 /\ x' = x + 1 /\ f' = f
+Inv == x >= {first} => (CHOOSE k \in 1..2 : f[k] = 1) = 1 /\ f[1 + x \div 70] # 5
+-- INVARIANT Inv"""
+    [error] = verdict_of(written(tmp_path, text)).violations
+    assert (error.code, len(error.trace.steps)) == ("Q1105", 70)
+
+
 def test_import_reports_a_comparison_of_different_kinds(tmp_path: Path) -> None:
     with pytest.raises(Undefined, match="compares a record or a function with a string"):
         Import(Request(comparing(tmp_path, 'r = "a"', 2), is_kept=True))

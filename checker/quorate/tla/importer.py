@@ -102,7 +102,9 @@ class Import:
                 found.append((span, "Q1112", message, f"write a tuple of all variables, with `{name}`"))
         weaker = dict.fromkeys(each.span for each in self._translation.fairness if not each.is_exact)
         found += ((each, *_WEAKER) for each in weaker if each and self._request.is_kept)
-        found += ((each, *_CLASH) for each in self._translation.ty.clashes if each and not self._choices.is_strict)
+        found += (
+            (each, *_CLASH) for each in self._translation.ty.clashes if each and not self._choices.is_strict(each)
+        )
         return tuple(Diagnostic(code, text, span, hint, severity=Severity.WARNING) for span, code, text, hint in found)
 
     def checked(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
@@ -193,13 +195,16 @@ class Import:
                 raise TooLarge(message, span, "limit it with a `CONSTRAINT` in the configuration")
             self._samples.explore(self._request.without, outliers[0][0])  # each further outlier would cost a search
             return
+        strict = {*filter(self._choices.is_strict, () if misfit.is_too_small else self._translation.ty.clashes)}
         if not misfit.is_too_small and not self._choices.cautious:
             self._choices = replace(self._choices, cautious=True)
-        elif not misfit.is_too_small and self._choices.is_strict and self._translation.ty.clashes:
-            self._choices = replace(self._choices, allows_clashes=True)  # a spec tries elements that TLC skips
+        elif span in strict:  # a spec tries elements that TLC skips
+            self._choices = replace(self._choices, relaxed=self._choices.relaxed | {span})
         elif self._slack < _MOST_SLACK:
             self._slack += 1
             self._choices = replace(self._choices, deepest_action=2 * self._choices.deepest_action)
+        elif strict:  # the test for a clash can need an operand that the result does not need
+            self._choices = replace(self._choices, relaxed=self._choices.relaxed | strict)
         else:
             message = f"the translation of this is undefined in a reachable state: {misfit.message}"
             hint = "exclude this case by an earlier conjunct, or keep a function with such keys in a variable"

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from quorate.source import Span
 from quorate.tla.resolve.closures import UNLISTED, Closure
 from quorate.tla.resolve.expressions import Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.logic import conjunction, disjunction, equality, holds_for, negation
-from quorate.tla.translate.terms import FALSE, Term, number
+from quorate.tla.translate.terms import FALSE, UNDEFINED, Local, Routine, Term, number
 from quorate.tla.translate.types import (
+    BOOL,
     INT,
     Enum,
     Indexed,
@@ -38,6 +40,15 @@ def clash_of(ty: Types, a: Term, b: Term) -> Term:
         return holds_for(ty, first, lambda one: holds_for(ty, second, partial(_clash_of_members, ty, one)))
 
     return logic.helper(ty, "incomparable", {"a": a, "b": b}, by_members)
+
+
+def unless_clash(ty: Types, place: Span | None, clash: Term, result: Term) -> Term:
+    """The result of a comparison. A clash fails in a definition of its own, so that the error has this place."""
+    if (key := ("stops", place)) not in ty.helpers:
+        test = Local("clash", BOOL)
+        body = conjunction([test.term, UNDEFINED])
+        ty.helpers[key] = Routine(f"stops_{len(ty.helpers)}", place, (test,), body)
+    return logic.conditional(ty, logic.call(ty.helpers[key], [clash]), UNDEFINED, result)
 
 
 def clash_in(ty: Types, among: Term | Closure, item: Term) -> Term:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from quorate.source import Span
@@ -12,7 +12,7 @@ from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.actions import Actions
 from quorate.tla.translate.calls import Calls
-from quorate.tla.translate.clashes import clash_in, clash_of, for_some
+from quorate.tla.translate.clashes import clash_in, clash_of, for_some, unless_clash
 from quorate.tla.translate.context import Context, placed, primed
 from quorate.tla.translate.definedness import strict_operands, with_operands
 from quorate.tla.translate.membership import member
@@ -50,19 +50,26 @@ def enabling(formula: Closure) -> Sequence[Definition]:
 
 
 class Formulas(Context):
-    """One pass of the translation. If it `is_strict`, a comparison on which TLC stops is undefined."""
+    """One pass of the translation. A comparison that `is_strict` is undefined where TLC stops."""
 
     def __init__(
-        self, ty: Types, parameters: Parameters, variables: frozenset[str], deepest_action: int, is_strict: bool
+        self,
+        ty: Types,
+        parameters: Parameters,
+        variables: frozenset[str],
+        deepest_action: int,
+        is_strict: Callable[[Span | None], bool],
     ) -> None:
         super().__init__(ty, parameters)
         self._deepest_action, self._is_strict = deepest_action, is_strict
+        self._place: Span | None = None
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
 
     def term(self, closure: Closure) -> Term:
         self.spend(closure.expr.span)
         earlier = len(self.ty.refusals)
+        outer, self._place = self._place, closure.expr.span or self._place  # the library has the place of its call
         try:
             found = self._with_operands(closure)
         except Unsupported:
@@ -70,8 +77,8 @@ class Formulas(Context):
                 if folded := self.calls.folded(closure):
                     return folded
                 raise
-        if closure.expr.span and None in self.ty.clashes:  # one in the library gets the place of its call
-            self.ty.clashes[closure.expr.span] = self.ty.clashes.pop(None)
+        finally:
+            self._place = outer
         if len(self.ty.refusals) > earlier and (folded := self.calls.folded(closure)):
             del self.ty.refusals[earlier:]
             self.calls.forget()
@@ -138,7 +145,7 @@ class Formulas(Context):
                 return logic.conditional(ty, test, self.term(parts[1]), self.term(parts[2]))
             case Op.EQUAL | Op.IFF:
                 sides = [*map(self.term if closure.op is Op.EQUAL else self.formula, parts)]
-                return self._unless_clash(closure, logic.equality(ty, *sides), clash_of(ty, *sides))
+                return self._unless_clash(logic.equality(ty, *sides), clash_of(ty, *sides))
             case Op.NEGATIVE:
                 return logic.arithmetic("-", number(0), self.integer(parts[0]))
             case Op.ARITHMETIC if data == "^":
@@ -149,11 +156,11 @@ class Formulas(Context):
                 return logic.comparison(data, *map(self.integer, parts))
         return self._of_sets(closure, parts) or self._of_functions(closure, parts) or _refuse(closure)
 
-    def _unless_clash(self, comparison: Closure, result: Term, clash: Term) -> Term:
+    def _unless_clash(self, result: Term, clash: Term) -> Term:
         if clash is FALSE:
             return result
-        self.ty.clashes[comparison.expr.span] = None
-        return logic.conditional(self.ty, clash, UNDEFINED, result) if self._is_strict else result
+        self.ty.clashes[self._place] = None
+        return unless_clash(self.ty, self._place, clash, result) if self._is_strict(self._place) else result
 
     def _membership(self, closure: Closure) -> Term:
         """`\\in`, or an operator that tests each element of its first set in the second."""
@@ -170,7 +177,7 @@ class Formulas(Context):
             return clash if clash is FALSE else logic.conjunction([logic.negation(is_inside(item)), clash])
 
         if op is Op.IN:
-            return self._unless_clash(closure, is_inside(first), stops(first))
+            return self._unless_clash(is_inside(first), stops(first))
         if isinstance(among, Term):
             result = sets.related(ty, _RELATIONS[op], first, among)
         else:
@@ -178,7 +185,7 @@ class Formulas(Context):
         if (clash := for_some(first, stops)) is not FALSE and op is Op.SUBSET_EQ:  # any other element can decide first
             no_other = sets.for_all(first, lambda item: logic.disjunction([is_inside(item), clash_in(ty, among, item)]))
             clash = logic.conjunction([clash, no_other])
-        return self._unless_clash(closure, result, clash)
+        return self._unless_clash(result, clash)
 
     def _enabled_in_instance(self, action: Closure, mapped: Sequence[Definition]) -> Term:
         """There, an action chooses values for the variables of the instance, and not for what they stand for."""

@@ -37,7 +37,7 @@ class Choices:
 
     It leaves out the properties and fairness conditions `without`. A spec that one keeps `is_kept`: it gets the
     assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to read.
-    One that is kept or `allows_clashes` takes values of different kinds to be unequal.
+    Values of different kinds are unequal in one that is kept, and in the comparisons that are `relaxed`.
     """
 
     without: Collection[str] = ()
@@ -46,11 +46,10 @@ class Choices:
     cautious: bool = False
     deepest_action: int = 4
     symmetric: frozenset[Value] | None = None
-    allows_clashes: bool = False
+    relaxed: frozenset[Span | None] = frozenset()
 
-    @property
-    def is_strict(self) -> bool:
-        return not (self.is_kept or self.allows_clashes)
+    def is_strict(self, comparison: Span | None) -> bool:
+        return not (self.is_kept or comparison in self.relaxed)
 
 
 @dataclass
@@ -116,8 +115,9 @@ class _Pass:
         ty, unbounded = self._result.ty, self._choices.unbounded
         clashes = ty.clashes.copy()
         start = initial(self._formulas, self._init, self._variables, unbounded=unbounded)
-        if ty.clashes and start.conditions and self._choices.is_strict:
-            start = initial(self._new_formulas(is_strict=False), self._init, self._variables, unbounded=unbounded)
+        if ty.clashes and start.conditions and not self._choices.is_kept:
+            relaxed = self._new_formulas(is_strict=lambda _: False)
+            start = initial(relaxed, self._init, self._variables, unbounded=unbounded)
         ty.clashes = clashes
         return start
 
