@@ -73,7 +73,7 @@ def headline(lines: str, cache: bool = False) -> str:
         ("assume forall a, b in Set[Guest] where a != {} and b != {}: a intersect b != {}", "one element of Guest"),
         ("constant seat: size(Table)..2", "two elements of Table"),
         ("state free: size(Table)..1 = any", "one element of Table"),
-        ("assume size(Table) <= spare", "one element of Table"),
+        ("assume size(Table) <= spare", "one element of Table, and it assumes spare == 1"),
         ("assume forall r in Rank: r <= zero", "one element of Rank"),
         ("assume exists s, t in Table: forall u in Table: u == s or u == t", "two elements of Table"),
         (f"{SLIP}\nassume size(Table) <= 2", "one element of Guest and at most two elements of Table"),
@@ -90,7 +90,7 @@ def test_the_answer_names_a_sort_that_must_be_tiny(lines: str, limit: str) -> No
         "constant host: Map[Rank, Guest]\nassume forall r, s in Rank: host[r] == host[s] => r == s",
         "assume size(Guest) > 3",
         "assume size(Guest) > 50000",
-        "assume size(Guest) == 3 * spare + 1",
+        "constant f: Int\nassume size(Guest) == 3 * f + 1",
         "assume size(Guest) != 3",
     ],
 )
@@ -99,21 +99,20 @@ def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("lines", "assumed", "sizes"),
+    ("lines", "assumed"),
     [
-        ("assume size(Guest) > 1 and 1 == spare", "1 == spare", "a fixed value of spare"),
-        ("assume size(Guest) == 4", "size(Guest) == 4", "a fixed number of Guest"),
-        ("constant vip: Bool\ndefine Plain = not vip\nassume Plain", "not vip", "a fixed value of vip"),
-        (
-            "assume size(Guest) == spare + 3\nassume spare == 0",
-            "spare == 0 and size(Guest) == spare + 3",
-            "any number of Table, Rank",
-        ),
+        ("assume size(Guest) > 1 and 1 == spare", "1 == spare"),
+        ("assume size(Guest) == 4", "size(Guest) == 4"),
+        ("constant vip: Bool\ndefine Plain = not vip\nassume Plain", "not vip"),
+        ("assume size(Guest) == spare + 3\nassume spare == 0", "spare == 0 and size(Guest) == spare + 3"),
+        ("assume spare + 1 == 2", "spare == 1"),
+        ("constant vip: Bool\nassume vip != false", "vip == true"),
+        ("assume size(Guest) == 3 * spare + 1", "size(Guest) <= 4"),
     ],
 )
-def test_the_answer_names_a_fixed_setting(lines: str, assumed: str, sizes: str) -> None:
+def test_the_answer_names_a_fixed_setting(lines: str, assumed: str) -> None:
     assert headline(lines) == f"proved, but it assumes {assumed}"
-    assert sizes in scope_of(load("seats.spec").written).sizes
+    assert all(each.endswith("that the assumptions allow") for each in scope_of(load("seats.spec").written).sizes)
 
 
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -42,8 +42,8 @@ Ping guarantees
   lemmas      9, which --full lists
 
 The proof covers
-  sizes       any number of Node; exactly one Hub; any value of weak in
-              Set[Node]
+  sizes       any number of Node that the assumptions allow; exactly one Hub;
+              any value of weak in Set[Node] that the assumptions allow
   network     lossy, duplicating, reordering
   faults      Hub can crash and restart
               Node can stop forever where self in weak

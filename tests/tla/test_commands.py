@@ -68,7 +68,7 @@ def test_an_imported_spec_has_the_authors_names_and_comments(quorate, golden):
 def test_an_imported_spec_is_proved_for_every_size(quorate):
     quorate("import Lock.tla --unbounded")
     code, output = quorate("prove lock.spec --jobs 1")
-    assert code == 0 and "any number of Client; any value of Most" in output, output
+    assert code == 0 and "any number of Client that the assumptions allow; any value of Most" in output, output
 
 
 @pytest.mark.slow

@@ -9,7 +9,6 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ranges import inhabited
 from quorate.language.traverse import reached
-from quorate.prove.reporting.fixed_settings import fixed_settings
 from quorate.verdict import ProofScope
 
 _FAULTS = {
@@ -27,17 +26,15 @@ def scope_of(spec: ir.Spec) -> ProofScope:
 
 
 def _sizes(spec: ir.Spec) -> Iterator[str]:
-    sorts = [each.name for each in (*spec.sorts, *spec.orders) if each.name not in spec.fixed_sizes]
-    constants, fixed = [each for each in spec.constants if each.origin is None], fixed_settings(spec)
+    is_narrowed = spec.initially or any(p.kind == "assume" and p.origin is None for p in spec.properties)
+    allowed = " that the assumptions allow" if is_narrowed else ""
     groups = {
-        "any number of": [name for name in sorts if name not in fixed],
-        "a fixed number of": [name for name in sorts if name in fixed],
-        "exactly one": [*spec.fixed_sizes],
-        "any value of": [_constant(each) for each in constants if each.name not in fixed],
-        "a fixed value of": [each.name for each in constants if each.name in fixed],
-        "no bound on": [each.name for each in spec.constants if each.origin is ir.Origin.BOUND],
+        "any number of {}" + allowed: [x.name for x in (*spec.sorts, *spec.orders) if x.name not in spec.fixed_sizes],
+        "exactly one {}": [*spec.fixed_sizes],
+        "any value of {}" + allowed: [_constant(each) for each in spec.constants if each.origin is None],
+        "no bound on {}": [each.name for each in spec.constants if each.origin is ir.Origin.BOUND],
     }
-    yield from (f"{words} {', '.join(names)}" for words, names in groups.items() if names)
+    yield from (words.format(", ".join(names)) for words, names in groups.items() if names)
 
 
 def _constant(decl: ir.ConstantDecl) -> str:

@@ -5,11 +5,15 @@ A witness shows that a size is possible. Its absence shows nothing, so a limit i
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from bisect import bisect_left
+from collections.abc import Container, Iterator, Sequence
 from contextlib import closing
+from functools import partial
 from itertools import combinations
 
+from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.traverse import reached
 from quorate.prove.counting.first_order import unknown_totals
 from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
@@ -28,14 +32,39 @@ from quorate.prove.witness.start import Starts
 _SECONDS = 0.2  # of work for each limit
 _ELEMENTS = {1: "one element", 2: "two elements"}
 _SEVERAL = 3
+_HIGHEST_LIMIT = 2**20
 
 
 def size_limit(plan: ProofPlan, starts: Starts) -> str:
-    """How the sizes and constants are limited, in words. Empty if none is fixed or tiny."""
+    """How the sizes and constants are limited, in words. Empty if none is fixed, bounded or tiny."""
     fixed = fixed_settings(plan.spec)
     sorts = [sort for sort in instance_sorts(plan.spec) if sort.name not in (*plan.spec.fixed_sizes, *fixed)]
-    assumed = f"it assumes {' and '.join(dict.fromkeys(fixed.values()))}" if fixed else ""
+    claims = [*dict.fromkeys(fixed.values()), *_only_values(plan, starts, fixed), *_size_bounds(plan, starts, sorts)]
+    assumed = f"it assumes {' and '.join(claims)}" if claims else ""
     return ", and ".join(filter(None, (_tiny_sizes(plan, starts, sorts), assumed)))
+
+
+def _only_values(plan: ProofPlan, starts: Starts, fixed: Container[str]) -> Iterator[str]:
+    """An equation for each further number or Boolean that must have the value that it has in a witness."""
+    for name in (each.name for each in starts.spec.constants if each.origin is None and each.name not in fixed):
+        symbol, value = plan.evaluator.constants.get(name), starts.found[0].values.get(name) if starts.found else None
+        if isinstance(symbol, Term) and isinstance(value, int):
+            literal = t.TRUE if value is True else t.FALSE if value is False else t.integer(value)
+            if symbol.sort == literal.sort and follows(plan, plan.axioms, t.eq(symbol, literal)):
+                yield f"{name} == {str(value).lower()}"
+
+
+def _size_bounds(plan: ProofPlan, starts: Starts, sorts: Sequence[ty.Sort | ty.Order]) -> Iterator[str]:
+    """The proved bound of each `size` that the assumptions mention, unless it is tiny."""
+
+    def is_size_bound(sort: ty.Sort | ty.Order, most: int) -> bool:
+        return follows(plan, starts.facts, t.le(t.built_in("size", sort), t.integer(most)))
+
+    spec = starts.spec
+    counted = {x.of for x in reached(spec, (spec.properties, spec.initially)) if isinstance(x, ir.SizeOf)}
+    for sort in (sort for sort in sorts if sort in counted and is_size_bound(sort, _HIGHEST_LIMIT)):
+        if (most := bisect_left(range(_HIGHEST_LIMIT), True, key=partial(is_size_bound, sort))) >= _SEVERAL:
+            yield f"size({sort.name}) <= {most}"
 
 
 def _tiny_sizes(plan: ProofPlan, starts: Starts, sorts: Sequence[ty.Sort | ty.Order]) -> str:
