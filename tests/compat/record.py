@@ -15,6 +15,18 @@ from tests.compat.gallery_names import listing
 HERE = Path(__file__).parent
 INPUTS, RELEASES = HERE / "inputs", HERE / "releases"
 
+BRIEF = {
+    "holds": ("check counter.spec", 0),
+    "violated": ("check lease.spec", 1),
+    "bounded": ("check counter.spec --depth 1", 4),
+    "proved": ("prove counter.spec", 0),
+    "not_inductive": ("prove weak.spec", 4),
+    "invalid": ("check wrong.spec", 2),
+    "ci": ("ci --config settings.toml --jobs 1", 0),
+    "conforms": ("conform lease.spec --trace run.ndjson --map map.toml", 0),
+    "history": ("history --model rw-register --consistency serializable doctors.edn", 1),
+}
+
 REPORTS = {
     "holds.json": ("check counter.spec --json=holds.json", 0),
     "violated.json": ("check lease.spec --json=violated.json", 1),
@@ -29,6 +41,10 @@ REPORTS = {
     "gitlab.out.json": ("check lease.spec --gitlab gitlab.out.json", 1),
     "sarif.out.json": ("check lease.spec --sarif sarif.out.json", 1),
     "itf.out.json": ("check lease.spec --itf itf.out.json", 1),
+    **{
+        f"brief_{name}.out.json": (f"{command} --json=brief_{name}.out.json --brief", code)
+        for name, (command, code) in BRIEF.items()
+    },
 }
 """Each file with its command and the exit code. Quorate reads those without `.out` again."""
 
@@ -36,6 +52,12 @@ SEARCHES = {"queues": "check queues.spec", "bags": "check bags.spec --no-symmetr
 """The commands of the `--disk` directories. Their states have all shapes."""
 
 ON_DISK = "--depth 5 --memory 1M --threads 1"
+
+
+def reports_of(release):
+    """The part of `REPORTS` that the release in this directory can write."""
+    has_brief = "command check --brief" in (release / "surface.txt").read_text()
+    return {file: report for file, report in REPORTS.items() if has_brief or not file.startswith("brief_")}
 
 
 def record(name, python, package="quorate"):
@@ -53,7 +75,7 @@ def record(name, python, package="quorate"):
         (target / "surface.txt").write_text(surface.stdout)
         specs = run("-c", f"from {package}.bundle import ROOT; print(ROOT / 'specs', end='')").stdout
         (target / "gallery.txt").write_text(listing(Path(specs)))
-        for file, (command, code) in REPORTS.items():
+        for file, (command, code) in reports_of(target).items():
             ran = run("-m", package, *command.split())
             assert ran.returncode == code, ran
             shutil.copy(work / file, target)

@@ -9,7 +9,7 @@ import pytest
 from quorate.cli import run
 from quorate.report.formats.json import read_document, verdict_to_json
 
-from tests.compat.record import INPUTS, RELEASES, REPORTS
+from tests.compat.record import INPUTS, RELEASES, REPORTS, reports_of
 from tests.compat.surface import surface
 
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
@@ -60,7 +60,8 @@ def test_the_same_command_writes_all_members_that_it_wrote(name, project):
     command, code = REPORTS[name]
     assert run(command.split()) == code
     for release in RECORDED:
-        assert members(release / name) - members(Path(name)) == set(), release.name
+        if name in reports_of(release):
+            assert members(release / name) - members(Path(name)) == set(), release.name
 
 
 def test_a_violation_keeps_its_fingerprint(project):
