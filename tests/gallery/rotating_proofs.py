@@ -1,4 +1,4 @@
-"""Proofs of the gallery take turns. `python -m tests.gallery.rotating_proofs HASH` prints the settings for a commit.
+"""Proofs of the gallery take turns. `python -m tests.gallery.rotating_proofs HEX` prints the settings for a rotation.
 
 They are the project's settings for `quorate ci`, with a `skip`, for a file in a directory beside `specs/`.
 """

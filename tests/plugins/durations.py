@@ -3,45 +3,81 @@
 from __future__ import annotations
 
 import os
-from collections import Counter
-from collections.abc import Generator, Mapping
+from collections import Counter, defaultdict
+from collections.abc import Generator, Iterable
+from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 
 FILE = "tests/durations.txt"
-HEAD = "# Module, number of tests that are not slow, CPU seconds. Written by `pytest --record-durations`.\n"
-
-COSTLY_FILE, COSTLY_SECONDS = "tests/costly.txt", 1.0
-COSTLY_HEAD = "# Cases that take a CPU second or more. Written by `pytest --record-durations`.\n"
+HEAD = "# Function, number of cases, their mean CPU seconds, and `slow`. Written by `pytest --record-durations`.\n"
 
 _START = pytest.StashKey[float]()
 
 
+class Row(NamedTuple):
+    """The slow cases of a test function, or its other cases."""
+
+    module: str
+    function: str
+    is_slow: bool
+
+
 class Duration(NamedTuple):
-    tests: int
-    seconds: float
+    cases: int
+    mean: float
+
+    @property
+    def seconds(self) -> float:
+        return self.cases * self.mean
 
 
-def recorded(root: Path) -> dict[str, Duration]:
-    rows = (line.split() for line in (root / FILE).read_text(encoding="utf-8").splitlines()[1:])
-    return {name: Duration(int(tests), float(seconds)) for name, tests, seconds in rows if (root / name).exists()}
-
-
-def costly(root: Path) -> set[str]:
-    """Return the ids of the cases that are recorded as costly."""
-    lines = (root / COSTLY_FILE).read_text(encoding="utf-8").splitlines()[1:]
-    return {name for name in lines if (root / module_of(name)).exists()}
-
-
-def record_costly(root: Path, seconds: Mapping[str, float]) -> None:
-    names = (costly(root) - seconds.keys()) | {name for name, each in seconds.items() if each >= COSTLY_SECONDS}
-    (root / COSTLY_FILE).write_text(COSTLY_HEAD + "".join(f"{name}\n" for name in sorted(names)), encoding="utf-8")
+Table = dict[Row, Duration]
 
 
 def module_of(nodeid: str) -> str:
     return nodeid.partition("::")[0]
+
+
+def row_of(item: pytest.Item) -> Row:
+    module, _, function = item.nodeid.partition("[")[0].partition("::")
+    return Row(module, function, item.get_closest_marker("slow") is not None)
+
+
+def recorded(root: Path) -> Table:
+    table = {}
+    for block in (root / FILE).read_text(encoding="utf-8").split("\n\n")[1:]:
+        module, *lines = block.splitlines()
+        if (root / module).exists():
+            for function, cases, mean, *slow in map(str.split, lines):
+                table[Row(module, function, bool(slow))] = Duration(int(cases), float(mean))
+    return table
+
+
+def write(root: Path, table: Table) -> None:
+    """Write the rows of the functions that still exist."""
+    lines = [HEAD]
+    for module, rows in groupby(sorted(table), key=lambda row: row.module):
+        source = (root / module).read_text(encoding="utf-8")
+        lines.append(f"\n{module}\n")
+        for row in rows:
+            if f"def {row.function.rpartition('::')[2]}(" in source:
+                lines.append(f"  {row.function} {table[row].cases} {table[row].mean:.3f}{' slow' * row.is_slow}\n")
+    (root / FILE).write_text("".join(lines), encoding="utf-8")
+
+
+def merged(table: Table, cases: Iterable[tuple[Row, float]]) -> Table:
+    """Return the table with the seconds of these cases. The other cases of their rows keep the former mean."""
+    new, by_row = dict(table), defaultdict(list)
+    for row, seconds in cases:
+        by_row[row].append(seconds)
+    for row, times in by_row.items():
+        if row in table:
+            times += [table[row].mean] * (table[row].cases - len(times))
+        new[row] = Duration(len(times), sum(times) / len(times))
+    return new
 
 
 def _cpu_seconds() -> float:
@@ -63,7 +99,7 @@ def _ticks_of_children(pid: str) -> int:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--cpu-times", action="store_true", help="print the CPU time of directories and long tests")
-    parser.addoption("--record-durations", action="store_true", help=f"update {FILE} and {COSTLY_FILE}")
+    parser.addoption("--record-durations", action="store_true", help=f"merge the tests that pass into {FILE}")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -76,6 +112,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
     report = yield
     if report.when == "teardown":
         report.cpu_seconds = max(0.0, _cpu_seconds() - item.stash[_START])
+        report.row = tuple(row_of(item))
     return report
 
 
@@ -90,15 +127,9 @@ def measured(config: pytest.Config) -> list[pytest.TestReport]:
 def pytest_sessionfinish(session: pytest.Session) -> None:
     config = session.config
     if config.option.record_durations and (reports := measured(config)):
-        new: dict[str, Duration] = {}
-        for report in reports:
-            if "slow" not in report.keywords:
-                tests, seconds = new.get(name := module_of(report.nodeid), (0, 0.0))
-                new[name] = Duration(tests + 1, seconds + report.cpu_seconds)
-        rows = sorted((recorded(config.rootpath) | new).items())
-        text = HEAD + "".join(f"{name} {tests} {seconds:.1f}\n" for name, (tests, seconds) in rows)
-        (config.rootpath / FILE).write_text(text, encoding="utf-8")
-        record_costly(config.rootpath, {report.nodeid: report.cpu_seconds for report in reports})
+        passed = {each.nodeid for each in config.pluginmanager.get_plugin("terminalreporter").getreports("passed")}
+        cases = [(Row(*report.row), report.cpu_seconds) for report in reports if report.nodeid in passed]
+        write(config.rootpath, merged(recorded(config.rootpath), cases))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:

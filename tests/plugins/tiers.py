@@ -7,23 +7,27 @@ from __future__ import annotations
 
 import re
 import zlib
-from collections.abc import Mapping
+from collections import Counter
 from pathlib import Path
 
 import pytest
 
-from tests.plugins.durations import Duration, costly, module_of, recorded
-from tests.plugins.rotations import ROTATIONS, function_of, in_other_rotations, rotation
+from tests.plugins.durations import Table, module_of, recorded
+from tests.plugins.rotations import ROTATIONS, rotation, schedule
 
-BUDGET = 70
+BUDGET = 40
 """The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
 ALWAYS_QUICK = "tests/cli/test_every_command.py"
 
-NEVER_QUICK = ("tests/gallery/test_pysyncobj.py", "tests/playground/", "tests/repository/")
+NEVER_QUICK = (
+    "tests/gallery/test_pysyncobj.py",
+    "tests/playground/test_links.py",
+    *(f"tests/repository/test_{name}.py" for name in ("ci_docs", "editors", "github", "package", "repository")),
+)
 """These need more than a C compiler and the extra `test`."""
 
-COLLECTION = 0.2
+COLLECTION = 0.1
 """The CPU seconds that two workers need to collect a module."""
 
 WITH_GALLERY = "tests/gallery/test_specs.py"
@@ -32,12 +36,17 @@ WITH_GALLERY = "tests/gallery/test_specs.py"
 _QUICK = pytest.StashKey[set[str]]()
 
 
-def quick_modules(durations: Mapping[str, Duration]) -> set[str]:
+def quick_modules(table: Table) -> set[str]:
     """Return the modules with the most tests for their time: first one of each directory, then as many as fit."""
-    cost = {name: each.seconds + COLLECTION for name, each in durations.items() if not name.startswith(NEVER_QUICK)}
+    tests, cost = Counter(), {}
+    for row, duration in table.items():
+        if not (row.is_slow or row.module.startswith(NEVER_QUICK)):
+            tests[row.module] += duration.cases
+            cost[row.module] = cost.get(row.module, COLLECTION) + duration.seconds
     chosen, left = {ALWAYS_QUICK}, BUDGET - cost.pop(ALWAYS_QUICK, 0)
-    ranked = sorted(cost, key=lambda name: cost[name] / durations[name].tests)
-    best = {Path(name).parent.parts[:2]: name for name in reversed(ranked)}
+    ranked = sorted(cost, key=lambda name: cost[name] / tests[name])
+    long_last = sorted(ranked, key=lambda name: max(cost[name], BUDGET / 20))  # leaves time for all directories
+    best = {Path(name).parent: name for name in reversed(long_last)}
     for name in sorted(ranked, key=lambda name: name not in best.values()):
         if cost[name] <= left:
             chosen.add(name)
@@ -55,7 +64,7 @@ def shard(text: str) -> tuple[int, int]:
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=["quick", "long"], help="default: quick, unless a path, -k or -m selects tests")
     parser.addoption("--shard", type=shard, default="1/1", metavar="K/N", help="run the part for machine K of N")
-    parser.addoption("--rotation", type=rotation, metavar="HASH", help="run only this commit's rotating tests")
+    parser.addoption("--rotation", type=rotation, metavar="HEX", help="run only the tests of this rotation")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -79,7 +88,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     with_tlc = "tlc" in re.findall(r"\w+", option.markexpr)
     postponed = set()
     if option.rotation is not None:
-        postponed.update(in_other_rotations(items, option.rotation, costly(config.rootpath)))
+        rotations = schedule([item for item in items if _tier_of(item) == "long"], recorded(config.rootpath))
+        postponed = {item for item in rotations if option.rotation not in rotations[item]}
 
     def runs(item: pytest.Item) -> bool:
         if item.get_closest_marker("tlc") and not (with_tlc or item.session.isinitpath(item.path)):
@@ -98,7 +108,7 @@ def _tier_of(item: pytest.Item) -> str:
 def _shard_of(item: pytest.Item, count: int) -> int:
     if count == 1 or module_of(item.nodeid) == WITH_GALLERY:
         return 1
-    return 2 + zlib.crc32(function_of(item).encode()) % (count - 1)
+    return 2 + zlib.crc32(item.nodeid.partition("[")[0].encode()) % (count - 1)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
@@ -106,6 +116,6 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         terminalreporter.line("This is the quick tier. CONTRIBUTING.md says how to run the other tests.")
     if (current := config.option.rotation) is not None:
         terminalreporter.line(
-            f"Many slow tests are spread over {ROTATIONS} rotations, and only one has run. "
+            f"Costly tests are spread over {ROTATIONS} rotations, and only one has run. "
             f"`pytest --tier long --rotation {current:x}` repeats it. Without `--rotation`, all of them run."
         )

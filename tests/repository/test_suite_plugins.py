@@ -6,16 +6,19 @@ import os
 import re
 import subprocess
 import sys
+from collections import Counter
 from pathlib import Path
 
 import pytest
 
 from tests.edits import replaced
-from tests.plugins.durations import COSTLY_FILE, COSTLY_HEAD, FILE, HEAD, costly, record_costly, recorded
-from tests.plugins.rotations import COSTLY_TURNS, EACH_COMMIT, ROTATIONS, SWEEPS, TOOLS, TURNS
+from tests.plugins.durations import FILE, Duration, Row, merged, recorded, write
+from tests.plugins.rotations import ROTATIONS, SHARE
 from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, quick_modules
 
 ROOT = Path(__file__).parents[2]
+
+MODULES = {path.relative_to(ROOT).as_posix() for path in (ROOT / "tests").rglob("test_*.py")}
 
 MODULE = """\
 import pytest
@@ -23,7 +26,7 @@ def test_fast(): pass
 @pytest.mark.tlc
 def test_with_java(): pass
 @pytest.mark.slow
-@pytest.mark.rotating(per=lambda n: n == 9)
+@pytest.mark.every_commit(per=lambda n: n == 9)
 @pytest.mark.parametrize("n", range(10))
 def test_long(n): pass
 """
@@ -32,12 +35,15 @@ def test_long(n): pass
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
     (tmp_path / "tests").mkdir()
-    (tmp_path / "pytest.ini").write_text("[pytest]\ntestpaths = tests\nmarkers =\n slow\n tlc\n rotating\n")
-    (tmp_path / FILE).write_text(f"{HEAD}tests/test_cheap.py 1 0.1\ntests/test_dear.py 1 1000\n")
-    (tmp_path / COSTLY_FILE).write_text(COSTLY_HEAD)
+    (tmp_path / "pytest.ini").write_text("[pytest]\ntestpaths = tests\nmarkers =\n slow\n tlc\n every_commit\n")
     for name in ("cheap", "dear", "new"):
         (tmp_path / f"tests/test_{name}.py").write_text(MODULE)
+    write(tmp_path, {fast("cheap"): Duration(1, 0.1), fast("dear"): Duration(1, 1000)})
     return tmp_path
+
+
+def fast(name: str) -> Row:
+    return Row(f"tests/test_{name}.py", "test_fast", False)
 
 
 def run(project: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
@@ -56,7 +62,18 @@ def test_the_quick_tier_is_within_its_budget() -> None:
     durations = recorded(ROOT)
     chosen = quick_modules(durations)
     assert ALWAYS_QUICK in chosen and len(chosen) > 30
-    assert sum(durations[name].seconds for name in chosen) <= BUDGET
+    assert sum(each.seconds for row, each in durations.items() if row.module in chosen and not row.is_slow) <= BUDGET
+
+
+def test_the_quick_tier_has_a_module_of_each_directory() -> None:
+    assert {Path(name).parent for name in quick_modules(recorded(ROOT))} == {Path(name).parent for name in MODULES}
+
+
+@pytest.mark.every_commit
+def test_each_module_is_recorded() -> None:
+    in_a_tier = MODULES - {"tests/export/test_tlc.py"}
+    missing = " ".join(sorted(in_a_tier - {row.module for row in recorded(ROOT)}))
+    assert not missing, f"{FILE} lacks modules. Run `QUORATE_CACHE=$(mktemp -d) pytest --record-durations {missing}`."
 
 
 @pytest.mark.slow
@@ -67,61 +84,36 @@ def test_each_test_is_in_the_quick_tier_or_in_one_shard(project: Path) -> None:
 
 @pytest.mark.slow
 def test_the_rotations_have_all_cases_and_each_has_every_group(project: Path) -> None:
+    write(project, {Row("tests/test_new.py", "test_long", True): Duration(10, 100)})
     runs = [set(passed(project, "tests", "-k", "new", f"--rotation={n:x}")) for n in range(ROTATIONS)]
     assert len(set.union(*runs)) == 11
     assert set.intersection(*runs) == {"tests/test_new.py::test_fast", "tests/test_new.py::test_long[9]"}
+    assert {len(each) for each in runs} == {3}
 
 
 @pytest.mark.slow
-def test_a_single_case_is_in_one_rotation(project: Path) -> None:
-    (project / "tests/test_new.py").write_text(
-        MODULE + "@pytest.mark.slow\n@pytest.mark.rotating\ndef test_one(): pass\n"
-    )
-    runs = [passed(project, "tests/test_new.py", f"--rotation={n:x}") for n in range(ROTATIONS)]
-    assert sum("tests/test_new.py::test_one" in each for each in runs) == 1
+def test_the_cost_decides_how_often_a_test_runs_and_rotations_are_even(project: Path) -> None:
+    module, singles = "tests/test_new.py", {f"single{n}": 100 for n in range(ROTATIONS)}
+    shares = {"guard": 100, "cheap": 0.9, "half": 1.9, "third": 2.9, **singles}
+    functions = "".join(f"def test_{name}(): pass\n" for name in (*shares, "unrecorded"))
+    (project / module).write_text(f"import pytest\n@pytest.mark.every_commit\n{functions}")
+    write(project, {Row(module, f"test_{name}", False): Duration(1, n * SHARE) for name, n in shares.items()})
+    runs = [passed(project, module, f"--rotation={n:x}") for n in range(100, 100 + ROTATIONS)]
+    counts = Counter(name.partition("::test_")[2] for each in runs for name in each)
+    assert counts == {"guard": 12, "unrecorded": 12, "cheap": 12, "half": 6, "third": 4} | dict.fromkeys(singles, 1)
+    assert {sum("single" in name for name in each) for each in runs} == {1}
 
 
-@pytest.mark.slow
-def test_listed_slow_tests_take_turns(project: Path) -> None:
-    slow = "@pytest.mark.slow\n@pytest.mark.parametrize('n', range(6))\ndef test_{}(n): pass\n"
-    text = "import pytest\ndef test_fast(): pass\n" + slow.format("long")
-    tool, sweep, other = "tests/lsp/test_a.py", "tests/history/test_brute_force.py", "tests/prove/test_b.py"
-    for name in (tool, sweep, other):
-        (project / name).parent.mkdir()
-        (project / name).write_text(text + slow.format("it_is_not_proved") * (name == tool))
-    runs = [passed(project, tool, sweep, other, f"--rotation={n:x}") for n in range(TURNS)]
-
-    def counts(start: str) -> list[int]:
-        return sorted(sum(name.startswith(start) for name in each) for each in runs)
-
-    assert len({name for each in runs for name in each}) == 27
-    assert counts(f"{tool}::test_long") == [0, 0, 0, 0, 0, 6] and counts(f"{sweep}::test_long") == [1] * 6
-    assert counts(f"{tool}::test_fast") == [1] * 6 and counts(f"{tool}::test_it") == [6] * 6
-    assert counts(other) == [7] * 6
+def test_recorded_cases_change_only_their_part_of_the_table() -> None:
+    table = {fast(name): Duration(4, 5) for name in ("some", "more", "none")}
+    new = merged(table, [(fast("some"), 1), *[(fast("more"), 2)] * 5])
+    assert new == {fast("some"): (4, 4), fast("more"): (5, 2), fast("none"): (4, 5)}
 
 
-@pytest.mark.slow
-def test_costly_cases_take_turns_beside_the_cheap_ones(project: Path) -> None:
-    usual, promise = "tests/prove/test_a.py", "tests/compat/test_b.py"
-    for name in (usual, promise):
-        (project / name).parent.mkdir()
-        (project / name).write_text("import pytest\n@pytest.mark.parametrize('n', range(4))\ndef test(n): pass\n")
-    record_costly(project, {f"{name}::test[{n}]": n for name in (usual, promise) for n in range(4)})
-    runs = [set(passed(project, usual, promise, f"--rotation={n:x}")) for n in range(COSTLY_TURNS)]
-    assert set.intersection(*runs) == {f"{usual}::test[0]", *(f"{promise}::test[{n}]" for n in range(4))}
-    assert [len(each) for each in runs] == [6] * 3 and len(set.union(*runs)) == 8
-
-
-def test_a_case_that_became_cheap_is_no_longer_costly(project: Path) -> None:
-    fast, other = "tests/test_new.py::test_fast", "tests/test_dear.py::test_fast"
-    record_costly(project, {fast: 5, other: 5})
-    assert passed(project, "--record-durations", fast) == [fast] and costly(project) == {other}
-
-
-def test_the_lists_of_rotating_tests_name_only_tests_that_exist() -> None:
-    for entry in (*TOOLS, *SWEEPS, *EACH_COMMIT):
-        path, _, function = entry.partition("::")
-        assert f"def {function}" in (ROOT / path).read_text("utf-8") if function else (ROOT / path).exists(), entry
+def test_recording_leaves_out_failed_and_deleted_tests(project: Path) -> None:
+    (project / "tests/test_dear.py").write_text("def test_renamed(): assert False")
+    run(project, "--record-durations", "tests/test_dear.py")
+    assert recorded(project) == {fast("cheap"): (1, 0.1)}
 
 
 def test_the_quick_tier_collects_no_other_module(project: Path) -> None:
@@ -132,7 +124,7 @@ def test_the_quick_tier_collects_no_other_module(project: Path) -> None:
 def test_named_tests_run_and_can_be_recorded(project: Path) -> None:
     names = ["tests/test_new.py::test_fast", "tests/test_new.py::test_long[3]"]
     assert passed(project, "--record-durations", *names) == names
-    assert [each.tests for each in recorded(project).values()] == [1, 1, 1]
+    assert [each.cases for each in recorded(project).values()] == [1, 1, 1, 1]
 
 
 @pytest.mark.parametrize(
