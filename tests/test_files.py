@@ -113,6 +113,7 @@ def test_a_spec_can_come_from_standard_input():
         ("bad.spec", replaced(WRONG, ("spec", "Spec")), 2),
     ],
 )
+@pytest.mark.every_commit
 def test_no_spec_of_a_directory_is_skipped(name, text, code, quorate):
     write("specs/good.spec", SPEC)
     write("specs/package.spec", "Name: lamp\n%description\nspec files\n")

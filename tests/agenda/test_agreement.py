@@ -61,6 +61,7 @@ def exit_code(verdict):
 
 @pytest.mark.compiler
 @pytest.mark.parametrize("name", CASES)
+@pytest.mark.every_commit
 def test_a_case_has_its_exit_code_and_leaves_nothing_unchecked(name):
     verdict = quorate.loads(CASES[name]).check()
     assert CASES[name].startswith(f"# exit {exit_code(verdict)}:")
@@ -105,7 +106,6 @@ def answers(text, directory):
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("name", TEXTS)
-@pytest.mark.rotating
 def test_a_change_without_meaning_changes_no_answer(name, tmp_path):
     text = TEXTS[name]
     code, statuses = answers(text, tmp_path)
@@ -143,7 +143,6 @@ def failures_in(report):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.compiler
 @pytest.mark.optimised
 def test_check_ci_pytest_and_the_api_agree(tmp_path, monkeypatch):

@@ -72,6 +72,7 @@ def command(tmp_path, monkeypatch):
     return run
 
 
+@pytest.mark.every_commit
 def test_a_result_that_is_left_out_is_not_a_success():
     verdict = quorate.loads(COUNTER.format(limit=10) + "    check Moved\n    expect states 10\n").check()
     assert verdict.outcome is Outcome.PASSED and not unchecked(verdict)
@@ -79,6 +80,7 @@ def test_a_result_that_is_left_out_is_not_a_success():
     assert replace(verdict, error_free=None).unchecked == ("no errors",)
 
 
+@pytest.mark.every_commit
 def test_a_hunt_finds_an_error_beyond_the_follow_up_search(few_states):
     assert [p.code for p in quorate.loads(LARGE.format(limit=40)).check().failures] == ["Q0451"]
 
@@ -183,6 +185,7 @@ def test_pytest_takes_the_settings_of_its_directory_and_names_an_unchecked_refin
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_depth_that_bounds_only_the_follow_up_is_weaker_than_exhaustive(command):
     Path("counter.spec").write_text(COUNTER.format(limit=9) + "    expect violated Known\n")
     Path("quorate.toml").write_text("depth = 3\n")
@@ -192,6 +195,7 @@ def test_a_depth_that_bounds_only_the_follow_up_is_weaker_than_exhaustive(comman
 
 @pytest.mark.slow
 @pytest.mark.parametrize("other", ["", "invariant Silent\n    not sent M\n"], ids=["passing", "failing"])
+@pytest.mark.every_commit
 def test_a_selected_property_does_not_hide_the_bound_on_lies(other, command):
     text = "spec A\nmessage M from L to R\nnetwork reordering\nsingle role L\n    fault byzantine where true\n"
     text += "single role R\n    on M\n        skip\ninvariant Few\n    copies(flying M) < 2\n"
@@ -263,6 +267,7 @@ def test_an_open_entry_is_a_warning_in_ci_and_pytest(command):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("limit", "code"), [(6, 1), (10, 0)])
+@pytest.mark.every_commit
 def test_a_known_violation_hides_no_error(limit, code, command):
     Path("counter.spec").write_text(COUNTER.format(limit=limit))
     Path("quorate.toml").write_text('deny-warnings = true\nbaseline = ["counter.spec:i:Known"]\n')
@@ -280,6 +285,7 @@ def test_a_proof_of_steps_alone_is_a_job(command):
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_cached_verdict_is_not_reused_for_another_base_behind_a_link(command):
     for value, code in ((1, 0), (3, 1)):
         (variants := Path(f"checkout{value}/lib/variants")).mkdir(parents=True)
@@ -310,6 +316,7 @@ def test_a_hidden_counter_is_not_followed_to_the_end_of_its_range_after_a_hunt()
 
 @pytest.mark.slow
 @pytest.mark.parametrize("other", ["", "invariant Other\n    x != 1\n"])
+@pytest.mark.every_commit
 def test_a_selected_property_needs_the_required_assurance(other, command):
     Path("counter.spec").write_text(replaced(COUNTER.format(limit=10), ("x != 1", "x != 7")) + other)
     Path("quorate.toml").write_text("depth = 3\n")

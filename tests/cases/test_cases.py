@@ -24,6 +24,8 @@ from quorate.verdict.check import ERROR_NAMES
 from tests.cases.headers import CASES, OF_PROPERTY, OF_VERDICT, SEARCHES, Expected, Line, read_header
 from tests.search.exploring import engine_named, first
 
+pytestmark = pytest.mark.every_commit
+
 FILES = {path.relative_to(CASES).with_suffix("").as_posix(): path for path in sorted(CASES.rglob("*.spec"))}
 
 MOST_STATES = 2_000
@@ -191,7 +193,7 @@ def runs() -> Iterator[object]:
             if name in ("native", "evaluator", "reduced"):
                 marks.append(pytest.mark.compiler)
                 if not any(name in each.engines for each in answers.values()):
-                    marks.append(pytest.mark.rotating(per=lambda case, name: name, turns=6))
+                    marks.append(pytest.mark.every_commit(per=lambda case, name: (name, list(FILES).index(case) // 6)))
             yield pytest.param(case, name, id=f"{case}-{name}", marks=marks)
 
 

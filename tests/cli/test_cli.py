@@ -108,6 +108,7 @@ def test_exit_codes_of_check(quorate: Run, toggle: str, arguments: tuple[str, ..
     assert quorate("check", toggle, *arguments)[0] == code
 
 
+@pytest.mark.every_commit
 def test_a_requested_depth_is_not_inconclusive(quorate: Run, toggle: str) -> None:
     code, out, _ = quorate("check", toggle, "-i", "plain", "--depth", "1")
     assert code == 0 and "holds up to depth 1: " in out
@@ -579,6 +580,7 @@ def test_interrupted_runs_report_their_progress(endless: str, engine: str) -> No
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize("limit", [("--timeout", "1"), ("--memory", "100M")])
+@pytest.mark.every_commit
 def test_runs_that_reach_a_limit_are_inconclusive(
     quorate: Run, endless: str, limit: tuple[str, str], engine: str
 ) -> None:
@@ -807,6 +809,7 @@ def test_version(quorate: Run) -> None:
     assert code == 0 and re.fullmatch(r"quorate \d+\.\d+\.\d+(\.dev\d+(\+g[\w.]+)?)?\n", out)
 
 
+@pytest.mark.every_commit
 def test_a_proof_notices_a_change(quorate: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("QUORATE_CACHE", str(tmp_path / "cache"))
     path = tmp_path / "up.spec"

@@ -93,7 +93,6 @@ def test_a_misspelt_node_is_shown_with_its_line(quorate):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("line", [" extends", "\nrefinement R of"])
 def test_a_long_chain_of_files_has_a_stated_limit(quorate, line):
     for i in range(sys.getrecursionlimit()):

@@ -75,7 +75,6 @@ def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: py
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "instance"), EXPECTED_VIOLATIONS, ids=["_".join(one) for one in EXPECTED_VIOLATIONS])
 @pytest.mark.optimised
-@pytest.mark.rotating
 def test_expected_violations(
     spec: str, instance: str, output: Output, golden: Golden, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -85,7 +84,6 @@ def test_expected_violations(
 
 
 @pytest.mark.parametrize("name", MUTANTS)
-@pytest.mark.rotating
 def test_mutants(name: str, output: Output, golden: Golden, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     mutant = load_mutant(ROOT / "tests" / "mutants" / f"{name}.mutant")
     (tmp_path / f"{name}.spec").write_text(mutant.source.text)

@@ -10,6 +10,8 @@ import pytest
 from quorate import __version__
 from quorate.installation import mixed_installation
 
+pytestmark = pytest.mark.every_commit
+
 ROOT = Path(__file__).parents[2]
 
 PROGRAM = """

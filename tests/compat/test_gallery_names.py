@@ -9,6 +9,8 @@ from tests.catalogue import ROOT, SPECS, by_spec, spec_of
 from tests.compat.gallery_names import public_names
 from tests.compat.record import RELEASES
 
+pytestmark = pytest.mark.every_commit
+
 DEPRECATED = re.compile(r"^deprecated (?:lemma (\w+)|(\w+) =)", re.MULTILINE)
 
 

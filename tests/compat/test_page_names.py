@@ -1,5 +1,6 @@
 """Each name of a page in earlier manuals leads to a page."""
 
+import pytest
 from quorate.cli import run
 
 NAMES = """
@@ -12,6 +13,7 @@ trace-format tutorial-liveness tutorial zab
 """
 
 
+@pytest.mark.every_commit
 def test_each_spelling_of_an_earlier_name_prints_a_page():
     spellings = {each for name in NAMES.split() for each in (name, f"docs/{name}.md", name.rpartition("/")[2])}
     assert [name for name in sorted(spellings) if run(["explain", name]) != 0] == []

@@ -12,6 +12,8 @@ from quorate.report.formats.json import read_document, verdict_to_json
 from tests.compat.record import INPUTS, RELEASES, REPORTS, reports_of
 from tests.compat.surface import surface
 
+pytestmark = pytest.mark.every_commit
+
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
 RECORDED = sorted(path.parent for path in RELEASES.glob("*/surface.txt"))
 VERDICTS = [release / name for release in RECORDED for name in REPORTS if ".out." not in name]

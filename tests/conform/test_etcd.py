@@ -155,12 +155,14 @@ def test_the_published_example_conforms(example: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.every_commit
 def test_a_fault_in_the_published_example_is_reported(fault: Fault, example: Path, tmp_path: Path) -> None:
     assert_reported(fault, [json.loads(line)["event"] for line in example.read_text().splitlines()], tmp_path)
 
 
 @pytest.mark.parametrize("fault", [*FAULTS, forgets_its_vote_in_a_restart, changes_its_log_between_steps])
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_fault_in_the_recorded_trace_is_reported(fault: Fault, tmp_path: Path) -> None:
     assert_reported(fault, recorded(), tmp_path)
 

@@ -116,7 +116,6 @@ def test_a_step_that_needs_the_absence_of_a_message_is_proved_on_the_declared_ne
 
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(4, 10))
-@pytest.mark.rotating
 def test_random_specs_agree_with_their_longer_form_and_their_runs(tmp_path: Path, number: int) -> None:
     text = networks_text(0, number)
     assert Campaign(0).examine(text, "longer_forms_agree") is None

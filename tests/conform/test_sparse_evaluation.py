@@ -38,7 +38,6 @@ def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
-@pytest.mark.rotating
 def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]
@@ -57,7 +56,6 @@ def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
-@pytest.mark.rotating
 def test_values_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]

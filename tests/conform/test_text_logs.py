@@ -111,6 +111,7 @@ def test_matches_are_counted_and_a_pattern_without_any_is_a_warning() -> None:
 
 
 @pytest.mark.parametrize("logs", [{"b.log": b""}, {"b.log": b"text\n"}, {"a.log": b"voted in 1\n", "b.log": b"text\n"}])
+@pytest.mark.every_commit
 def test_a_log_without_events_is_not_a_success(logs: dict[str, bytes]) -> None:
     found = check(logs)
     assert (found.answer, found.reason) == (Conforms.UNKNOWN, "no pattern matches a line of b.log")

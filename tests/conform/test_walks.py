@@ -44,7 +44,6 @@ def follow(tmp_path: Path) -> Callable[..., Conformance]:
 
 
 @every_spec
-@pytest.mark.rotating
 def test_runs_conform(path: Path, follow: Callable[..., Conformance]) -> None:
     writer = writer_for(path)
     for seed in range(2):
@@ -54,7 +53,6 @@ def test_runs_conform(path: Path, follow: Callable[..., Conformance]) -> None:
 
 
 @every_spec
-@pytest.mark.rotating
 def test_a_changed_field_is_located(path: Path, follow: Callable[..., Conformance]) -> None:
     """The trace has complete information."""
     writer = writer_for(path)
@@ -78,7 +76,6 @@ def test_a_changed_field_is_located(path: Path, follow: Callable[..., Conformanc
 
 
 @every_spec
-@pytest.mark.rotating
 def test_a_missing_cause_is_detected(path: Path, follow: Callable[..., Conformance]) -> None:
     """A message is not received before it is sent, or without being sent, even if there are similar messages."""
     writer = writer_for(path)
@@ -99,7 +96,6 @@ def test_a_missing_cause_is_detected(path: Path, follow: Callable[..., Conforman
 
 
 @every_spec
-@pytest.mark.rotating
 def test_a_log_for_each_node(path: Path, follow: Callable[..., Conformance]) -> None:
     """If the order follows from the messages only, a run conforms. Conditions on other state may need another order."""
     writer = writer_for(path)
@@ -134,7 +130,6 @@ def test_ends_of_rounds_are_inferred(name: str, follow: Callable[..., Conformanc
 
 
 @every_spec
-@pytest.mark.rotating
 def test_a_map_translates_all_names(path: Path, follow: Callable[..., Conformance]) -> None:
     """The system uses its own names for everything."""
     writer = writer_for(path)
@@ -228,7 +223,6 @@ def damaged(events: list[Json], rng: random.Random) -> list[Json]:
 
 
 @every_spec
-@pytest.mark.rotating
 def test_missing_information_is_inferred_exactly(path: Path, follow: Callable[..., Conformance]) -> None:
     writer, compared = writer_for(path), 0
     for seed in range(50, 56):
@@ -247,7 +241,6 @@ def test_missing_information_is_inferred_exactly(path: Path, follow: Callable[..
 
 
 @every_spec
-@pytest.mark.rotating
 def test_logs_without_a_known_order_never_get_a_wrong_answer(path: Path, follow: Callable[..., Conformance]) -> None:
     """The answer may be inconclusive, but it is never wrong."""
     writer = writer_for(path)
@@ -288,6 +281,5 @@ def test_random_traces_of_small_specs(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", seeds(range(1000, 6000, 500), 3))
-@pytest.mark.rotating
 def test_many_random_traces_of_small_specs(first: int, tmp_path: Path) -> None:
     assert compared(range(first, first + 500), tmp_path) >= 450

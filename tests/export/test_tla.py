@@ -46,7 +46,6 @@ def module_of(text: str) -> Module:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
-@pytest.mark.rotating
 def test_every_instance_of_the_gallery_is_exported_as_valid_tla(path: Path) -> None:
     of = loaded(path).spec
     modules = export(of, of.instances)
@@ -82,7 +81,6 @@ LARGE = [
 @pytest.mark.parametrize(
     ("name", "of", "sizes"), [*SMALL, *(pytest.param(*case, marks=pytest.mark.slow) for case in LARGE)]
 )
-@pytest.mark.rotating
 def test_a_module_has_the_states_and_violations_of_its_instance(name: str, of: str, sizes: dict[str, str]) -> None:
     declared = loaded(BY_NAME[name]).spec
     decl = with_overrides(declared, instance(declared, of), sizes)
@@ -112,7 +110,6 @@ def test_a_module_with_a_disk_has_the_same_states(network: str) -> None:
 
 
 @pytest.mark.parametrize("numbers", one_in(8, [range(i, i + 10) for i in range(0, 80, 10)]))
-@pytest.mark.rotating
 def test_modules_of_random_specs_have_the_same_states(numbers: range) -> None:
     compared = 0
     for number in numbers:
@@ -246,6 +243,7 @@ def test_a_module_does_not_have_a_reserved_name(name: str) -> None:
     assert module.text.startswith(f"---- MODULE {name}_2 ----")
 
 
+@pytest.mark.every_commit
 def test_a_bound_name_does_not_hide_a_helper() -> None:
     module = exported(
         spec("""

@@ -68,6 +68,7 @@ def test_a_run_with_one_more_element_is_found_without_a_compiler(monkeypatch):
     assert "-i small --set=Counter=2" in verdict.notes[0] and ONE in verdict.notes[1]
 
 
+@pytest.mark.every_commit
 def test_an_instance_that_the_assumptions_exclude_is_not_hunted_in():
     assert hunted(TICKETS + ONE).outcome is Outcome.UNKNOWN
 
@@ -76,6 +77,7 @@ def test_a_spec_without_instances_is_hunted_in():
     assert hunted(TICKETS.partition("instance")[0]).outcome is Outcome.VIOLATED
 
 
+@pytest.mark.every_commit
 def test_a_hunt_without_time_is_reported_as_cut_short():
     assert hunted(TICKETS, Budget(0.0)).outcome is Outcome.BUDGET
 
@@ -89,6 +91,7 @@ def test_a_successful_proof_does_not_hunt(monkeypatch):
 ONE_TICKET = "lemma OneTicket\n    forall c in Client, k in Counter: held[c] == zero or held[c] == last[k]\n"
 
 
+@pytest.mark.every_commit
 def test_a_false_lemma_does_not_hide_the_violation_of_a_property():
     verdict = quorate.loads(TICKETS + ONE_TICKET).prove(jobs=1)
     false = [(p.name, p.trace and len(p.trace.steps)) for p in verdict.violations]
@@ -136,7 +139,6 @@ def test_a_false_lemma_is_shown_if_the_properties_survive():
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.optimised
 def test_figure_8_of_raft_is_found_beyond_the_declared_instances():
     text = (Path(__file__).parents[2] / "specs" / "raft.spec").read_text()
@@ -176,7 +178,6 @@ invariant""",
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("verb", ["prove", "infer"])
 def test_the_commands_show_a_deep_run_in_a_larger_instance(command, verb):  # noqa: F811
     code, out = command(LOCKED, verb, "safe.spec", "--jobs=1")

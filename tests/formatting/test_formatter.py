@@ -23,7 +23,6 @@ def fmt(text: str) -> str:
 
 
 @pytest.mark.parametrize("path", [EVERYTHING, *by_spec(SPECS)])
-@pytest.mark.rotating
 def test_disturbed_spacing_is_restored(path: Path) -> None:
     source = read_source(path)
     for seed in range(2):

@@ -41,7 +41,6 @@ TURNS = [[each for each in Engine if each not in APART], *([each] for each in AP
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.rotating
 @pytest.mark.parametrize("engines", [[*Engine]] if THOROUGH else TURNS, ids=", ".join)
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
 def test_each_engine_decides_each_pair(seed: int, engines: list[Engine]) -> None:
@@ -65,7 +64,6 @@ REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if no
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.compiler
 @pytest.mark.parametrize(("engine", "pair"), REFUSED, ids=[f"{engine}: {named(pair)}" for engine, pair in REFUSED])
 def test_the_engines_refuse_the_listed_pairs(engine: Engine, pair: Pair) -> None:

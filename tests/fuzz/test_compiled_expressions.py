@@ -109,7 +109,6 @@ def test_signs_shifts_and_unused_operands(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(40), 3))
-@pytest.mark.rotating
 def test_random_statements(seed: int, tmp_path: Path) -> None:
     statements = Statements(Random(seed))
     assert differences([statements.body() for _ in range(150)], tmp_path) == {}

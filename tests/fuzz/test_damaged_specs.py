@@ -53,7 +53,6 @@ def load(text: str, read=read) -> Loaded | None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("batch", range(BATCHES))
-@pytest.mark.rotating
 def test_damaged_specs_give_only_diagnostics(batch: int) -> None:
     loaded = 0
     for seed in range(batch * READ_EACH, (batch + 1) * READ_EACH):
@@ -78,7 +77,6 @@ def test_work_on_damaged_specs_is_limited_by_their_length() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("batch", range(BATCHES // 2))
-@pytest.mark.rotating
 def test_damaged_specs_are_explored_or_refused(batch: int) -> None:
     explored = 0
     for seed in range(1_000_000 + batch * EXPLORED_EACH, 1_000_000 + (batch + 1) * EXPLORED_EACH):

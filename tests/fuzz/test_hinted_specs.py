@@ -28,6 +28,7 @@ def test_hints_prove_nothing_false(seed: int) -> None:
         assert list(findings(seed)) == []
 
 
+@pytest.mark.every_commit
 def test_an_induction_that_assumes_its_goal_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(guidance.Guide, "_below", lambda self, goal, *_: self.e.truth(goal.formula, goal.env))
     with solving_here():

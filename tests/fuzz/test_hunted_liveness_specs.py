@@ -21,6 +21,7 @@ def test_the_exhaustive_check_clears_nothing_that_a_hunt_reports(seed):
     assert not any(MISSED in line for line in campaign.accounts.omissions())
 
 
+@pytest.mark.every_commit
 def test_the_comparison_notices_a_hunt_with_another_fairness(monkeypatch):
     monkeypatch.setattr(fair_walker.fair_runs, "observed_bits", lambda *_: b"")  # no step counts as enabled
     assert Campaign(2).examine(hunted_text(2, 1), CHECK).what == "NotARun"

@@ -11,6 +11,8 @@ from tests.fuzz.campaign import Campaign
 from tests.fuzz.planted import FAULTS, planted
 from tests.fuzz.solvers import solving_here
 
+pytestmark = pytest.mark.every_commit
+
 FOUND = Path(__file__).parent / "found"
 
 

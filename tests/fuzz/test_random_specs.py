@@ -36,6 +36,7 @@ def compare(seed: int, specs: int, kind: str = "safety", first: int = 0) -> Camp
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_engines_agree() -> None:
     campaign = compare(seed=0, specs=5)
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
@@ -44,13 +45,11 @@ def test_engines_agree() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(1, 9), 2))
 @pytest.mark.parametrize("first", [0, 10, 20])
-@pytest.mark.rotating
 def test_engines_agree_on_many_specs(seed: int, first: int) -> None:
     compare(seed, specs=10, first=first)
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_proved_rankings_hold() -> None:
     campaign = Campaign(1, ["rankings_hold", "export_agrees"])
     for number in range(30):
@@ -59,27 +58,25 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_engines_agree_on_fair_lossy_links() -> None:
     campaign = compare(seed=1, specs=12, kind="links")
     assert campaign.outcomes["violated"] and not campaign.refused and not campaign.unsupported.total()
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_unbounded_types_agree_with_wide_ranges() -> None:
     campaign = compare(seed=1, specs=6, kind="unbounded", first=1)
     assert campaign.checked["wide_ranges_agree"] and not campaign.refused
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_engines_agree_on_computed_bounds_of_ranges() -> None:
     campaign = compare(seed=1, specs=8, kind="ranges")
     assert campaign.checked["induction_agrees"] and not campaign.refused and not campaign.unsupported.total()
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_engines_agree_on_the_order_of_queues() -> None:
     campaign = Campaign(0, ["compiled_code_agrees", "export_agrees"])
     assert [campaign.compare(number, "queues") for number in (0, 2, 4)] == [None] * 3
@@ -87,7 +84,6 @@ def test_engines_agree_on_the_order_of_queues() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_names_change_no_proof() -> None:
     campaign = compare(seed=1, specs=40, kind="quantifiers")
     assert campaign.checked["names_for_solvers"] - campaign.unsupported["names_for_solvers"] > 30
@@ -95,7 +91,6 @@ def test_names_change_no_proof() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["counting", "counters", "sums"])
-@pytest.mark.rotating
 def test_proofs_about_sizes_hold(kind: str) -> None:
     campaign = compare(seed=1, specs=4, kind=kind)
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.unsupported.total()
@@ -105,7 +100,6 @@ def test_proofs_about_sizes_hold(kind: str) -> None:
 @pytest.mark.parametrize(
     ("kind", "numbers"), [("extremes", (5, 11, 13)), ("arguments", (2, 12, 19, 30)), ("mappings", (1, 24, 44))]
 )
-@pytest.mark.rotating
 def test_proofs_with_partial_operations_and_mappings_hold(kind: str, numbers: tuple[int, ...]) -> None:
     """Most of these specs have a false claim that a wrong translation would prove."""
     campaign = Campaign(0, ["easy_proofs_hold", "mappings_agree"] if kind == "mappings" else ["proofs_hold"])
@@ -114,7 +108,6 @@ def test_proofs_with_partial_operations_and_mappings_hold(kind: str, numbers: tu
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_exported_formulas_agree() -> None:
     campaign = compare(seed=1, specs=30, kind="formulas")
     assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20
@@ -122,6 +115,7 @@ def test_exported_formulas_agree() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", FOUND, ids=lambda path: path.stem)
+@pytest.mark.every_commit
 def test_engines_agree_where_they_did_not(path: Path) -> None:
     case, campaign = Case(path.read_text(encoding="utf-8")), Campaign(0)
     checks = [check.__name__ for check, period in (LIVENESS if case.spec.liveness else SAFETY).items() if period == 1]
@@ -165,7 +159,6 @@ def test_a_failing_spec_is_made_small() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2])
-@pytest.mark.rotating
 def test_engines_agree_on_liveness(seed: int) -> None:
     campaign = compare(seed, specs=20, kind="liveness")
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
@@ -173,7 +166,6 @@ def test_engines_agree_on_liveness(seed: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_engines_agree_on_disks() -> None:
     campaign = Campaign(1, ["steps_agree", "proofs_hold", "compiled_code_agrees"])
     for number in (47, 48):  # two small specs with syncs, messages that wait, and `on restart`

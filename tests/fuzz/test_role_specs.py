@@ -12,7 +12,6 @@ from tests.fuzz.solvers import solving_here
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.rotating
 @pytest.mark.parametrize(
     ("number", "feature", "engine"),
     [(0, F.SLOW, Engine.NATIVE), (1, F.SIGNATURE, Engine.REDUCED), (2, F.SHARED, Engine.REDUCED)],

@@ -14,7 +14,6 @@ from tests.fuzz.solvers import solving_here
 @pytest.mark.parametrize(
     ("kind", "check"), [("steps", "steps_agree"), ("late-guards", "lifetimes_hold"), ("late-liveness", "export_agrees")]
 )
-@pytest.mark.rotating
 def test_engines_agree_on_rearranged_steps(kind: str, check: str) -> None:
     campaign = Campaign(0, [check])
     with solving_here():

@@ -10,7 +10,6 @@ from tests.fuzz.solvers import solving_here
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.rotating
 @pytest.mark.parametrize("kind", ["sugar", "huge-keys"])
 def test_engines_agree(kind: str) -> None:
     campaign = Campaign(0)

@@ -34,19 +34,16 @@ def test_formulas_about_steps_have_their_direct_definitions(check: Callable[[Cas
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_initial_states_and_fair_runs_have_their_direct_definitions() -> None:
     compare(1, range(0, 30, 2), "initial_states_agree", "temporal_forms_agree")
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_compiled_code_finds_the_same_fair_runs() -> None:
     compare(2, range(0, 10, 2), "fair_runs_agree", "export_agrees")
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_engines_agree_on_the_messages_in_transit() -> None:
     compare(2, range(1, 9, 2), "compiled_code_agrees", "export_agrees")
 

@@ -76,6 +76,7 @@ def test_good_logs_of_five_nodes_conform(tmp_path: Path, system: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("system", "old", "new", "guard"), FAULTS)
+@pytest.mark.every_commit
 def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: str, new: str, guard: str) -> None:
     found = check(system, five_logs(tmp_path, system, (old, new)), gaps=False)
     assert found.answer is Conforms.NO and guard in found.deviations[0].cause
@@ -412,7 +413,6 @@ VOTERS = {
 
 
 @pytest.mark.slow
-@pytest.mark.rotating(per=lambda name, order: name)
 @pytest.mark.parametrize("order", ["".join(each) for each in permutations("xyz")])
 @pytest.mark.parametrize("name", VOTERS)
 def test_the_order_of_files_does_not_change_the_answer_about_a_vote(tmp_path: Path, name: str, order: str) -> None:

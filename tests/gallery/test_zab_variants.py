@@ -123,7 +123,6 @@ def checked(text):
     [(IN_ORDER, 30_370), (replaced(ONE_EPOCH, ("Server = 2", "Server = 3")), 354_898)],
     ids=["two servers", "three servers"],
 )
-@pytest.mark.rotating
 def test_no_message_is_out_of_order_on_fifo_channels(text, states):
     verdict = checked(text)
     assert (verdict.outcome, verdict.assurance) == (quorate.Outcome.PASSED, quorate.Assurance.EXHAUSTIVE)
@@ -131,7 +130,6 @@ def test_no_message_is_out_of_order_on_fifo_channels(text, states):
 
 
 @pytest.mark.compiler
-@pytest.mark.rotating
 def test_a_loss_puts_a_message_out_of_order():
     verdict = checked(ONE_EPOCH + "replace network lossy, fifo\n")
     assert verdict.outcome is quorate.Outcome.VIOLATED and "assert follows" in quorate.as_text(verdict)

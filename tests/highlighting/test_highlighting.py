@@ -27,7 +27,6 @@ AMBIGUOUS = {"any", "leads", "on"}
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
-@pytest.mark.rotating
 def test_keywords_are_those_of_the_parser(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     source = read_source(path)
     expected = parsed_words(source, monkeypatch)

@@ -311,7 +311,6 @@ RUNS = [80, pytest.param(2000, marks=pytest.mark.slow)]
 
 @pytest.mark.parametrize("runs", RUNS)
 @pytest.mark.parametrize("model", ["mutex", "list", "kv-list", "kv-string"])
-@pytest.mark.rotating
 def test_locks_lists_and_strings_agree_with_all_orders(model: str, runs: int) -> None:
     answers = set()
     for seed in range(runs):
@@ -617,6 +616,7 @@ def test_strong_implies_weak(operations: list[Operation]) -> None:
         assert "inconsistent" not in answers.values()
 
 
+@pytest.mark.every_commit
 def test_values_that_are_written_twice_are_inconclusive() -> None:
     twice = [Operation(0, "write", "x", 1, 1, 0, 1), Operation(0, "write", "x", 1, 1, 2, 3)]
     with pytest.raises(NotDecidable, match="written twice"):

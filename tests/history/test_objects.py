@@ -135,7 +135,6 @@ RUNS = [150, pytest.param(2500, marks=pytest.mark.slow)]
 
 @pytest.mark.parametrize("runs", RUNS)
 @pytest.mark.parametrize("model", STARTS)
-@pytest.mark.rotating
 def test_answers_agree_with_all_executions(model, runs):
     answers = Counter()
     for seed in range(runs):

@@ -335,7 +335,6 @@ def test_answers_agree_with_all_executions() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_answers_agree_with_all_executions_for_each_anomaly() -> None:
     assert compare(range(300, 6000)).keys() >= MEANINGS.keys()
 
@@ -372,7 +371,6 @@ def of_formula(clauses: Sequence[Sequence[int]]) -> list[Transaction]:
     return [Transaction(i, "ok", tuple(some), 2 * i, 2 * i + 1) for i, some in enumerate(accesses.values())]
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize("seeds", [range(12), pytest.param(range(12, 150), marks=pytest.mark.slow)], ids=str)
 def test_the_search_reverses_wrong_decisions(seeds: range) -> None:
     answers = set()
@@ -426,7 +424,6 @@ def database(
     return history
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize("size", [300, pytest.param(3000, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("serial", [False, True])
 @pytest.mark.parametrize("lists", [False, True])

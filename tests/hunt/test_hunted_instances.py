@@ -63,6 +63,7 @@ def test_a_violation_is_in_all_formats(command, tmp_path):
     assert '"seed": 3' in json.dumps(json.loads((tmp_path / "report.json").read_text()))
 
 
+@pytest.mark.every_commit
 def test_finding_nothing_has_exit_code_4(command):
     code, out = command(UNEXPECTED + "    check Bounded\n", "hunt", "--timeout", "0.3")
     assert code == 4

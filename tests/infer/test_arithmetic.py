@@ -77,5 +77,6 @@ def test_a_counter_is_proved_without_lemmas_or_instances(text: str) -> None:
     assert repair(loaded(text), OPTIONS).proved
 
 
+@pytest.mark.every_commit
 def test_counting_an_element_twice_is_not_proved() -> None:
     assert not repair(loaded(replaced(QUEUE, ("    require c not in accepted\n", ""))), OPTIONS).proved

@@ -115,7 +115,6 @@ def test_a_fact_about_a_log_covers_its_prefix(clause):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("name", ["refinement/paxos_consensus", "chain_replication", "floodset"])
 def test_all_derived_clauses_can_be_written_as_lemmas(name):
     spec = load(SPECS / f"{name}.spec").spec

@@ -62,7 +62,6 @@ def test_a_design_has_its_states_and_each_mutant_has_a_violation(name):
         assert any(found.trace for found in mutant.check("small").violations), edit
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize("name", TEXTS)
 def test_the_lemmas_of_a_design_prove_none_of_its_mutants(name):
     text = TEXTS[name] + WRITTEN_LEMMAS.get(name, "")
@@ -87,7 +86,6 @@ def fails_an_obligation(text, path=SPECS / "test.spec"):
     return bool(open_)
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize(
     ("name", "edit"),
     [

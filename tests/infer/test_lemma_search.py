@@ -205,7 +205,6 @@ def test_a_search_that_stalls_starts_again(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.optimised
 @pytest.mark.parametrize("name", ["flexible_paxos", "learning_switch_quad"])
 def test_two_kinds_of_quorums_and_four_variables_of_a_sort_get_their_lemmas(name):
@@ -213,7 +212,6 @@ def test_two_kinds_of_quorums_and_four_variables_of_a_sort_get_their_lemmas(name
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.optimised
 def test_election_safety_of_raft_is_proved_from_nothing():
     assert "exists q in Majority" in proved_text(repaired(raft_part("election").text))
@@ -255,6 +253,7 @@ def test_a_new_field_and_step_get_their_lemmas() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_wrong_protocol_without_an_instance_is_not_repaired() -> None:
     found = repaired(replaced(LOCK, ("    require free\n", "")).partition("instance")[0])
     assert found.patch is None
@@ -266,7 +265,6 @@ SMALL = ("election_", "lock_epochs_", "ticket_lock_", "two_phase_commit_")
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", sample(4, one_in(24, (path for path in MUTANTS if path.name.startswith(SMALL)))))
-@pytest.mark.rotating
 def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     expected = re.findall(r"expect violated (\w+)", spec.source.text)

@@ -182,6 +182,7 @@ def test_false_liveness_does_not_prevent_the_lemmas_for_safety(shell: Shell) -> 
     assert shell("infer") == 1 and "Set_ is violated" in shell.out
 
 
+@pytest.mark.every_commit
 def test_a_search_without_time_is_inconclusive(shell: Shell) -> None:
     shell.path.write_text(LIGHTS + "# No time.\n")
     assert shell("infer", "--total=0.000001", "--json") == 4
@@ -229,6 +230,7 @@ def test_the_api_gives_the_same_lemmas_for_the_same_seed() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_property_that_only_holds_in_the_instance_is_neither_proved_nor_inductive(shell: Shell) -> None:
     shell.path.write_text(
         "spec I\nsort Node\nstate lit: Set[Node] = {}\naction up(n in Node)\n    lit := lit union {n}\n"

@@ -150,7 +150,6 @@ def test_expressions_have_types_without_ranges() -> None:
 
 @pytest.mark.parametrize("name", [*one_in(4, EXAMPLES), *one_in(len(SPECS), SPECS)])
 @pytest.mark.parametrize("network", ["declared", "set"])
-@pytest.mark.rotating
 def test_bound_names_are_unique_and_operands_have_matching_types(name: str, network: str) -> None:
     of = loaded(ROOT / name).spec if name in SPECS and network == "declared" else spec(ALL[name], network)
     repeated = [uid for uid, count in Counter(all_uids(of)).items() if count > 1]

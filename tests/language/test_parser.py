@@ -469,7 +469,6 @@ def test_the_example_has_every_kind_of_tree() -> None:
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))
-@pytest.mark.rotating
 def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
     """The text at the position of an expression, type, statement or declaration gives the same tree when it is parsed
     alone."""
@@ -499,7 +498,6 @@ EXPRESSIONS = (
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))
-@pytest.mark.rotating
 def test_positions_are_nested_and_ordered(path: Path) -> None:
     for node in nodes(parsed(path.read_text(encoding="utf-8"))):
         outer = node.span

@@ -9,6 +9,8 @@ from quorate.language.load import expressions_about, load_source
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
+pytestmark = pytest.mark.every_commit
+
 UNREACHED = """spec E
 order T from zero
 enum K = at(t: T)

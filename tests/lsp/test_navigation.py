@@ -62,7 +62,6 @@ def index(request: pytest.FixtureRequest) -> Index:
     return Workspace().index(str(request.param))
 
 
-@pytest.mark.rotating
 def test_each_identifier_has_a_declaration(index: Index) -> None:
     assert identifiers(index)
     for span in identifiers(index):
@@ -74,7 +73,6 @@ def test_each_identifier_has_a_declaration(index: Index) -> None:
             assert declaration.text == span.text or (span.text == "m" and found[1].binder), span.place
 
 
-@pytest.mark.rotating
 def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index) -> None:
     """All names change at once. A use that is missed, or assigned to another declaration, changes the result.
 
@@ -91,7 +89,6 @@ def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions() -> None:
     workspace, name = Workspace(), str(ROOT / "specs" / "ticket_lock.spec")
     before = {file: typed_form(workspace.index(file)) for file in workspace.with_extensions([name])}

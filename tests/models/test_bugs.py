@@ -16,7 +16,6 @@ def named(bug: Bug) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS, ids=named)
-@pytest.mark.rotating
 def test_a_bug_occurs_in_its_plans(bug: Bug) -> None:
     for plan in bug.plans:
         broken, healthy = (

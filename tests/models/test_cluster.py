@@ -50,7 +50,6 @@ SPECS = {("raft", False): "raft_membership", ("raft", True): "raft_complete", ("
     ("protocol", "size", "snapshots"),
     [("raft", 3, 40), ("raft", 5, None), ("multi-paxos", 3, None), ("zab", 3, None)],
 )
-@pytest.mark.rotating
 def test_no_acknowledged_write_is_lost(protocol: str, size: int, snapshots: int | None, tmp_path: Path) -> None:
     cluster = Cluster(protocol, size, tmp_path, snapshots, sync=False)  # a kill loses no written data
     lost, output = demonstrated(cluster, clients=3, operations=60)

@@ -217,7 +217,6 @@ CASES = (
         for case in CASES
     ],
 )
-@pytest.mark.rotating
 def test_the_model_follows_the_spec(case: Case) -> None:
     suite = scenarios(case.spec, case.instance, case.states)
     steps = 0
@@ -261,7 +260,6 @@ def test_coverage_of_the_paxos_scenarios() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_coverage_of_the_raft_scenarios() -> None:
     suite = scenarios("raft", "two_servers", 3_000)
     covered = {goal for scenario in suite["instances"][0]["scenarios"] for goal in scenario["covers"]}
@@ -273,7 +271,6 @@ def test_coverage_of_the_raft_scenarios() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_coverage_of_the_zab_scenarios() -> None:
     suites = [scenarios(case.spec, case.instance, case.states) for case in CASES if case.spec == "zab_election"]
     covered = {goal for suite in suites for s in suite["instances"][0]["scenarios"] for goal in s["covers"]}

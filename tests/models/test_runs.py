@@ -17,7 +17,6 @@ from tests.models.bugs import SkipsSynchronisation
     "options",
     ["paxos", "multi-paxos", "raft", "raft --membership", "raft --snapshots --membership", "zab"],
 )
-@pytest.mark.rotating
 def test_runs_conform(options: str) -> None:
     result = CliRunner().invoke(runs.main, ["--protocol", *options.split(), "--runs", "25", "--seed", "20000"])
     assert result.exit_code == 0, result.output

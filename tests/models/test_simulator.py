@@ -24,7 +24,6 @@ SEEDS = [range(20), *(pytest.param(range(n, n + 20), marks=pytest.mark.slow) for
 
 @pytest.mark.parametrize("seeds", SEEDS)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
-@pytest.mark.rotating(per=lambda protocol, seeds: protocol)
 def test_runs_have_no_failures(protocol: str, seeds: range) -> None:
     for seed in seeds:
         run = simulate(planned(protocol, seed), PROTOCOLS[protocol])
@@ -32,13 +31,13 @@ def test_runs_have_no_failures(protocol: str, seeds: range) -> None:
 
 
 @pytest.mark.parametrize("seed", [5504, 5556])
+@pytest.mark.every_commit
 def test_a_zab_follower_of_an_earlier_epoch_notices_its_end(seed: int) -> None:
     """Otherwise heartbeats keep the follower and its leader in their state, and the others cannot form a quorum."""
     assert simulate(planned("zab", seed), PROTOCOLS["zab"]).failure is None
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
-@pytest.mark.rotating
 def test_runs_with_snapshots_and_membership_changes_have_no_failures(seeds: range) -> None:
     for seed in seeds:
         run = simulate(planned("raft", seed, features=EXTENDED), PROTOCOLS["raft"])
@@ -81,7 +80,6 @@ def actions(protocol: str, features: Features | None = None, runs: int = 40) -> 
         ("zab", {"look": 250, "tell_again": 150, "on Notification": 2000, "join": 40}),
     ],
 )
-@pytest.mark.rotating
 def test_all_faults_occur(protocol: str, least: dict[str, int]) -> None:
     taken = actions(protocol)
     assert {name: taken[name] for name in least if taken[name] < least[name]} == {}
@@ -90,7 +88,6 @@ def test_all_faults_occur(protocol: str, least: dict[str, int]) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_entries_are_truncated() -> None:
     truncated = 0
     for seed in range(100):
@@ -101,7 +98,6 @@ def test_entries_are_truncated() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_features_are_used_and_recorded() -> None:
     beyond = {"take_snapshot", "send_snapshot", "on InstallSnapshot", "change_membership"}
     used = actions("raft", EXTENDED)

@@ -109,7 +109,6 @@ def test_a_search_that_fits_into_memory_writes_no_states(tmp_path: Path) -> None
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [path for path in SPECS if is_quick(path)], ids=lambda path: path.stem)
-@pytest.mark.rotating
 def test_two_shards_have_the_answer_of_one_process(path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     without_ray(monkeypatch, ["a", "b"])
     monkeypatch.setattr(shard, "SMALLEST_TABLE", 2 << 20)
@@ -194,7 +193,6 @@ def test_a_checkpoint_that_does_not_fit_leaves_the_one_before(unfinished: Path) 
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_searches_that_are_killed_at_50_random_moments_end_with_the_same_answer(tmp_path: Path) -> None:
     scenario("kills", tmp_path)
 
@@ -215,14 +213,12 @@ def for_ray(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[st
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("name", ["ray_stays_local", "ray_survives_losses"])
 def test_with_ray(name: str, tmp_path: Path, for_ray: list[str]) -> None:
     scenario(name, tmp_path, *for_ray)
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.skipif(shutil.which("ip") is None, reason="`ip` of iproute2 is not installed")
 def test_three_hosts_count_exactly_also_if_two_are_killed(tmp_path: Path, for_ray: list[str]) -> None:
     ends_all_processes = ("--pid", "--fork", "--kill-child", "--mount-proc")

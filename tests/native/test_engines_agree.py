@@ -89,7 +89,6 @@ def agree(spec: Spec, name: str, **options: object) -> None:
 
 @pytest.mark.parametrize(("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number == 0))
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, stop_at_first=False)
     agree(spec_of(source), name, depth=3)
@@ -102,7 +101,6 @@ def test_little_specs(source: Source, name: str) -> None:
         *sample(24, instances(map(read_source, COMPARED), quick=lambda *_: False)),
     ],
 )
-@pytest.mark.rotating
 def test_branches_and_calls_that_are_not_expanded(source: Source, name: str) -> None:
     with nothing_expanded():
         agree(spec_of(source), name, stop_at_first=False)
@@ -112,7 +110,6 @@ def test_branches_and_calls_that_are_not_expanded(source: Source, name: str) -> 
     ("source", "name"),
     sample(2, instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")),
 )
-@pytest.mark.rotating
 def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)
 
@@ -121,7 +118,6 @@ def test_specs(source: Source, name: str) -> None:
     ("source", "name"),
     instances((block.source for block in BLOCKS if block.kind == "good"), quick=lambda number, _: number % 20 == 0),
 )
-@pytest.mark.rotating
 def test_examples_of_the_documentation(source: Source, name: str) -> None:
     agree(spec_of(source, read), name)
 
@@ -133,7 +129,6 @@ def test_examples_of_the_documentation(source: Source, name: str) -> None:
     ],
 )
 @pytest.mark.parametrize("symmetry", [True, False])
-@pytest.mark.rotating
 def test_threads_change_nothing(source: Source, name: str, symmetry: bool) -> None:
     """The number of threads does not even change which of several shortest counterexamples is shown."""
     spec = spec_of(source)

@@ -180,7 +180,6 @@ def agreed(
 
 @pytest.mark.parametrize("seed", range(50))
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:
     random, found = Random(seed), 0
     for _ in range(200):
@@ -246,7 +245,6 @@ def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(50), 12))
 @pytest.mark.compiler
-@pytest.mark.rotating
 def test_symmetry_reduction_changes_no_answer(seed: int, compiled: CompiledRuns) -> None:
     random, reduced, runs = Random(seed), CompiledRuns("SORTS=1"), []
     for _ in range(200):

@@ -63,7 +63,6 @@ def test_random_invariants_have_footprints() -> None:
 
 
 @pytest.mark.parametrize("seed", one_in(6, range(6)))
-@pytest.mark.rotating
 def test_each_violation_is_found_at_the_same_depth(seed: int) -> None:
     spec = spec_of(SYSTEM + random_invariants(Random(seed)))
     interpreted, compiled = both(spec, first(spec), stop_at_first=False)

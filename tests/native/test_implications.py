@@ -10,6 +10,8 @@ from quorate.search.problem import Options
 from tests.native.agreeing import both, question_of
 from tests.search.exploring import first, spec_of
 
+pytestmark = pytest.mark.every_commit
+
 SYSTEM = """
 sort Node
 record Note(level: 0..3)

@@ -243,7 +243,6 @@ def condition_cases() -> list[object]:
 
 
 @pytest.mark.parametrize(("place", "condition"), sample(3, condition_cases()))
-@pytest.mark.rotating
 def test_conditions(place: str, condition: str) -> None:
     agree(place.format(condition) + INSTANCE + "    allow deadlock\n")
 
@@ -255,6 +254,7 @@ def test_conditions_of_final_states(condition: str) -> None:
 
 @pytest.mark.parametrize("guard", ["false", "opt != none"])
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_guard_does_not_hide_an_undefined_domain(guard: str) -> None:
     agree(f"\naction go(a in Node, b in {{the opt}})\n    require {guard}\n" + INSTANCE + "    allow deadlock\n")
 
@@ -269,7 +269,6 @@ def effect_cases() -> list[object]:
 
 
 @pytest.mark.parametrize(("body", "effect"), effect_cases())
-@pytest.mark.rotating
 def test_effects(body: str, effect: str) -> None:
     statements = indent(effect.replace(" / ", "\n"), "    ")
     agree(body.format(statements) + INSTANCE + "    allow deadlock\n")

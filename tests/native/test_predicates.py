@@ -47,7 +47,6 @@ def cached(interpreter: Interpreter, p: Property, states: list[State]) -> list[b
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
-@pytest.mark.rotating
 def test_cached_values_of_clauses_are_correct(path: Path) -> None:
     spec = loaded(path).spec
     decl = replace(spec.instances[0], only=None)  # its `check` line may name only liveness properties

@@ -9,6 +9,8 @@ from quorate.language.analyses.protection import Protection
 from tests.native.agreeing import both
 from tests.search.exploring import first, spec_of
 
+pytestmark = pytest.mark.every_commit
+
 SYSTEM = """
 sort Node
 state peer: Map[Node, Node?] = [n in Node -> none]

@@ -171,6 +171,7 @@ def test_search_continues_after_findings_that_do_not_stop_it(toy: Toy) -> None:
     assert answer["findings"][LARGE_SUM]["depth"] == 20
 
 
+@pytest.mark.every_commit
 def test_step_property_is_found_in_its_step(toy: Toy) -> None:
     finding = toy(Run(2))["findings"][LAST_STEP]
     assert (finding["depth"], finding["action"], finding["is_step"]) == (K * TOP - 1, 2, 1)
@@ -187,6 +188,7 @@ def test_deadlock_unless_all_steps_are_cut_off(toy: Toy) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 4])
+@pytest.mark.every_commit
 def test_undefined_operation_is_found_with_its_action(toy: Toy, threads: int) -> None:
     answer = toy(Run(threads, stop_on=1 << BROKEN), "-DBROKEN_AT=9")
     assert answer["outcome"] == FOUND

@@ -99,14 +99,12 @@ def usable(tmp_path_factory: pytest.TempPathFactory) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("part", range(2))
-@pytest.mark.rotating
 def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int) -> None:
     done = sanitized(tmp_path, EXPLORE, *map(str, sorted((HERE / "little").glob("*.spec"))[part::2]))
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_the_evaluator_uses_only_its_own_memory(tmp_path: Path) -> None:
     with_liveness = HERE.parents[1] / "specs" / "paxos_liveness.spec"
     done = sanitized(tmp_path, EVALUATE, *map(str, (*sorted((HERE / "little").glob("*.spec")), with_liveness)))
@@ -114,7 +112,6 @@ def test_the_evaluator_uses_only_its_own_memory(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_walks_use_only_their_own_memory(tmp_path: Path) -> None:
     done = sanitized(tmp_path, WALK, str(HERE.parents[1] / "specs" / "election.spec"))
     assert (done.returncode, done.stdout) == (0, "True ()\n"), done.stderr

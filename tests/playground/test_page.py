@@ -137,13 +137,11 @@ def page(offline: Visitor) -> Visitor:
     return offline
 
 
-@pytest.mark.rotating
 def test_paxos_without_a_guard_violates_a_lemma(page: Visitor) -> None:
     page.open(WITHOUT_GUARD)
     assert page.result("#check").startswith("violated: PromiseMeansPromised after 4 steps")
 
 
-@pytest.mark.rotating
 def test_paxos_without_a_guard_and_lemmas_violates_agreement(page: Visitor) -> None:
     page.open(without_lemmas(WITHOUT_GUARD))
     assert page.result("#check") == "violated: Agreement after 12 steps"
@@ -248,7 +246,6 @@ def test_a_dark_phone_shows_one_view_at_a_time_in_its_whole_width(page: Visitor)
     assert style(".cm-editor", "backgroundColor") == "rgb(29, 32, 37)"
 
 
-@pytest.mark.rotating
 def test_a_large_instance_names_its_command_and_can_be_stopped(page: Visitor) -> None:
     large = replaced(PAXOS, ("Ballot = 2", "Ballot = 3"), ("Acceptor = 3", "Acceptor = 4"))
     page.open(replaced(large, ("states 3921", "states 2135473")))

@@ -12,7 +12,7 @@ from quorate.prove.prove import planned
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 
-from tests.catalogue import by_spec, sample
+from tests.catalogue import by_spec, is_quick, sample
 from tests.mutants import MUTANTS, is_proved, load_mutant
 from tests.prove.proving import changed, refutations
 
@@ -59,7 +59,7 @@ BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(l
 
 
 @pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
-@pytest.mark.rotating
+@pytest.mark.every_commit(per=lambda path: path if is_quick(path) else None)
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)
@@ -69,6 +69,7 @@ def test_mutant_is_not_proved(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", sample(11, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
+@pytest.mark.every_commit
 def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
     only = (BROKEN_AT[path.stem],)
     obligations = selected(planned(load_source(load_mutant(path).source).spec, only=only), only)

@@ -14,6 +14,8 @@ from quorate.verdict import Assurance
 from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
+pytestmark = pytest.mark.every_commit
+
 
 @pytest.fixture
 def unsound(monkeypatch):

@@ -59,6 +59,7 @@ def planned(request: pytest.FixtureRequest) -> ProofPlan:
     return plan(for_proof(load(SPECS / request.param).spec))
 
 
+@pytest.mark.every_commit
 def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) -> None:
     check = FiniteCheck(scope(planned, 2), 10.0)
     compared = set()
@@ -82,6 +83,7 @@ def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) ->
     assert compared == {(fact.name, truth) for fact in planned.invariants for truth in (True, False)}
 
 
+@pytest.mark.every_commit
 def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
     check = FiniteCheck(scope(planned, 2), 10.0)
     compared = 0

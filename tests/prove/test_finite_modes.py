@@ -117,6 +117,7 @@ def test_induction_reports_violation_in_the_base_case() -> None:
 
 
 @pytest.mark.parametrize("path", one_in(4, BOUNDED), ids=lambda path: path.stem)
+@pytest.mark.every_commit
 def test_mutant_is_not_inductive(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec
     everything = replace(mutant.instances[0], only=None)

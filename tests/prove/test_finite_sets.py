@@ -211,6 +211,7 @@ def test_a_design_is_proved(name):
 
 
 @pytest.mark.parametrize("name", DESIGNS)
+@pytest.mark.every_commit
 def test_no_encoding_proves_its_mutant(name):
     """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""
     text, label, *edit = DESIGNS[name]
@@ -259,18 +260,21 @@ def test_the_laws_of_cells_hold_in_all_small_structures(seed):
     check.close()
 
 
+@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_cells(monkeypatch):
     monkeypatch.setattr(cells, "_as_sum", lambda whole, _: t.eq(whole.size, t.integer(0)))
     with pytest.raises(FalseProof, match="a law of sizes is false"):
         validate(planned(spec(PIPELINE)))
 
 
+@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_sequences(monkeypatch):
     monkeypatch.setattr(finite_sets, "size_of", lambda *_: t.integer(1))
     with pytest.raises(FalseProof, match="the fact `length of line` is false"):
         validate(planned(spec(WAITING)))
 
 
+@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_keys(monkeypatch):
     monkeypatch.setattr(finite_sets, "_with_extreme", lambda claim: [t.FALSE])
     with pytest.raises(FalseProof, match="the fact `extreme key 1` is false"):
@@ -352,6 +356,7 @@ instance small
 
 
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.every_commit
 def test_a_filter_means_the_same_in_proofs_and_in_the_interpreter(seed):
     loaded = spec(random_filter(Random(seed)))
     holds = not check(loaded, loaded.instances[0]).violations

@@ -100,6 +100,7 @@ def test_true_proof_is_accepted_and_validated_on_all_paths(k):
 
 
 @pytest.mark.parametrize("fault", PLANS)
+@pytest.mark.every_commit
 def test_kernel_refuses_a_planted_fault(fault, monkeypatch):
     text, change = PLANS[fault]
     assert proof(text).assurance is not Assurance.INDUCTIVE
@@ -110,6 +111,7 @@ def test_kernel_refuses_a_planted_fault(fault, monkeypatch):
 
 
 @pytest.mark.parametrize("fault", FORMULAS)
+@pytest.mark.every_commit
 def test_validation_refuses_a_planted_fault(fault, monkeypatch):
     text, change = FORMULAS[fault]
     assert proof(text).assurance is not Assurance.INDUCTIVE
@@ -119,6 +121,7 @@ def test_validation_refuses_a_planted_fault(fault, monkeypatch):
 
 
 @pytest.mark.parametrize("fault", ["wrong update", "dropped path", "true clauses"])
+@pytest.mark.every_commit
 def test_bounded_check_refuses_a_planted_fault(fault, monkeypatch):
     read = spec(FORMULAS[fault][0])
     monkeypatch.setattr(*FORMULAS[fault][1])

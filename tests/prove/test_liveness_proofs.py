@@ -44,6 +44,7 @@ def why(text: str, name: str) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("step", ["enter", "leave"])
+@pytest.mark.every_commit
 def test_proof_fails_without_fairness(step: str) -> None:
     """`quorate ci` proves the spec as it is."""
     found = verdict(replaced(TICKET_LOCK, (f"fair {step}\n", "")), timeout=2.0)
@@ -59,6 +60,7 @@ def test_liveness_alone_is_enough_for_a_proof() -> None:
     assert "GoesOn relies on fairness, for each choice of the parameters: turn_on" in found.notes
 
 
+@pytest.mark.every_commit
 def test_property_without_a_ranking_is_not_proved() -> None:
     assert "no `proof` with `decreases`" in why(LAMP + "liveness GoesOn\n    eventually on\n", "GoesOn")
 
@@ -136,6 +138,7 @@ def test_lock_needs_strong_fairness() -> None:
         ),
     ],
 )
+@pytest.mark.every_commit
 def test_other_property_must_show_that_the_step_is_enabled(old: str, new: str, reason: str) -> None:
     assert reason in why(replaced(SPIN_LOCK, (old, new)), "EveryoneEnters")
 
@@ -176,7 +179,6 @@ def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(100))
-@pytest.mark.rotating
 def test_random_false_property_has_an_obligation_that_fails(seed: int) -> None:
     of = spec(Generator(seed).spec(claims=10))
     runs = Runs(of)

@@ -154,6 +154,7 @@ FAULTS = {
 
 @pytest.mark.parametrize(("text", "fault"), FAULTS.values(), ids=FAULTS)
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_planted_fault_is_noticed(text, fault, monkeypatch) -> None:
     monkeypatch.setattr(*fault)
     with pytest.raises(FalseProof):

@@ -115,6 +115,7 @@ def test_the_answer_names_a_fixed_setting(lines: str, assumed: str) -> None:
     assert all(each.endswith("that the assumptions allow") for each in scope_of(load("seats.spec").written).sizes)
 
 
+@pytest.mark.every_commit
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(size_limits, "follows", lambda *_: False)
     assert headline(SLIP) == "proved, but no initial state was found with more than one element of Guest"
@@ -141,6 +142,7 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
     assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
 
 
+@pytest.mark.every_commit
 def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = iter([mock.Mock(side_effect=KeyboardInterrupt), remarks_on])
     monkeypatch.setattr("quorate.prove.prove.remarks_on", lambda *given: next(calls)(*given))

@@ -59,6 +59,7 @@ def test_a_journal_is_proved():
         (("cache := recovered", "cache := disk"), "NothingIsLost by restart"),
     ],
 )
+@pytest.mark.every_commit
 def test_its_mutants_are_not(edit, label):
     assert failed(verdict(replaced(JOURNAL, edit))) == [label]
 

@@ -59,14 +59,12 @@ QUESTIONS = 500
     ("name", "seed"),
     [(n, s) for n in PROVED for s in seeds(range(1, 2 if n in ONE_SEED or n.endswith("_liveness") else 11), 3)],
 )
-@pytest.mark.rotating
 def test_proof_succeeds_with_every_seed(name: str, seed: int) -> None:
     assert verdict(TEXTS[name], seed=seed).assurance is Assurance.PROVED
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "lemma"), sample(2, one_in(50, LEMMAS[::-1])))
-@pytest.mark.rotating
 def test_missing_lemma_gives_a_small_counterexample(name: str, lemma: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Every lemma is needed. Without it, a few solver requests find a state that only this lemma excludes."""
     requests: list[object] = []

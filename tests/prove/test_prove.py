@@ -52,6 +52,7 @@ def test_ranges_are_obligations() -> None:
     assert broken.obligations[-1].failure is not None or any(o.failure for o in broken.obligations)
 
 
+@pytest.mark.every_commit
 def test_property_is_not_proved_if_a_used_lemma_is_not() -> None:
     found = verdict("""
 spec Chain
@@ -252,6 +253,7 @@ def test_proofs_at_the_same_time_keep_the_hints_of_each_other(tmp_path: Path) ->
     assert kept.get("only 0") and kept.get("only 1") and kept.get("both") == Hint(seed=1)
 
 
+@pytest.mark.every_commit
 def test_wrong_hint_in_the_cache_proves_nothing(tmp_path: Path) -> None:
     obligations = plan(spec(COUNTER.format(guard="N + 1")))
     cache = HintCache(tmp_path)

@@ -75,6 +75,7 @@ def test_an_undecided_obligation_is_tried_again_with_more_work_another_seed_or_o
 
 
 @pytest.mark.parametrize("cut", ["no portfolio", "interrupt", "lost solver"])
+@pytest.mark.every_commit
 def test_what_was_cut_short_is_not_kept(tmp_path, monkeypatch, cut):
     undecided = Discharger.undecided
 

@@ -14,6 +14,8 @@ from quorate.verdict import Assurance, Status
 
 from tests.prove.proving import spec, verdict
 
+pytestmark = pytest.mark.every_commit
+
 NOTES = """
 spec Notes
 sort Node

@@ -19,7 +19,7 @@ from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
 
 
 @pytest.fixture(autouse=True)

@@ -43,6 +43,7 @@ def validation_alone() -> Iterator[None]:
 
 
 @pytest.mark.parametrize("name", REVERTED)
+@pytest.mark.every_commit
 def test_false_proof_is_refused_if_its_repair_is_reverted(name):
     fault = REVERTED[name]
     with fault.planted():
@@ -55,6 +56,7 @@ def test_false_proof_is_refused_if_its_repair_is_reverted(name):
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
 @pytest.mark.parametrize("name", FORMULAS)
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_planted_fault_is_an_alarm(name, seed):
     with FORMULAS[name].planted(), pytest.raises(FalseProof):
         validate(planned(spec(FORMULAS[name].spec)), seed)
@@ -62,6 +64,7 @@ def test_planted_fault_is_an_alarm(name, seed):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TEXT)
+@pytest.mark.every_commit
 def test_planted_fault_in_the_solvers_text_is_an_alarm(name):
     plan = planned(spec(TEXT[name].spec))
     validate(plan, work=WITH_TEXT, text=True)
@@ -203,7 +206,6 @@ USUAL = ("paxos", "fast_paxos", "sharded_store", "ring_election", "multi_paxos_l
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [p for p in PROOFS if THOROUGH or p.stem in USUAL], ids=lambda path: path.stem)
-@pytest.mark.rotating
 def test_gallery_is_validated_at_length(path):
     plan = planned(loaded(path).spec)
     found = validate(plan, seed=1, work=(4 if THOROUGH else 2) * usual_work(plan) + WITH_TEXT, text=True)
@@ -212,7 +214,6 @@ def test_gallery_is_validated_at_length(path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["safety", "values", "formulas", "hints", "counting", "transit"])
-@pytest.mark.rotating
 def test_random_specs_are_validated(kind):
     campaign = Campaign(4, ["formulas_agree"])
     for number in seeds(range(60), 4):

@@ -42,7 +42,6 @@ NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.k
 
 
 @pytest.mark.parametrize("number", range(40) if THOROUGH else NUMBERS)
-@pytest.mark.rotating
 def test_random_protocols_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "protocols") is None
@@ -50,7 +49,6 @@ def test_random_protocols_agree(number: int) -> None:
 
 
 @pytest.mark.parametrize("number", range(40 if THOROUGH else 2))
-@pytest.mark.rotating
 def test_random_aggregates_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "aggregates") is None
@@ -68,7 +66,6 @@ GUARDS = [REDUCTION_FAULTS[name].number for name in ("each_guard_closes", "one_w
 
 
 @pytest.mark.parametrize("number", range(40) if THOROUGH else GUARDS)
-@pytest.mark.rotating
 def test_random_guards_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "guards") is None
@@ -82,7 +79,6 @@ WITHOUT = {
 }
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize("reduction", WITHOUT)
 def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     def saves_states(number: int) -> bool:
@@ -95,7 +91,7 @@ def test_random_guards_exercise_each_reduction(reduction: str) -> None:
 
 
 @pytest.mark.parametrize("name", REDUCTION_FAULTS)
-@pytest.mark.rotating
+@pytest.mark.every_commit
 def test_a_planted_fault_is_found(name: str) -> None:
     fault = REDUCTION_FAULTS[name]
     with planted_reduction(name):
@@ -140,6 +136,7 @@ SOME_MUTANTS = {"paxos_ignores_votes", "sharded_store_accepts_duplicates", "zab_
 
 
 @pytest.mark.parametrize("path", few(list(MUTANTS), SOME_MUTANTS))
+@pytest.mark.every_commit
 def test_a_mutant_is_caught(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances

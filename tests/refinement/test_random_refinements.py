@@ -31,7 +31,6 @@ def finds(check: str, specs: int) -> bool:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("check", "specs"), [("refinements_agree", 40), ("refinements_are_properties", 6)])
-@pytest.mark.rotating
 def test_random_refinements_agree(check: str, specs: int) -> None:
     assert not finds(check, specs)
 

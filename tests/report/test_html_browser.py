@@ -49,7 +49,6 @@ def changed_cells(reader: Reader) -> list[str]:
     return cells
 
 
-@pytest.mark.rotating
 def test_keys_select_steps(browser: Any, raft: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 

@@ -12,7 +12,6 @@ from bench.__main__ import liveness_configurations
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.compiler
 @pytest.mark.parametrize("tool", ["SPIN", "Quorate"])
 def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: Path) -> None:
@@ -25,7 +24,6 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
 def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
     cost = proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise
@@ -49,7 +47,6 @@ def test_a_check_shows_the_bug_of_a_report() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("name", ["retry_attempts", "outbox_relay", "queue_deadletter", "election_rank"])
 def test_the_liveness_of_a_design_and_of_its_mutant_differ(name: str) -> None:
     paths = (waits.ROOT / "bench" / "live_designs" / "seen" / f"{name}{end}.spec" for end in ("", "_broken"))

@@ -169,7 +169,6 @@ def sources(tmp_path: Path) -> Path:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_the_action_installs_quorate(runner: Runner, sources: Path) -> None:
     """A pull request cannot add modules that the installation imports."""
     for name in ("venv", "pip", "json"):
@@ -184,7 +183,6 @@ def test_the_action_installs_quorate(runner: Runner, sources: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_a_release_is_built_and_tried(runner: Runner, sources: Path) -> None:
     runner.workspace = sources
     python = runner.temp / "python"

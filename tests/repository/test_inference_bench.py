@@ -43,7 +43,6 @@ def test_a_part_of_raft_has_only_its_properties(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_a_case_has_a_time_only_if_it_is_proved() -> None:
     (case,) = files(PROTOCOLS, ["toy_consensus_epr"])
     assert seconds(case, 600) is not None

@@ -179,7 +179,6 @@ def as_trace(suite: Any, scenario: Any, breaking: bool) -> list[Any]:
 
 
 @pytest.mark.parametrize("path", by_spec(sorted((ROOT / "specs").glob("*.spec"))))
-@pytest.mark.rotating
 def test_scenarios_are_runs_that_cover_their_goals(path: Path, tmp_path: Path) -> None:
     """The interpreter executes their steps, and as traces they conform."""
     instance = writer_for(path)

@@ -124,7 +124,6 @@ FAILING = {
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize("name", HOLDING)
 def test_a_correct_design_holds(name):
     assert holds_abstractly(spec_of(replaced(*HOLDING[name])))
@@ -132,11 +131,12 @@ def test_a_correct_design_holds(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FAILING)
+@pytest.mark.every_commit
 def test_a_broken_twin_does_not_hold(name):
     assert not holds_abstractly(spec_of(replaced(*FAILING[name])))
 
 
-COMPILED = pytest.param("native", marks=[pytest.mark.compiler, pytest.mark.slow, pytest.mark.rotating])
+COMPILED = pytest.param("native", marks=[pytest.mark.compiler, pytest.mark.slow])
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", COMPILED])
@@ -145,7 +145,6 @@ def test_each_engine_follows_a_reader_on_fair_links(engine):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_random_readers_that_hold_abstractly_are_not_violated():
     answers = Counter(compared(seed, reader_text) for seed in range(200 if THOROUGH else 5))
     assert answers[True] and answers[False]

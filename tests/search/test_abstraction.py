@@ -34,14 +34,12 @@ def compared(seed, text_of=counter_text):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_random_specs_that_hold_abstractly_are_not_violated():
     answers = Counter(map(compared, range(600 if THOROUGH else 8)))
     assert answers[True] and answers[False]
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 @pytest.mark.parametrize(
     "design",
     [
@@ -321,6 +319,7 @@ CASES = [
 
 
 @pytest.mark.parametrize(("text", "edits", "holds"), CASES, ids=map(str, range(len(CASES))))
+@pytest.mark.every_commit
 def test_an_abstraction_has_each_real_violation(text, edits, holds):
     assert holds_abstractly(spec_of(replaced(text, *edits))) == holds
 
@@ -364,6 +363,7 @@ def late(use, *, as_order=False):
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
     assert holds_abstractly(late("z := y")) and holds_abstractly(late("z := y", as_order=True))
     assert not any(holds_abstractly(late(use)) for use in ("z := y - 1", "z := y - x", "z := y + -1"))
@@ -371,6 +371,7 @@ def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_guess_does_not_read_the_name_that_it_helps_to_pick():
     assert holds_abstractly(late("pick k in 0..1 where (x >= y + k) in {true}"))
     assert not holds_abstractly(late("pick k in 0..1 where (x < y + k) in {true}"))

@@ -109,6 +109,7 @@ ONE_MORE = {
 
 
 @pytest.mark.parametrize("formula", ONE_MORE.values(), ids=ONE_MORE)
+@pytest.mark.every_commit
 def test_a_goal_that_counts_rounds_by_membership_is_not_violated(formula: str) -> None:
     """The goal is reached in round 16."""
     definitions = (
@@ -197,6 +198,7 @@ instance three
 
 
 @pytest.mark.parametrize("stride", [1, 5])
+@pytest.mark.every_commit
 def test_a_livelock_can_depend_on_wide_gaps(stride: int) -> None:
     text = replaced(GAP, ("    a := a.next\n", "    a := a.next\n" * stride))
     assert result(verdict_of(text, stop_at_first=False), "L").trace.repeats is not None
@@ -213,12 +215,14 @@ HIDDEN = {
 
 
 @pytest.mark.parametrize("text", HIDDEN.values(), ids=HIDDEN)
+@pytest.mark.every_commit
 def test_a_livelock_is_found_although_the_first_search_does_not_show_it(text: str) -> None:
     found = result(verdict_of(text, stop_at_first=False), "L")
     assert found.status is Status.VIOLATED and found.trace.repeats.forever
 
 
 @pytest.mark.parametrize("text", [DUEL, BY_PICK, BY_TIMEOUTS, *HIDDEN.values()])
+@pytest.mark.every_commit
 def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(find.EndlessRuns, "find", lambda *_: None)
     monkeypatch.setattr(find.EndlessRuns, "replay", lambda *_: None)
@@ -227,6 +231,7 @@ def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkey
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("most", [0, 1])
+@pytest.mark.every_commit
 def test_a_limit_does_not_enable_a_step_that_changes_nothing(name: str, most: int) -> None:
     text = f"""
         state asked: Bool = {"false" if most else "true"}
@@ -283,6 +288,7 @@ def test_the_verdict_line_shows_a_vacuous_property() -> None:
     assert "L: vacuous: no fair run satisfies the assumptions" in answer(verdict_of(VACUOUS))[0]
 
 
+@pytest.mark.every_commit
 def test_a_vacuous_property_is_not_proved() -> None:
     found = proving.verdict(f"spec Vacuous{VACUOUS}")
     assert answer(found)[0] == "unknown: not proved: no proof of L"
@@ -338,6 +344,7 @@ LATE_FORMS = {
 
 
 @pytest.mark.parametrize("text", LATE_FORMS.values(), ids=LATE_FORMS)
+@pytest.mark.every_commit
 def test_a_livelock_can_begin_after_more_rounds_than_the_order_has(text: str) -> None:
     found = result(verdict_of(text), "L")
     assert found.status is Status.VIOLATED and found.trace.repeats.forever
@@ -463,6 +470,7 @@ def test_a_livelock_can_broadcast_a_growing_number() -> None:
 
 
 @pytest.mark.parametrize(("is_last", "status"), [("now > 20", Status.HOLDS), ("now / 7 > 2", Status.UNKNOWN)])
+@pytest.mark.every_commit
 def test_a_broadcast_can_end_a_loop_after_many_rounds(is_last: str, status: Status) -> None:
     found = result(verdict_of(replaced(BROADCAST, ("Beat(now, false)", f"Beat(now, {is_last})"))), "L")
     assert found.status is status and found.trace is None  # the goal is beyond the bound of the instance

@@ -14,6 +14,8 @@ from quorate.verdict import Status
 
 from tests.edits import replaced
 
+pytestmark = pytest.mark.every_commit
+
 CHAIN = """spec Chain
 order Node from zero
 role Node

@@ -9,6 +9,8 @@ from quorate.search.problem import Options
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, spec_of
 
+pytestmark = pytest.mark.every_commit
+
 COUNTER = """
 state x: 0..3 = 0
 state y: 0..3 = 0

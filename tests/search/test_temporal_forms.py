@@ -203,6 +203,7 @@ WORKS, STABLE = "initially not broken", "assuming no pull\n    eventually always
         ("", f"{WORKS}\nfair any push or pull", STABLE, "do not use `fair any`"),
     ],
 )
+@pytest.mark.every_commit
 def test_proofs_of_temporal_forms(fair: str, more: str, claim: str, why: str) -> None:
     lemma = "\nlemma Works\n    not broken" * (WORKS in more)
     found = result(proof_of(LATCH.format(fair=fair, more=more + lemma, claim=claim)), "Claim")

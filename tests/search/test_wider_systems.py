@@ -47,14 +47,12 @@ def compared(seed, text_of=retry_text, more=1):
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_random_specs_get_the_same_answer_in_each_way():
     answers = Counter(map(compared, range(600 if THOROUGH else 12)))
     assert answers[ALL] and answers[VIOLATED]
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_random_specs_with_tokens_get_the_same_answer_in_each_way():
     answers = Counter(compared(seed, token_text, more=3) for seed in range(100 if THOROUGH else 3))
     assert answers[ALL] and answers[VIOLATED]
@@ -183,6 +181,7 @@ instance i
         ((("kept := newest", "newest := newest + 1\n    kept := newest"), ("!=", "==")), VIOLATED),
     ],
 )
+@pytest.mark.every_commit
 def test_each_token_is_new(edits, expected):
     assert answer(replaced(ISSUER, *edits)) == expected
 
@@ -196,6 +195,7 @@ def test_messages_with_different_tokens_do_not_share_their_strong_fairness():
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_step_that_is_not_fair_can_keep_a_lease_from_ending():
     spec = load(ROOT / "bench" / "live_designs" / "seen" / "lease_cache_recall_broken.spec").spec
     verdict = check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))
@@ -254,6 +254,7 @@ def test_a_clock_that_always_ticks_gets_an_answer(edits, expected, engine):
 
 @pytest.mark.parametrize("due", ["now >= since + 20", "now - since >= 20", "now / 10 >= 2"])
 @WITHOUT_WIDER
+@pytest.mark.every_commit
 def test_a_late_timeout_is_no_livelock(due):
     text = replaced(CLOCK, ("now >= since + 3", due))
     assert answer(replaced(text, ("Time <= 4", "Time <= 25")), "auto") == WITHIN
@@ -332,6 +333,7 @@ def test_a_step_that_is_not_needed_does_not_prevent_a_confirmation():
 
 
 @pytest.mark.parametrize("text", [replaced(counting_to(9), TOO_WIDE), counting_to(1000)])
+@pytest.mark.every_commit
 def test_a_loop_that_is_not_tried_to_the_end_is_reported(text):
     verdict = verdict_of(text)
     assert result(verdict, "Ends").only_within_bounds
@@ -339,6 +341,7 @@ def test_a_loop_that_is_not_tried_to_the_end_is_reported(text):
 
 
 @pytest.mark.parametrize("more", ["state s: Set[Count] = any", "action put(a, b, c in Count)\n    n := max(a, b)"])
+@pytest.mark.every_commit
 def test_numbers_that_do_not_grow_do_not_hide_a_livelock(more):
     unused = (
         f"type Count = 0..\nstate n: Count = 0\n{more}\naction end\n    fair\n    require n > 1000\n    done := true"
@@ -360,6 +363,7 @@ def test_a_loop_must_repeat_more_often_than_a_guard_counts():
         "promised := promised.next\n    done := size({b in Ballot | b > promised}) == 0",
     ],
 )
+@pytest.mark.every_commit
 def test_a_loop_is_no_violation_if_the_spec_observes_the_end_of_its_order(body):
     verdict = verdict_of(replaced(DUEL, ("promised := promised.next", body)))
     assert result(verdict, "Ends").status is Status.HOLDS
@@ -389,6 +393,7 @@ instance i
 @pytest.mark.parametrize(
     "assumption", ["assuming no retry", "assuming not sealed", "assuming always eventually not sealed"]
 )
+@pytest.mark.every_commit
 def test_a_state_that_the_assumptions_exclude_is_reported(assumption, engine):
     verdict = verdict_of(replaced(SEALED, ("ASSUMPTION", assumption)), engine_named(engine))
     assert result(verdict, "Ends").status is Status.HOLDS
@@ -506,5 +511,6 @@ FAR_PARAMETER = """
 @pytest.mark.parametrize(
     "form", [("Count", "50"), ("Count?", "50"), ("Set[Count]", "{50}"), ("Seq[0..1, Count]", "[50]")]
 )
+@pytest.mark.every_commit
 def test_a_livelock_cannot_put_off_a_fair_step_with_a_fixed_parameter(form):
     assert answer(FAR_PARAMETER.format(*form)) != VIOLATED

@@ -18,6 +18,7 @@ each_model = pytest.mark.parametrize("model", models(), ids=lambda model: model.
 
 
 @each_model
+@pytest.mark.every_commit
 def test_a_model_has_the_result_of_tlc(model, tmp_path):
     assert result_of(verdict_of(written(tmp_path, model.text))) == model.result
 

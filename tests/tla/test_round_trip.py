@@ -39,9 +39,7 @@ def assert_same(spec, decl, verdict, directory):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("name", "of", "sizes"), [*SMALL, *_LIVE, *(pytest.param(*each, marks=pytest.mark.rotating) for each in LARGE)]
-)
+@pytest.mark.parametrize(("name", "of", "sizes"), [*SMALL, *_LIVE, *LARGE])
 def test_a_spec_of_the_gallery_survives(name, of, sizes, tmp_path):
     spec = loaded(BY_NAME[name]).spec
     decl = with_overrides(spec, instance(spec, of) if of else spec.instances[0], sizes)

@@ -48,7 +48,6 @@ def test_the_exported_module_agrees(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.rotating
 def test_engines_agree_on_random_specs() -> None:
     checks = ["compiled_code_agrees", "export_agrees", "meanings_agree", "steps_agree", "bounded_runs_agree"]
     campaign = Campaign(1, checks)
