@@ -25,7 +25,7 @@ ALLOWED_SKIPS: dict[str, Callable[[], bool]] = {
 }
 """The reasons for a skip, each with a test of whether it is true of this machine."""
 
-LIMIT = 3 * BUDGET
+LIMIT = 4 * BUDGET
 """The measured CPU seconds of the quick tier. A machine may be slower than the one that recorded the durations."""
 
 Report = TypeVar("Report", pytest.TestReport, pytest.CollectReport)

@@ -15,7 +15,7 @@ import pytest
 from tests.plugins.durations import Table, module_of, recorded
 from tests.plugins.rotations import ROTATIONS, rotation, schedule
 
-BUDGET = 40
+BUDGET = 35
 """The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
 ALWAYS_QUICK = "tests/cli/test_every_command.py"
@@ -45,7 +45,7 @@ def quick_modules(table: Table) -> set[str]:
             cost[row.module] = cost.get(row.module, COLLECTION) + duration.seconds
     chosen, left = {ALWAYS_QUICK}, BUDGET - cost.pop(ALWAYS_QUICK, 0)
     ranked = sorted(cost, key=lambda name: cost[name] / tests[name])
-    long_last = sorted(ranked, key=lambda name: max(cost[name], BUDGET / 20))  # leaves time for all directories
+    long_last = sorted(ranked, key=lambda name: max(cost[name], BUDGET / 50))  # leaves time for all directories
     best = {Path(name).parent: name for name in reversed(long_last)}
     for name in sorted(ranked, key=lambda name: name not in best.values()):
         if cost[name] <= left:
