@@ -46,6 +46,7 @@ def main(directory: Path, *arguments: str) -> None:
     until_failure = ctypes.c_long.in_dll(counter, "until_failure")
     (directory / "failing.h").write_text(HEADER)
     build.FLAGS = (*build.FLAGS, "-include", str(directory / "failing.h"))
+    build._SEARCH_OPTIONS = (*build._SEARCH_OPTIONS, "-include", str(directory / "failing.h"))
     for number in itertools.count(1):
         until_failure.value, output = number, io.StringIO()
         with contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
