@@ -19,7 +19,7 @@ WORK = 60_000_000
 """The budget of one search for loops, together with their trials."""
 
 _AFTER_OPEN = 10  # divides the budget, once there is a run to show
-_PER_STATE = 300  # work for the outline and the key of a state
+_PER_STATE, _PER_ELEMENT = 300, 10  # work for the outline and the key of a state
 
 OBSTACLES = (EvaluationError, SpecError, TooCostly)
 """The exceptions with which a step beyond the bounds can fail. They refute nothing."""
@@ -48,10 +48,10 @@ class Attempt:
         stage = f"{activity} runs that violate {self.name} beyond the bounds"
         self.meter = StageMeter(stage, WORK // _AFTER_OPEN if self.open else WORK, self._budget, self._progress)
 
-    def count_state(self) -> None:
-        """Count the work for one state. Raises Stopped and TooCostly."""
+    def count_state(self, elements: int = 0) -> None:
+        """Count the work for one state with so many elements. Raises Stopped and TooCostly."""
         self._budget.check()
-        self.meter.spend(_PER_STATE)
+        self.meter.spend(_PER_STATE + _PER_ELEMENT * elements)
 
     def record(self, judgement: Judgement) -> Confirmed | Open | None:
         """Return the judgement if it decides the result of the property. Keep any other open run."""

@@ -90,10 +90,16 @@ class _Trial(LoopRuns):
     def has_numbers(self, run: RepeatedRun) -> bool:
         return not self.bounds.numbers.keys().isdisjoint(run.moving)
 
+    def cycle_of_remainders(self, run: RepeatedRun) -> int:
+        """The rounds after which the numbers have the same remainders again."""
+        modulus = measured(run).modulus
+        guess = period(run) if modulus > 1 and len(run.rounds) > LEAST_ROUNDS else None
+        return modulus // math.gcd(modulus, *guess.shift[len(self.bounds.orders) :]) if guess else modulus
+
     def counted_rounds(self, run: RepeatedRun) -> float:
         """The number up to which a guard may count the rounds, and then one period of the remainders."""
         numbers = measured(run)
-        return numbers.fixed + (numbers.moves + 2 * (numbers.modulus - 1) if self.has_numbers(run) else 0)
+        return numbers.fixed + (numbers.moves + 2 * (self.cycle_of_remainders(run) - 1) if self.has_numbers(run) else 0)
 
     # --- runs that are shown to be endless ----------------------------------------------------------
 
@@ -216,9 +222,7 @@ class _Trial(LoopRuns):
         rounds, counted = len(run.rounds) - 1, self.counted_rounds(run)
         if rounds < LEAST_ROUNDS:
             return self.untried(run.obstacle, run)
-        guess, modulus = period(run), measured(run).modulus
-        shifts = guess.shift[len(self.bounds.orders) :] if guess else ()
-        cycle = max(3, modulus // math.gcd(modulus, *shifts))  # rounds, with each remainder of the numbers
+        guess, cycle = period(run), max(3, self.cycle_of_remainders(run))
         is_regular = (guess is not None or not (self.adapts or self.has_numbers(run))) and cycle < rounds
         if not (is_regular and self.is_fair_lately(run, cycle)):
             # Many rounds show a strongly fair step that is neglected, and few show a weakly fair one that begins late.

@@ -120,6 +120,10 @@ class System(FairSteps):
             self.work += 1
         return found
 
+    def elements_in(self, state: State) -> int:
+        """Return the number of elements in the variables. The work for an outline grows with it."""
+        return sum(len(self._variable(number, value).elements) for number, value in enumerate(state[:-1]))
+
     def parameters(self, group: Group) -> StatePart:
         """The parameters of a fairness group."""
         if group not in self._groups:

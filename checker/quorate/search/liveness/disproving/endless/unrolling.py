@@ -116,7 +116,7 @@ class RepeatedRun:
 
     def _take(self, step: FairStep | None) -> None:
         """Raises NoRoom near the end of an order, and otherwise Stuck if there is no step."""
-        self.attempt.count_state()
+        self.attempt.count_state(self.system.elements_in(self.states[-1]))
         if step is None:
             self._require_room_to_skip()
             raise Stuck
