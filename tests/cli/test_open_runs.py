@@ -45,6 +45,7 @@ def test_the_command_of_an_open_run_decides_it(quorate):
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
 def test_an_open_run_fails_a_build_that_denies_warnings(quorate):
     text = backoff("delay := delay + 1", "done := delay / 100 > 30", more="reachable Done\n    done")
     Path("late.spec").write_text(f"spec Late{text}")

@@ -110,6 +110,7 @@ def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
         ("assume size(Guest) == 3 * spare + 1", "size(Guest) <= 4"),
     ],
 )
+@pytest.mark.every_commit
 def test_the_answer_names_a_fixed_setting(lines: str, assumed: str) -> None:
     assert headline(lines) == f"proved, but it assumes {assumed}"
     assert all(each.endswith("that the assumptions allow") for each in scope_of(load("seats.spec").written).sizes)

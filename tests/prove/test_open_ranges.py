@@ -174,6 +174,7 @@ def test_safety_is_not_claimed_while_an_error_is_possible_without_the_range(stat
     assert not found.is_safe_without_ranges and "the properties hold" not in found.reason
 
 
+@pytest.mark.every_commit
 def test_nothing_is_claimed_about_a_wider_type():
     """With `type Seat = 0..`, `board` violates the invariant."""
     found = verdict("""

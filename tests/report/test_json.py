@@ -98,6 +98,7 @@ def everything() -> Verdict:
     step = Step("on M", "on", (("x", True),), "n0", message, (message,), place)
     trace = Trace((Variable("v", "R", True, True, True),), ((1,), (2,)), (step,), (("N", 3),))
     result = PropertyResult("P", "step", Status.VIOLATED, place, trace, (clause,), "because", "Q0601", True, True)
+    result = dataclasses.replace(result, open_run=result)
     census = Census(2, 1, 1, 1, holding().census.actions, (("crashes", 2),), (clause,), ("Value",), reduced=True)
     expectation = Expectation("violated P", False, "nothing", place, "P")
     failure = InductionFailure(

@@ -17,6 +17,8 @@ from tests.catalogue import THOROUGH
 from tests.edits import replaced
 from tests.search.exploring import engine_named, first, result, verdict_of
 
+pytestmark = pytest.mark.every_commit
+
 Answer = Enum("Answer", "VIOLATED UNKNOWN WARNING CLEAN")
 VIOLATED, UNKNOWN, WARNING, CLEAN = Answer
 

@@ -555,6 +555,7 @@ View == <<x, y, Some>>
     ("late", "config", "warnings"),
     [("Some", "", 1), ("Listed(Site)[1]", "", 1), ("y", "VIEW View", 1), (r"CHOOSE s \in Site : s = y", "", 0)],
 )
+@pytest.mark.every_commit
 def test_a_tie_in_any_state_is_reported(late, config, warnings, quorate):
     code, output = quorate(
         "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"
@@ -577,6 +578,7 @@ Spec == Init /\ [][Next]_<<x, y>>
 
 
 @pytest.mark.parametrize("command", ["check", "hunt", "import"])
+@pytest.mark.every_commit
 def test_a_second_configuration_is_refused(command, quorate):
     code, output = quorate(f"{command} Lock.tla --config Other.cfg --config Lock.cfg")
     assert code == 2 and "`--config` takes one file" in output
