@@ -151,7 +151,7 @@ def test_each_choice_after_the_end_of_a_loop_is_tried(good):
     choice = "state way: 0..2 = 0\naction choose_way\n    fair\n    require delay > 5000 and way == 0\n"
     choice += f"    pick w in 1..2\n    way := w\n{rescue(f'way == {good}')}"
     text = replaced(backoff("delay := delay * 2", more=choice), ("not done", "not done and delay <= 5000"))
-    with patch.object(EndlessRuns, "replay", return_value=None):
+    with patch("quorate.search.liveness.check.violation_with_larger_bounds", return_value=None):
         assert answer(text) is VIOLATED
 
 
@@ -284,6 +284,51 @@ def test_a_finite_run_of_the_wider_system_is_replayed():
 def test_a_set_of_numbers_can_end_a_loop_late(guard):
     more = f"state seen: Set[Count] = {{}}\n{rescue(guard)}"
     assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is CLEAN
+
+
+UPLOAD = """
+order Block from zero
+state at: Block = zero
+state copied: Bool = false
+state tries: 0..3 = 0
+state done: Bool = false
+action copy
+    fair
+    if exists b in Block: b > at
+        at := at.next
+    else
+        copied := true
+timeout commit
+    fair
+    require copied and not done and tries < 3
+    pick ok in Bool
+    done := ok
+    tries := tries + 1
+liveness L
+    {}
+instance i
+    Block = 3
+    timeouts <= 2
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(
+    ("clause", "expected"),
+    [
+        ("initially tries == 0: always tries < 3", VIOLATED),
+        ("initially not done: always tries < 9\n    initially tries == 0: always tries < 3", VIOLATED),
+        ("initially tries == 0: always tries < size(Block)", VIOLATED),
+        ("eventually done", WARNING),
+        ("initially tries == 0: always tries < 3 or exists b in Block: b > at", WARNING),
+    ],
+)
+def test_a_run_past_an_observed_end_is_not_refuted_by_a_longer_order(clause, expected):
+    assert answer(UPLOAD.format(clause)) is expected
+
+
+def test_two_readings_of_an_order_do_not_both_refute_a_run():
+    assert answer(replaced(UPLOAD.format("eventually done"), ("require copied and", "require"))) is WARNING
 
 
 def test_a_limit_of_zero_excludes_a_run_of_the_wider_system():

@@ -20,14 +20,13 @@ from quorate.search.answer import TooManyStates
 from quorate.search.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.disproving.judgement import Confirmed, Open
-from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.disproving.larger_instances import violation_with_larger_bounds
 from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.search.liveness.questions import FairRuns, FoundRun, Question, RunsOf, Undefined, Unfinished
 from quorate.search.liveness.reference import ReferenceRuns
-from quorate.search.liveness.resent import ResentRuns
 from quorate.search.liveness.results import LivenessResults, known, of_error, unknown
 from quorate.search.liveness.vacuity import contradiction, dead_end_note, vacuity
 from quorate.search.problem import Options
@@ -120,11 +119,10 @@ def _on_graph(graph: Graph, wider: WiderSystem, options: Options) -> LivenessRes
             why = "vacuous: it is about no initial state"
             unused = (Clause(text(c.span), (), place(c.span)) for p in small.liveness for c in p.clauses)
             return LivenessResults(tuple(_holds(p, why, all_runs=exact) for p in small.liveness), tuple(unused))
-        resent = graph.resent and FairSteps.of(graph.resent, decl)
-        with closing(ResentRuns(steps.interpreter, resent, runs_of) if resent else runs_of(steps, None)) as runs:
+        with closing(graph.fair_runs(steps, runs_of)) as runs:
             remarks, states = (*runs.notes, *remarks), runs.states
             for property_ in small.liveness:
-                checker = _Checker(confirmation, runs, wider, property_)
+                checker = _Checker(confirmation, runs, wider, property_, options)
                 found += checker.results()
                 vacuous += checker.vacuous
                 remarks += tuple(checker.notes)
@@ -146,6 +144,7 @@ class _Checker:
     runs: FairRuns
     wider: WiderSystem
     property_: ir.Liveness
+    options: Options
     vacuous: list[Clause] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
 
@@ -164,7 +163,7 @@ class _Checker:
             return judgement.violation
         if found and (within := longer.steps_within) is not None:
             self.confirmation = replace(self.confirmation, steps=within)
-            self.runs = ReferenceRuns(within, self.confirmation.endless.budget, longer.progress)
+            self.runs = ReferenceRuns(within, self.options.budget, longer.progress)
             found = self.violation()
             if found and isinstance(judgement := self.confirmation.judge(property_, *found), Confirmed):
                 return judgement.violation
@@ -183,9 +182,8 @@ class _Checker:
             return shown(run)
         if (failure := self.abstract_failure()) is None:
             return self.without_violation(all_runs=True)
-        for larger in endless.bounds.past_constants() if endless.can_replay(property_) else ():
-            if run := endless.replay(property_, self.wider.violations_with(property_.name, runs.states, larger)):
-                return shown(run)
+        if run := violation_with_larger_bounds(self.wider, endless, property_, runs.states, self.options):
+            return shown(run)
         self.notes += (*endless.notes(property_), *self.wider.notes)
         if doubt is not None:
             return shown(doubt)
@@ -202,7 +200,7 @@ class _Checker:
         return self.is_unbounded() or self.wider.satisfies(self.property_.name, self.runs.states)
 
     def abstract_failure(self) -> Failure | None:
-        return self.wider.abstract_failure(self.property_.name, self.confirmation.endless.budget)
+        return self.wider.abstract_failure(self.property_.name, self.options.budget)
 
     def is_unbounded(self) -> bool:
         """Whether the instance itself has them."""

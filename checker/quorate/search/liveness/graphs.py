@@ -14,6 +14,8 @@ from quorate.language.passes.pipelines import for_fair_graphs, for_liveness
 from quorate.language.passes.resending import can_resend
 from quorate.search.liveness.bound_names import computes_integers, with_exact_ranges
 from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.questions import FairRuns, RunsOf
+from quorate.search.liveness.resent import ResentRuns
 from quorate.search.liveness.results import unknown
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult
@@ -30,6 +32,12 @@ class Graph:
 
     spec: ir.Spec
     resent: ir.Spec | None = None
+
+    def fair_runs(self, steps: FairSteps, runs_of: RunsOf) -> FairRuns:
+        """Search the instance that has these `steps` of the spec."""
+        if self.resent is None:
+            return runs_of(steps, None)
+        return ResentRuns(steps.interpreter, FairSteps.of(self.resent, steps.interpreter.instance.decl), runs_of)
 
 
 def unsupported(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, ...]:

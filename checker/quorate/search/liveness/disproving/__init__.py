@@ -1,4 +1,4 @@
-"""Runs that may violate a property in the system without bounds. Nothing here can show that it holds.
+"""Runs that may violate a property in the system without bounds. This package never shows that it holds.
 
 Each suspected run gets one `judgement`: confirmed, refuted or open. `confirmation` is the interface. Take two proposers
 that preempt each other with higher ballots, `Ballot = 3`, and the property `eventually chosen`:
@@ -7,4 +7,6 @@ that preempt each other with higher ballots, `Ballot = 3`, and the property `eve
   With a longer order, that fair step is enabled, so the run is refuted.
 * `endless/` looks for runs that leave the instance. It finds that the proposers can take turns, and shows that they can
   do so forever, so this run is confirmed.
+
+`larger_instances` repeats the ordinary search with more timeouts and greater numbers.
 """

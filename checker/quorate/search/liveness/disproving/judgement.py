@@ -10,6 +10,8 @@ from typing import TypeAlias
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
 
+BEYOND_INSTANCE = "the run was found beyond the bounds of this instance"
+
 
 @frozen
 class Confirmed:

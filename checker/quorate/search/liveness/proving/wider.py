@@ -10,12 +10,12 @@ For example, a client numbers its attempts, and the server ignores the number. I
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
-from contextlib import closing
+from contextlib import closing, contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import NamedTuple
 
-from quorate.bounds import Bound, EndOf, Limit
+from quorate.bounds import Bound, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import endless_orders, node_orders
@@ -40,7 +40,6 @@ from quorate.support.budget import Budget, Stopped
 
 _LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple of those of the instance
 _LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
-_MOST_TIMEOUTS = 100  # that greater numbers get
 _ROOM = 3  # the factor for larger bounds
 
 _Test = Callable[[FairSteps, FairRuns, Question], bool]
@@ -102,22 +101,6 @@ class WiderSystem:
                     if set(kept).isdisjoint(system.decl.limits):
                         self._each_graph(limited, states, partial(self._holds, limited))
 
-    def violations_with(self, name: str, states: int, bounds: Mapping[str, int]) -> Iterator[WiderRun]:
-        """Yield the runs that violate a property with these greater bounds, and with more timeouts. Raises Stopped.
-
-        A client that gives up needs this if no wider system is finite: its retries do not form a fair loop.
-        """
-        timeouts, known = dict(self.decl.limits).get("timeouts", 0), len(self._violations)
-        if timeouts and Limit("timeouts", timeouts) in self.met:
-            bounds = {
-                **bounds,
-                "timeouts": max(_ROOM * timeouts + 2, min(max(bounds.values(), default=0), _MOST_TIMEOUTS)),
-            }
-        if bounds:
-            system = _System(self.spec, self._with_bounds(name, bounds))
-            self._each_graph(system, states, partial(self._holds, system))
-        yield from (found for _, _, found in self._violations[known:])
-
     def abstract_failure(self, name: str, budget: Budget) -> abstraction.Failure | None:
         """None if a system of `abstraction` satisfies the property. These cover more specs, but take longer."""
         try:
@@ -144,10 +127,10 @@ class WiderSystem:
         larger = {each: _ROOM * size for each, size in sizes.items()} | {
             n: _ROOM * most + 2 for n, most in bounds.items()
         }
-        decl = self._with_bounds(name, larger)
+        decl = self.with_bounds(name, larger)
         return bool(last) and self._each_graph(_System(self.spec, decl, partial(_due_within, last)), states, _ends_well)
 
-    def _with_bounds(self, name: str, larger: Mapping[str, int]) -> ir.InstanceDecl:
+    def with_bounds(self, name: str, larger: Mapping[str, int]) -> ir.InstanceDecl:
         """The instance for one property, with other sizes, bounds and limits."""
         numbers = {each: ir.Const(most, type=ty.Int(), span=self.decl.span) for each, most in larger.items()}
         return replace(
@@ -179,25 +162,29 @@ class WiderSystem:
     def _each_graph(self, system: _System, states: int, test: _Test) -> bool:
         """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
         spec, decl, change = system
-        try:
+        passed: list[bool] = []
+        with self.optional_search(states) as runs_of:
             _, graphs, refused = smallest_graphs(spec, decl)
             for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
                 if next(steps.interpreter.initial(), None) is not None:
-                    with closing(self.runs_of(steps, _LEAST_STATES + _FACTOR * states)) as runs:
+                    with closing(runs_of(steps, None)) as runs:
                         (property_,) = steps.interpreter.spec.liveness
-                        passed = [test(steps, runs, Question(property_, clause)) for clause in property_.clauses]
-                        if not all(passed):
-                            return False
+                        passed += (test(steps, runs, Question(property_, clause)) for clause in property_.clauses)
+            return all(passed) and not refused
+        return False
+
+    @contextmanager
+    def optional_search(self, states: int) -> Iterator[RunsOf]:
+        """A block that searches beyond an instance with so many `states`. It ends if that is too large, or fails."""
+        try:
+            yield lambda steps, _: self.runs_of(steps, _LEAST_STATES + _FACTOR * states)
         except Undefined as undefined:
             self.notes[f"a search beyond the bounds was cut short: `{undefined.error.span.text}` may fail there"] = None
-            return False
         except (TooManyStates, SpecError):
-            return False
+            pass
         except Stopped as stop:
             if stop.limit != "memory":
                 raise
-            return False
-        return not refused
 
     def _meets_bound(self, runs: ir.Spec) -> bool:
         """Whether a search is hopeless, because steps can pass the bound of a counter that the instance has met."""

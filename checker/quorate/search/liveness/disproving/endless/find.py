@@ -48,16 +48,16 @@ class EndlessRuns:
         sizes = tuple(max(size, _LEAST) + spare for size in (*(orders[name] + 1 for name in bounds.orders), *numbers))
         return bounds.with_huge_numbers(sizes) if bounds.has_jumps else sizes
 
-    def _attempt(self, property_: ir.Liveness) -> Attempt:
+    def attempt_for(self, property_: ir.Liveness) -> Attempt:
         return self._attempts.setdefault(property_.name, Attempt(property_.name, self.budget, self._progress))
 
     def open_run(self, property_: ir.Liveness) -> Open | None:
         """The first run that the searches for a property have neither confirmed nor refuted."""
-        return self._attempt(property_).open
+        return self.attempt_for(property_).open
 
     def notes(self, property_: ir.Liveness) -> Iterator[str]:
         """Sentences about what the searches for a property have left out."""
-        yield from self._attempt(property_).notes
+        yield from self.attempt_for(property_).notes
         counted = counted_types(self.bounds.spec, property_)
         kept = [*self.bounds.unlifted, *(name for name in self.bounds.orders if ty.Order(name) in counted)]
         if kept and property_.clauses[0].form != "always":
@@ -82,10 +82,10 @@ class EndlessRuns:
             narrow = EndlessRuns(replace(self.bounds, numbers={}), self.budget, self._progress)
             if found := narrow.find(property_, leads, states):
                 return found
-            self._attempt(property_).open = self.open_run(property_) or narrow.open_run(property_)
+            self.attempt_for(property_).open = self.open_run(property_) or narrow.open_run(property_)
         if not self.can_search(property_):
             return None
-        attempt = self._attempt(property_)
+        attempt = self.attempt_for(property_)
         attempt.renew_budget()
         near: Confirmed | Open | list[OutlineGraph] = []
         with attempt.of_a_search():
@@ -110,7 +110,7 @@ class EndlessRuns:
 
     def replay(self, property_: ir.Liveness, runs: Iterable[WiderRun]) -> Confirmed | Open | None:
         """A real run that follows one of these runs of wider systems. Raises Stopped."""
-        attempt, bounds = self._attempt(property_), self.bounds
+        attempt, bounds = self.attempt_for(property_), self.bounds
         for wider in runs if self.can_replay(property_) else ():
             attempt.renew_budget("replaying")
             sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + len(wider.run.steps)))
@@ -138,7 +138,7 @@ class EndlessRuns:
         """
         if not self.can_search(property_):
             return None
-        self._attempt(property_).renew_budget()
+        self.attempt_for(property_).renew_budget()
         return self._follow(property_, leads, source, states, on_loop)
 
     def _follow(
@@ -150,11 +150,11 @@ class EndlessRuns:
         on_loop: Callable[[], None],
     ) -> Confirmed | Open | None:
         sizes = self._sizes(source.instance.worlds[0].domains.sizes, 2 * SPARE)
-        follower = Follower(self.bounds, sizes, self._attempt(property_), on_loop)
+        follower = Follower(self.bounds, sizes, self.attempt_for(property_), on_loop)
         for lead in sorted(leads, key=lambda each: -each.passes):
             run = Run.from_states(source, [*lead.states])
             target = ClauseChoice(property_, lead.clause, source.world(run.start), lead.names)
-            with self._attempt(property_).of_a_search():
+            with self.attempt_for(property_).of_a_search():
                 if found := follower.follow(target, run):
                     return found
             if follower.work >= min(_FOR_LEADS + states // _STATES_PER_WORK, MOST_WORK):

@@ -10,6 +10,7 @@ from quorate.language.passes.limits import LIMITED
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.endless.view import ClauseView
+from quorate.search.liveness.disproving.judgement import BEYOND_INSTANCE
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.resizing import retaken
 from quorate.search.liveness.results import declared_steps, violated
@@ -58,8 +59,9 @@ class Excerpt:
         spec = self.view.system.interpreter.spec
         assert found.trace is not None
         if is_finite or not self.uses:
-            larger = "the run was found beyond the bounds of this instance"
-            return replace(found, message=f"{advice}; {larger}" if advice and not is_finite else larger)
+            return replace(
+                found, message=f"{advice}; {BEYOND_INSTANCE}" if advice and not is_finite else BEYOND_INSTANCE
+            )
         uses = " and ".join(f"more {n}" if n in (*LIMITED, "messages") else f"a higher {n}" for n in self.uses)
         start = len(declared_steps(spec, self.run.steps[: self.start]))
         message = f"each round takes {uses}" + ", so only the bounds of the instance end this run" * forever
