@@ -150,7 +150,7 @@ def test_each_format_shows_the_scope() -> None:
 
 @pytest.mark.parametrize("initial", ["start", "first", "start + 0", "rows"])
 def test_a_bound_that_excludes_values_of_an_open_constant_is_named(initial):
-    verdict = verdict_of(f"""
+    text = f"""
 type Count = 0..
 constant start: 0..3
 define first = start
@@ -166,8 +166,10 @@ liveness L
 instance small
     Count <= 2
     allow deadlock
-""")
-    shown = " ".join(report(verdict, PLAIN).split())
+"""
+    assert result(verdict_of(text), "L").status is Status.VIOLATED  # for `start = 3`
+    with patch("quorate.search.liveness.check.LargerInstances.violation", return_value=None):
+        shown = " ".join(report(verdict_of(text), PLAIN).split())
     assert "only within the bounds of Count" in shown
     assert "only within the limit Count <= 2" in shown
 

@@ -151,7 +151,7 @@ def test_each_choice_after_the_end_of_a_loop_is_tried(good):
     choice = "state way: 0..2 = 0\naction choose_way\n    fair\n    require delay > 5000 and way == 0\n"
     choice += f"    pick w in 1..2\n    way := w\n{rescue(f'way == {good}')}"
     text = replaced(backoff("delay := delay * 2", more=choice), ("not done", "not done and delay <= 5000"))
-    with patch("quorate.search.liveness.check.violation_with_larger_bounds", return_value=None):
+    with patch("quorate.search.liveness.check.LargerInstances.violation", return_value=None):
         assert answer(text) is VIOLATED
 
 
@@ -318,13 +318,21 @@ instance i
     [
         ("initially tries == 0: always tries < 3", VIOLATED),
         ("initially not done: always tries < 9\n    initially tries == 0: always tries < 3", VIOLATED),
-        ("initially tries == 0: always tries < size(Block)", VIOLATED),
+        ("initially tries == 0: always tries < size(Block)", WARNING),
         ("eventually done", WARNING),
         ("initially tries == 0: always tries < 3 or exists b in Block: b > at", WARNING),
     ],
 )
 def test_a_run_past_an_observed_end_is_not_refuted_by_a_longer_order(clause, expected):
     assert answer(UPLOAD.format(clause)) is expected
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "evaluator"])
+def test_an_undefined_clause_does_not_hide_the_run_of_another(engine):
+    clauses = "eventually Client.confirmed", "6 / (25 - Client.tries) > 9 leads to true"
+    text = replaced(RETRIES, *UNBOUNDED, ("tries < 3", "tries < 25"), (clauses[0], "\n    ".join(clauses)))
+    with patch.object(EndlessRuns, "find", return_value=None):
+        assert answer(text, engine) is VIOLATED
 
 
 def test_two_readings_of_an_order_do_not_both_refute_a_run():

@@ -103,7 +103,7 @@ LATEST = "done := true", "done := done or m.n == count"
         ((LOSSY,), VIOLATED),  # each number can be lost
         ((LATEST,), VIOLATED),
         ((("done := true", "done := done or m.n > 1"),), ALL),
-        ((("require not done", "require not done and count < 5"), ("done := true", "done := m.n > 5")), UNKNOWN),
+        ((("require not done", "require not done and count < 5"), ("done := true", "done := m.n > 5")), VIOLATED),
         ((("network reordering", "network fair lossy, duplicating, reordering"), SAME, SLOW), ALL),
     ],
 )

@@ -20,7 +20,7 @@ from quorate.search.answer import TooManyStates
 from quorate.search.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.disproving.judgement import Confirmed, Open
-from quorate.search.liveness.disproving.larger_instances import violation_with_larger_bounds
+from quorate.search.liveness.disproving.larger_instances import LargerInstances
 from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
@@ -182,7 +182,8 @@ class _Checker:
             return shown(run)
         if (failure := self.abstract_failure()) is None:
             return self.without_violation(all_runs=True)
-        if run := violation_with_larger_bounds(self.wider, endless, property_, runs.states, self.options):
+        larger = LargerInstances(self.wider, endless, self.options, runs.states, stops_at_ends=self.runs is not runs)
+        if run := larger.violation(property_):
             return shown(run)
         self.notes += (*endless.notes(property_), *self.wider.notes)
         if doubt is not None:

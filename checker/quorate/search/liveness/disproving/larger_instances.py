@@ -12,57 +12,84 @@ from dataclasses import replace
 
 from quorate.bounds import Limit
 from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import endless_orders, whole_types
+from quorate.language.analyses.order_bounds import passed_orders
 from quorate.search.liveness.disproving.confirmation import Confirmation
-from quorate.search.liveness.disproving.endless.ends import OpenTerms
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
 from quorate.search.liveness.disproving.judgement import BEYOND_INSTANCE, Confirmed, Judgement, Open, Refuted
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.graphs import smallest_graphs
 from quorate.search.liveness.proving.wider import WiderSystem
-from quorate.search.liveness.questions import Question
+from quorate.search.liveness.questions import FairRuns, Question
 from quorate.search.problem import Options
+from quorate.support.frozen import frozen
 
 _FACTOR, _MOST_TIMEOUTS = 3, 100  # for the limit on timeouts; the limit that greater numbers can get
 
 
-def violation_with_larger_bounds(
-    wider: WiderSystem, endless: EndlessRuns, property_: ir.Liveness, states: int, options: Options
-) -> Confirmed | Open | None:
-    """Return a confirmed run, and leave any open one with `endless`. The instance has so many `states`."""
-    bounds, attempt = endless.bounds, endless.attempt_for(property_)
-    spans = {clause.span for clause in property_.clauses}
-    for larger in _larger_bounds(wider, bounds):
-        decl = wider.with_bounds(property_.name, larger)
-        with wider.optional_search(states) as runs_of:
-            graphs = smallest_graphs(wider.spec, decl)[1]
-            for graph in (each for each in graphs if each.spec.liveness[0].clauses[0].span in spans):
-                confirmation = Confirmation.of(graph.spec, wider.spec, decl, options, wider.progress)
-                (own,) = confirmation.steps.interpreter.spec.liveness
-                with closing(graph.fair_runs(confirmation.steps, runs_of)) as runs:
-                    violations = [(each, run) for each in own.clauses if (run := runs.find(Question(own, each)))]
-                for clause, run in violations:
-                    judgement = confirmation.judge(own, clause, run)
-                    if isinstance(judgement, Refuted) and attempt.has_observed_end:  # the longer order is not real
-                        judgement = confirmation.doubt(own, clause, run)
-                    elif isinstance(judgement, Confirmed) and _tests_an_end(wider.spec, own.name, bounds):
-                        reason = "a run violates it with larger bounds, but perhaps only because an order ends"
-                        judgement = Open(judgement.violation, reason, bounds.doubled_orders)
-                    if found := attempt.record(_with_origin(judgement, larger)):
-                        return found
-    return None
+@frozen
+class LargerInstances:
+    """Those of the instance of `wider`, which has so many `states`.
+
+    A run that longer orders refute stays open, because it may hide a real one, or the order may really end. The
+    exception is a spec that `stops_at_ends`: its own instance has had such runs, so each larger one has them too.
+    """
+
+    wider: WiderSystem
+    endless: EndlessRuns
+    options: Options
+    states: int
+    stops_at_ends: bool
+
+    def violation(self, property_: ir.Liveness) -> Confirmed | Open | None:
+        """Return a confirmed run, and leave any open one with `endless`. Raises Stopped."""
+        wider, spans = self.wider, {clause.span for clause in property_.clauses}
+        for larger in _larger_bounds(wider, self.endless.bounds):
+            decl = wider.with_bounds(property_.name, larger)
+            with wider.optional_search(self.states) as runs_of:
+                graphs = smallest_graphs(wider.spec, decl)[1]
+                for graph in (each for each in graphs if each.spec.liveness[0].clauses[0].span in spans):
+                    confirmation = Confirmation.of(graph.spec, wider.spec, decl, self.options, wider.progress)
+                    with closing(graph.fair_runs(confirmation.steps, runs_of)) as runs:
+                        for judgement in self._judgements(confirmation, runs):
+                            if found := self.endless.attempt_for(property_).record(_with_origin(judgement, larger)):
+                                return found
+        return None
+
+    def _judgements(self, confirmation: Confirmation, runs: FairRuns) -> Iterator[Judgement]:
+        """Judge a violating run of each clause, also if another clause is undefined."""
+        (property_,), bounds = confirmation.steps.interpreter.spec.liveness, confirmation.bounds
+        for clause in property_.clauses:
+            run = None
+            with self.wider.optional_search(self.states):
+                run = runs.find(Question(replace(property_, clauses=(clause,)), clause))
+            if run is None:
+                continue
+            match confirmation.judge(property_, clause, run):
+                case Refuted() if not self.stops_at_ends:
+                    yield confirmation.doubt(property_, clause, run)
+                case Confirmed(violation) if _may_test_an_end(self.wider.spec, property_.name):
+                    reason = "a run violates it with larger bounds, but perhaps only because an order ends"
+                    yield Open(violation, reason, bounds.doubled_orders)
+                case judgement:
+                    yield judgement
 
 
-def _tests_an_end(spec: ir.Spec, name: str, bounds: Bounds) -> bool:
-    """Whether a property may be false just because an order has a last element."""
+def _may_test_an_end(spec: ir.Spec, name: str) -> bool:
+    """Whether any formula of a property counts, tries or passes all elements of an endless order."""
     stated = next(each for each in spec.liveness if each.name == name)
-    formulas = [*stated.assumed, *(part for each in stated.clauses for part in (each.premise, each.goal) if part)]
-    return any(map(OpenTerms(spec, formulas, [*bounds.orders, *bounds.counted]).are_in, formulas))
+    named = [binder.uid for clause in stated.clauses for binder in clause.binders]
+    seen = (*whole_types(spec, stated, named), *passed_orders(spec, stated))
+    return not {part for each in seen for part in ty.types_in(each, spec)}.isdisjoint(
+        map(ty.Order, endless_orders(spec))
+    )
 
 
 def _larger_bounds(wider: WiderSystem, bounds: Bounds) -> Iterator[Mapping[str, int]]:
     timeouts = bounds.limits.get("timeouts", 0)
     for larger in () if bounds.obstacle else bounds.past_constants():
-        if timeouts and Limit("timeouts", timeouts) in wider.met:
+        if timeouts and (larger or Limit("timeouts", timeouts) in wider.met):
             for_numbers = min(max(larger.values(), default=0), _MOST_TIMEOUTS)
             yield larger | {"timeouts": max(_FACTOR * timeouts + 2, for_numbers)}
         elif larger:

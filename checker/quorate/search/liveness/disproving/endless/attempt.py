@@ -41,7 +41,6 @@ class Attempt:
         self.name, self._budget, self._progress = name, budget, progress
         self.notes: dict[str, None] = {}
         self.open: Open | None = None
-        self.has_observed_end = False  # of an order, which is then finite in the real system
         self.loose_ends: list[LooseEnd] = []
         self.renew_budget()
 

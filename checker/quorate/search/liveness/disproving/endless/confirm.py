@@ -50,7 +50,6 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
                 attempt.loose_ends.append(end)
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
-            attempt.has_observed_end = True
             break
         except OBSTACLES as obstacle:
             return trial.untried(attempt.reason_of(obstacle))
