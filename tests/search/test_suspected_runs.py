@@ -8,14 +8,16 @@ from unittest.mock import patch
 import pytest
 from quorate.language.load import load
 from quorate.search.check import check
+from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.disproving.endless import attempt
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
+from quorate.search.liveness.graphs import graphs_of
 from quorate.search.problem import Options
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
 from tests.edits import replaced
-from tests.search.exploring import engine_named, first, result, verdict_of
+from tests.search.exploring import engine_named, first, result, spec_of, verdict_of
 
 pytestmark = pytest.mark.every_commit
 
@@ -314,17 +316,25 @@ instance i
 
 
 @pytest.mark.parametrize(
-    ("clause", "expected"),
+    "clause",
     [
-        ("initially tries == 0: always tries < 3", VIOLATED),
-        ("initially not done: always tries < 9\n    initially tries == 0: always tries < 3", VIOLATED),
-        ("initially tries == 0: always tries < size(Block)", WARNING),
-        ("eventually done", WARNING),
-        ("initially tries == 0: always tries < 3 or exists b in Block: b > at", WARNING),
+        "initially tries == 0: always tries < 3",
+        "initially not done: always tries < 9\n    initially tries == 0: always tries < 3",
+        "initially tries == 0: always tries < size(Block)",
+        "initially tries == 0: always tries < 3 or exists b in Block: b > at",
+        "eventually done",
     ],
 )
-def test_a_run_past_an_observed_end_is_not_refuted_by_a_longer_order(clause, expected):
-    assert answer(UPLOAD.format(clause)) is expected
+def test_a_run_past_an_observed_end_is_neither_refuted_nor_confirmed(clause):
+    assert answer(UPLOAD.format(clause)) is WARNING
+
+
+@pytest.mark.parametrize(("more", "expected"), [("", {"Count"}), ("action put(a, b in Count)\n    total := a", set())])
+def test_a_number_that_a_step_chooses_keeps_its_bound(more, expected):
+    spec = spec_of(backoff("delay := delay + 1", more=f"{rescue('delay > 250')}\n{more}"))
+    (graph,) = graphs_of(spec, first(spec))[1]
+    (larger,) = Confirmation.of(graph, spec, first(spec), Options(), None).bounds.past_constants()
+    assert larger.keys() == expected
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator"])

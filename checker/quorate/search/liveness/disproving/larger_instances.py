@@ -12,9 +12,6 @@ from dataclasses import replace
 
 from quorate.bounds import Limit
 from quorate.language import ir
-from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders, whole_types
-from quorate.language.analyses.order_bounds import passed_orders
 from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
 from quorate.search.liveness.disproving.judgement import BEYOND_INSTANCE, Confirmed, Judgement, Open, Refuted
@@ -32,6 +29,7 @@ _FACTOR, _MOST_TIMEOUTS = 3, 100  # for the limit on timeouts; the limit that gr
 class LargerInstances:
     """Those of the instance of `wider`, which has so many `states`.
 
+    A run is confirmed only if no part of the spec can see the end of an order.
     A run that longer orders refute stays open, because it may hide a real one, or the order may really end. The
     exception is a spec that `stops_at_ends`: its own instance has had such runs, so each larger one has them too.
     """
@@ -69,21 +67,11 @@ class LargerInstances:
             match confirmation.judge(property_, clause, run):
                 case Refuted() if not self.stops_at_ends:
                     yield confirmation.doubt(property_, clause, run)
-                case Confirmed(violation) if _may_test_an_end(self.wider.spec, property_.name):
+                case Confirmed(violation) if bounds.whole_orders:
                     reason = "a run violates it with larger bounds, but perhaps only because an order ends"
                     yield Open(violation, reason, bounds.doubled_orders)
                 case judgement:
                     yield judgement
-
-
-def _may_test_an_end(spec: ir.Spec, name: str) -> bool:
-    """Whether any formula of a property counts, tries or passes all elements of an endless order."""
-    stated = next(each for each in spec.liveness if each.name == name)
-    named = [binder.uid for clause in stated.clauses for binder in clause.binders]
-    seen = (*whole_types(spec, stated, named), *passed_orders(spec, stated))
-    return not {part for each in seen for part in ty.types_in(each, spec)}.isdisjoint(
-        map(ty.Order, endless_orders(spec))
-    )
 
 
 def _larger_bounds(wider: WiderSystem, bounds: Bounds) -> Iterator[Mapping[str, int]]:

@@ -24,7 +24,6 @@ from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, O
 from quorate.search.liveness.disproving.longer.fairness import doubt_about_ends
 from quorate.search.liveness.disproving.longer.headroom import headroom
 from quorate.search.liveness.fair_steps import Group
-from quorate.search.liveness.proving.scope import seen_whole
 from quorate.search.liveness.replay import Loop, loop_of
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
@@ -173,9 +172,7 @@ class _Trial(LoopRuns):
     def growing(self, short: RepeatedRun) -> Judgement | None:
         """The run, if its last rounds stay in a recurrent set."""
         bounds, meter = self.bounds, self.attempt.meter
-        named = [binder.uid for each in bounds.spec.liveness for clause in each.clauses for binder in clause.binders]
-        seen = seen_whole(bounds.spec, bounds.instance.instance.decl, named)
-        whole = {name: size for name, size in bounds.orders.items() if name in seen}
+        whole = {name: size for name, size in bounds.orders.items() if name in bounds.whole_orders}
         if bounds.counted or not short.system.start.is_uniform or not whole.keys().isdisjoint(short.moving):
             return None
         run, start = self.with_headroom(short, whole) if whole else short, None

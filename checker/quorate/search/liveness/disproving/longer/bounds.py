@@ -21,6 +21,7 @@ from quorate.language.passes.limits import LIMITED, counts_action, message_count
 from quorate.language.traverse import everything, reached
 from quorate.search.liveness.disproving.longer.numbers import Numbers
 from quorate.search.liveness.disproving.longer.resizing import larger
+from quorate.search.liveness.proving.scope import seen_whole
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(
@@ -104,9 +105,9 @@ class Bounds:
         """Yield greater bounds for the numbers that end before a constant with which a step compares them.
 
         A number that jumps can pass its constant by any distance, so it gets a second, very large bound. In a
-        collection, that would let the states become huge.
+        collection, that would let the states become huge. A type whose values a step lists keeps its bound, too.
         """
-        measures = {name: self._measured([name]) for name in self.numbers}
+        measures = {name: self._measured([name]) for name in self.numbers if name in self._unlisted}
         jumping = [name for name, each in measures.items() if each.moves >= _MOST_SPAN]
         fixed = {name: int(max(n for n in each.compared if n < _MOST_FIXED)) for name, each in measures.items()}
         past = {name: most * _JUMP if name in jumping else most for name, most in fixed.items()}
@@ -115,7 +116,7 @@ class Bounds:
         collected = {
             name for part in parts if isinstance(part, ty.Set | ty.Seq) for name in unbounded_in(part, self.spec)
         }
-        if far := {name: _FAR for name in jumping if name in self._unlisted - collected and self.numbers[name] < _FAR}:
+        if far := {name: _FAR for name in jumping if name not in collected and self.numbers[name] < _FAR}:
             yield near | far
 
     def with_huge_numbers(self, sizes: Iterable[int]) -> tuple[int, ...]:
@@ -130,6 +131,12 @@ class Bounds:
             return set()
         whole = whole_types(spec, (spec.actions, spec.variables, spec.properties))
         return self.numbers.keys() - {name for type_ in whole for name in unbounded_in(type_, spec)}
+
+    @cached_property
+    def whole_orders(self) -> set[str]:
+        """The endless orders whose ends the spec may observe, since it counts or tries all of their elements."""
+        named = [binder.uid for each in self.spec.liveness for clause in each.clauses for binder in clause.binders]
+        return seen_whole(self.spec, self.instance.instance.decl, named) & {*self.orders, *self.counted}
 
     @property
     def doubled_orders(self) -> dict[str, int]:
