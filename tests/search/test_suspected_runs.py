@@ -276,6 +276,41 @@ def test_the_replay_of_a_wider_run_keeps_its_choices(test):
         assert answer(text) is VIOLATED
 
 
+ATTEMPTS = """
+type Count = 0..
+state n: Count = 20
+state tries: 0..12 = 0
+state done: Bool = false
+timeout retry
+    require tries < 12
+    tries := tries + 1
+    pick ok in Bool
+    if ok
+        n := n + 1
+action finish
+    fair
+    require tries < 12 or n > 20
+    done := true
+liveness L
+    eventually done
+instance i
+    timeouts <= 1
+    Count <= 22
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("test", ["if ok", "if not ok"])
+def test_the_steps_before_a_loop_keep_their_choices(test):
+    with patch.object(EndlessRuns, "find", return_value=None):
+        assert answer(replaced(ATTEMPTS, ("if ok", test))) is VIOLATED
+
+
+def test_a_bound_that_cannot_be_lifted_refutes_no_run():
+    text = replaced(ATTEMPTS, ("Count = 0..", "Count = -1.."), ("if ok", "if true"), (" or n > 20", ""))
+    assert answer(text) is answer(replaced(text, ("    timeouts <= 1\n", ""))) is WARNING
+
+
 def test_a_finite_run_of_the_wider_system_is_replayed():
     text = replaced(RETRIES, ("eventually Client.confirmed", "initially Client.tries == 0: always Client.tries < 3"))
     found = result(verdict_of(text), "L")

@@ -60,16 +60,16 @@ class EndlessRuns:
         yield from self.attempt_for(property_).notes
         counted = counted_types(self.bounds.spec, property_)
         kept = [*self.bounds.unlifted, *(name for name in self.bounds.orders if ty.Order(name) in counted)]
-        if kept and property_.clauses[0].form != "always":
+        if kept and self.open_run(property_) is None and property_.clauses[0].form != "always":
             yield f"no search has looked for runs that violate {property_.name} beyond the bound of {listed(kept)}"
 
     def can_search(self, property_: ir.Liveness) -> bool:
         """Whether a search for endless runs applies. A finite run violates `always`."""
-        return property_.clauses[0].form != "always" and self.can_replay(property_)
+        return property_.clauses[0].form != "always" and bool(self.bounds.names) and self.can_replay(property_)
 
     def can_replay(self, property_: ir.Liveness) -> bool:
         """Whether a bound can hide a run, and the property means the same with longer orders."""
-        if not self.bounds.names or self.bounds.obstacle:
+        if not (self.bounds.names or self.bounds.unlifted) or self.bounds.obstacle:
             return False
         return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
 

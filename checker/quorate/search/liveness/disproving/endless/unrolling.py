@@ -16,7 +16,7 @@ from quorate.search.liveness.disproving.endless.attempt import Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.graph import SPARE, Node, ShiftEdge
 from quorate.search.liveness.disproving.endless.view import ClauseView, Key
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
-from quorate.search.liveness.disproving.longer.resizing import initial_states
+from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairStep, Group
 
 
@@ -47,13 +47,18 @@ class RepeatedRun:
         self.steps: list[Taken] = []
         self.obstacle = ""
         self._node, stem = start.stem()
-        starts = initial_states(self.system.interpreter, view.target.world)
+        interpreter, recorded = self.system.interpreter, self._node.state
+        is_kept = interpreter.is_initial(recorded) and is_assumed(interpreter, recorded)
+        starts = chain([recorded] * is_kept, initial_states(interpreter, view.target.world))
         first = next((state for state in starts if self._is_like(state, None, self._node)), None)
         if first is None:
             raise Stuck
         self.states: list[State] = [first]
-        self.rounds: list[int] = []
-        self.repeat(stem)
+        for edge in stem:  # its steps are real, and another choice with the same outline may lead elsewhere
+            steps = sorted(self._steps_for(edge), key=lambda step: label_of(step.taken) != label_of(edge.step.taken))
+            self._take(self._like(edge, steps))
+            self._node = edge.target
+        self.rounds = [len(self.steps)]
 
     def repeat(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round, through states like those of the loop."""

@@ -10,9 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.interpreter import CutStep, State, Taken
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language.analyses.unbounded import given_bounds, unbounded_in
+from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.confirm import judge_loop
 from quorate.search.liveness.disproving.endless.graph import OutlineGraph
@@ -39,7 +41,7 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
     replay = _Replay(view, wider)
     try:
         if not replay.find_counterpart(attempt):
-            return Refuted()
+            return Refuted() if replay.stopped is None else _stopped_run(view, wider, replay.stopped)
         first, edges = OutlineGraph(view).begin_after(replay.run).stem()
     except OBSTACLES as obstacle:
         if not replay.path:
@@ -49,7 +51,18 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
     stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
     candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
     attempt.loose_ends.append(LooseEnd(view.target, replay.run, view.outline(replay.path[-1][1]).tops))
-    return judge_loop(view, candidate, attempt, exact=False)
+    judgement = judge_loop(view, candidate, attempt, exact=False)
+    return _stopped_run(view, wider, replay.stopped) if isinstance(judgement, Refuted) and replay.stopped else judgement
+
+
+def _stopped_run(view: ClauseView, wider: WiderRun, beginning: Run) -> Open:
+    """The judgement of a run whose counterpart meets a bound that cannot be lifted."""
+    bounds, steps = view.system.bounds, len(wider.run.steps)
+    larger = {each.name: each.most + steps for each in given_bounds(bounds.spec, bounds.instance.instance.decl)}
+    if timeouts := bounds.limits.get("timeouts"):
+        larger["timeouts"] = max(timeouts, steps)
+    reason = f"a run may violate it after these steps, but the bound of {listed(bounds.unlifted)} stops its replay"
+    return Open(result_with_run(view, beginning), reason, larger)
 
 
 class _Replay:
@@ -64,8 +77,10 @@ class _Replay:
             for number, v in enumerate(view.system.bounds.spec.variables)
             if v.name in theirs
             and not (v.holds_messages or v.origin is ir.Origin.ARRIVALS or view.system.facts.mentions(v.type))
+            and not unbounded_in(v.type, view.system.bounds.spec)
         ]
         self.path: list[tuple[Taken | None, State]] = []
+        self.stopped: Run | None = None  # the first path on which a bound has stopped the next step
 
     @property
     def run(self) -> Run:
@@ -90,8 +105,11 @@ class _Replay:
         """The ways to follow the step with this number: with its choices, with others, or not at all."""
         bounds, wanted = self._system.bounds, self._wider.run.steps[number]
         name = self._wider.instance.spec.actions[wanted.action].qualified
-        actions = (n for n, each in enumerate(bounds.spec.actions) if each.qualified == name and not bounds.excludes(n))
+        actions = [n for n, each in enumerate(bounds.spec.actions) if each.qualified == name and not bounds.excludes(n)]
         steps = [each.taken for action in actions for each in self._system.steps_of_action(state, action)]
+        outcomes = self._system.interpreter.steps(state) if bounds.unlifted and self.stopped is None else ()
+        if any(isinstance(each, CutStep) and each.action in actions for each in outcomes):
+            self.stopped = self.run
         steps.sort(key=lambda step: label_of(step)[1] != label_of(wanted)[1])
         yield from ((step, step.state) for step in steps)
         yield None, state

@@ -60,7 +60,7 @@ class Bounds:
         """The sizes of the orders and of the numbers."""
         return {**self.orders, **self.numbers}
 
-    @property
+    @cached_property
     def unlifted(self) -> list[str]:
         """The orders and unbounded types that steps can use up, but that keep their bounds."""
         return [
