@@ -311,6 +311,11 @@ def test_a_bound_that_cannot_be_lifted_refutes_no_run():
     assert answer(text) is answer(replaced(text, ("    timeouts <= 1\n", ""))) is WARNING
 
 
+def test_a_limit_on_sent_messages_hides_no_run():
+    edits = (NETWORKS[0], NETWORKS[1]), ("Order from", "Order(n: 0..3) from"), ("Order to", "Order(tries) to")
+    assert answer(replaced(RETRIES, *edits, ("timeouts <= 2", "messages <= 2"))) is VIOLATED
+
+
 def test_a_finite_run_of_the_wider_system_is_replayed():
     text = replaced(RETRIES, ("eventually Client.confirmed", "initially Client.tries == 0: always Client.tries < 3"))
     found = result(verdict_of(text), "L")

@@ -64,12 +64,8 @@ class EndlessRuns:
             yield f"no search has looked for runs that violate {property_.name} beyond the bound of {listed(kept)}"
 
     def can_search(self, property_: ir.Liveness) -> bool:
-        """Whether a search for endless runs applies. A finite run violates `always`."""
-        return property_.clauses[0].form != "always" and bool(self.bounds.names) and self.can_replay(property_)
-
-    def can_replay(self, property_: ir.Liveness) -> bool:
-        """Whether a bound can hide a run, and the property means the same with longer orders."""
-        if not (self.bounds.names or self.bounds.unlifted) or self.bounds.obstacle:
+        """Whether a bound can hide an endless run, and the property means the same with longer orders."""
+        if not self.bounds.names or self.bounds.obstacle or property_.clauses[0].form == "always":
             return False
         return counted_types(self.bounds.spec, property_).isdisjoint(map(ty.Order, self.bounds.orders))
 
@@ -111,7 +107,7 @@ class EndlessRuns:
     def replay(self, property_: ir.Liveness, runs: Iterable[WiderRun]) -> Confirmed | Open | None:
         """A real run that follows one of these runs of wider systems. Raises Stopped."""
         attempt, bounds = self.attempt_for(property_), self.bounds
-        for wider in runs if self.can_replay(property_) else ():
+        for wider in () if bounds.obstacle else runs:  # the report names an obstacle
             attempt.renew_budget("replaying")
             sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + len(wider.run.steps)))
             for target in targets_of(wider, property_, bounds.instance.instance):
