@@ -316,6 +316,46 @@ def test_a_limit_on_sent_messages_hides_no_run():
     assert answer(replaced(RETRIES, *edits, ("timeouts <= 2", "messages <= 2"))) is VIOLATED
 
 
+@pytest.mark.parametrize(("stride", "expected"), [(3, VIOLATED), (9, WARNING)])
+def test_a_replay_that_uses_up_an_order_refutes_no_run(stride, expected):
+    order = ("type Count = 0..", "order Count from zero"), ("= 20", "= zero"), ("Count <= 22", "Count = 3")
+    edits = ("if ok", "if true"), (" or n > 20", ""), ("        n := n + 1\n", "        n := n.next\n" * stride)
+    with patch.object(EndlessRuns, "find", return_value=None):
+        assert answer(replaced(ATTEMPTS, *order, *edits)) is expected
+
+
+def test_each_counterpart_of_a_wider_run_is_judged():
+    text = """
+        type Count = 0..
+        message Report(n: Count) from Meter to Log
+        network reordering
+        single role Meter
+            durable phase: 0..9 = 0
+            durable count: Count = 0
+            timeout tick
+                require phase < 8
+                phase := phase + 1
+                count := count + 1
+            action flush
+                require phase == 8
+                phase := 9
+                send Report(1) to Log
+                send Report(count) to Log
+        single role Log
+            durable last: Count = 0
+            on Report(m)
+                require last == 0
+                last := m.n
+        liveness L
+            initially Meter.phase == 0: always Log.last < 2
+        instance i
+            allow deadlock
+            timeouts <= 1
+            Count <= 5
+        """
+    assert answer(text) is VIOLATED
+
+
 def test_a_finite_run_of_the_wider_system_is_replayed():
     text = replaced(RETRIES, ("eventually Client.confirmed", "initially Client.tries == 0: always Client.tries < 3"))
     found = result(verdict_of(text), "L")

@@ -26,7 +26,7 @@ from quorate.search.liveness.questions import Lead, WiderRun
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 
-_LEAST = 5  # elements of an order
+_LEAST, _PER_STEP = 5, 4  # elements of an order: in a search, and for each step of a replay
 _FOR_LEADS, _STATES_PER_WORK = 200, 200  # the least work on leads, and the states of their graph that add one to it
 
 
@@ -109,7 +109,7 @@ class EndlessRuns:
         attempt, bounds = self.attempt_for(property_), self.bounds
         for wider in () if bounds.obstacle else runs:  # the report names an obstacle
             attempt.renew_budget("replaying")
-            sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + len(wider.run.steps)))
+            sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + _PER_STEP * len(wider.run.steps)))
             for target in targets_of(wider, property_, bounds.instance.instance):
                 with attempt.of_a_search():
                     view = ClauseView(System(bounds, sizes, meter=attempt.meter), target)

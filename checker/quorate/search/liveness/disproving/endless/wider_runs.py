@@ -9,12 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.bounds import EndOf
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import CutStep, State, Taken
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.unbounded import given_bounds, unbounded_in
-from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.confirm import judge_loop
 from quorate.search.liveness.disproving.endless.graph import OutlineGraph
@@ -24,6 +25,8 @@ from quorate.search.liveness.disproving.endless.view import ClauseChoice, Clause
 from quorate.search.liveness.disproving.judgement import Judgement, Open, Refuted
 from quorate.search.liveness.disproving.longer.resizing import initial_states, label_of
 from quorate.search.liveness.questions import WiderRun
+
+_MOST_COUNTERPARTS = 32
 
 
 def targets_of(wider: WiderRun, property_: ir.Liveness, instance: Instance) -> Iterator[ClauseChoice]:
@@ -37,32 +40,37 @@ def targets_of(wider: WiderRun, property_: ir.Liveness, instance: Instance) -> I
 
 
 def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judgement:
-    """Judge a run by its counterpart in the system of a view. Raises Stopped and `OBSTACLES`."""
+    """Judge a run by its counterparts in the system of a view. Raises Stopped and `OBSTACLES`.
+
+    It is refuted only if all of them are, and if no bound has stopped a step in the search for them.
+    """
     replay = _Replay(view, wider)
     try:
-        if not replay.find_counterpart(attempt):
-            return Refuted() if replay.stopped is None else _stopped_run(view, wider, replay.stopped)
-        first, edges = OutlineGraph(view).begin_after(replay.run).stem()
+        for number, run in enumerate(replay.counterparts(attempt)):
+            if number == _MOST_COUNTERPARTS:
+                return _unfinished_run(view, wider, run, "too many real runs are like it")
+            first, edges = OutlineGraph(view).begin_after(run).stem()
+            stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
+            candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
+            attempt.loose_ends.append(LooseEnd(view.target, run, view.outline(run.states[-1]).tops))
+            if not isinstance(judgement := judge_loop(view, candidate, attempt, exact=False), Refuted):
+                return judgement
     except OBSTACLES as obstacle:
         if not replay.path:
             raise
-        reason = f"a run may violate it after these steps, but was not tried to the end: {attempt.reason_of(obstacle)}"
-        return Open(result_with_run(view, replay.run), reason, view.system.bounds.doubled)
-    stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
-    candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
-    attempt.loose_ends.append(LooseEnd(view.target, replay.run, view.outline(replay.path[-1][1]).tops))
-    judgement = judge_loop(view, candidate, attempt, exact=False)
-    return _stopped_run(view, wider, replay.stopped) if isinstance(judgement, Refuted) and replay.stopped else judgement
+        return _unfinished_run(view, wider, replay.run, attempt.reason_of(obstacle))
+    return Refuted() if replay.stopped is None else _unfinished_run(view, wider, replay.stopped, "a bound stops it")
 
 
-def _stopped_run(view: ClauseView, wider: WiderRun, beginning: Run) -> Open:
-    """The judgement of a run whose counterpart meets a bound that cannot be lifted."""
+def _unfinished_run(view: ClauseView, wider: WiderRun, beginning: Run, why: str) -> Open:
+    """Return the open run, with bounds that have room for one element in each step of the wider run."""
     bounds, steps = view.system.bounds, len(wider.run.steps)
-    larger = {each.name: each.most + steps for each in given_bounds(bounds.spec, bounds.instance.instance.decl)}
+    larger = {name: 2 * view.system.facts.domains.sizes[name] for name in bounds.orders}
+    larger |= {each.name: each.most + steps for each in given_bounds(bounds.spec, bounds.instance.instance.decl)}
     if timeouts := bounds.limits.get("timeouts"):
         larger["timeouts"] = max(timeouts, steps)
-    reason = f"a run may violate it after these steps, but the bound of {listed(bounds.unlifted)} stops its replay"
-    return Open(result_with_run(view, beginning), reason, larger)
+    reason = f"a run may violate it after these steps, but was not replayed to the end: {why}"
+    return Open(result_with_run(view, beginning), reason, larger or bounds.doubled)
 
 
 class _Replay:
@@ -86,20 +94,28 @@ class _Replay:
     def run(self) -> Run:
         return Run(self.path[0][1], tuple(step for step, _ in self.path if step is not None))
 
-    def find_counterpart(self, attempt: Attempt) -> bool:
+    def counterparts(self, attempt: Attempt) -> Iterator[Run]:
+        """Yield a real run for each state in which one can end, and for each state in which its loop can begin."""
         starts = initial_states(self._system.interpreter, self._world)
         todo: list[Iterator[tuple[Taken | None, State]]] = [((None, state) for state in starts)]
-        seen: set[tuple[int, State]] = set()
-        while todo and len(self.path) < len(self._states):
+        seen: set[tuple[int, State, State | None]] = set()
+        while todo:
             attempt.count_state()
             at = len(self.path)
+            entry = self.path[self._wider.loop_from][1] if at > self._wider.loop_from else None
             if (move := next(todo[-1], None)) is None:
                 del todo[-1], self.path[-1:]
-            elif (at, move[1]) not in seen and all(move[1][a] == self._states[at][b] for a, b in self._shared):
-                seen.add((at, move[1]))
+            elif (at, move[1], entry) not in seen and self._agrees(move[1], at):
+                seen.add((at, move[1], entry))
                 self.path.append(move)
-                todo.append(self._moves(move[1], at))
-        return bool(todo)
+                if len(self.path) < len(self._states):
+                    todo.append(self._moves(move[1], at))
+                else:
+                    yield self.run
+                    self.path.pop()
+
+    def _agrees(self, state: State, number: int) -> bool:
+        return all(state[ours] == self._states[number][theirs] for ours, theirs in self._shared)
 
     def _moves(self, state: State, number: int) -> Iterator[tuple[Taken | None, State]]:
         """The ways to follow the step with this number: with its choices, with others, or not at all."""
@@ -107,8 +123,11 @@ class _Replay:
         name = self._wider.instance.spec.actions[wanted.action].qualified
         actions = [n for n, each in enumerate(bounds.spec.actions) if each.qualified == name and not bounds.excludes(n)]
         steps = [each.taken for action in actions for each in self._system.steps_of_action(state, action)]
-        outcomes = self._system.interpreter.steps(state) if bounds.unlifted and self.stopped is None else ()
-        if any(isinstance(each, CutStep) and each.action in actions for each in outcomes):
+        machine = self._system.interpreter.machine(state)
+        cuts = (
+            each.bound for action in actions for each in machine.labelled(state, action) if isinstance(each, CutStep)
+        )
+        if self.stopped is None and not {*map(EndOf, node_orders(bounds.spec))}.issuperset(cuts):
             self.stopped = self.run
         steps.sort(key=lambda step: label_of(step)[1] != label_of(wanted)[1])
         yield from ((step, step.state) for step in steps)
