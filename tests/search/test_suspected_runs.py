@@ -356,6 +356,118 @@ def test_each_counterpart_of_a_wider_run_is_judged():
     assert answer(text) is VIOLATED
 
 
+IDLE_AT_FIRST = """
+type Count = 0..
+state tries: 0..12 = 0
+state phase: 0..4 = 0
+state count: Count = 0
+state copy: Count = 0
+state done: Bool = false
+timeout retry
+    tries := min(tries + 1, 12)
+action finish
+    fair
+    require tries < 12
+    done := true
+action advance
+    fair
+    require tries == 12 and phase < 4
+    phase := phase + 1
+action tick
+    fair
+    require phase == 4
+    phase := 0
+    count := count + 1
+action save
+    strongly fair
+    require phase == 2
+    copy := count
+liveness L
+    eventually done
+instance i
+    timeouts <= 1
+    Count <= 2
+"""
+TWO_ELEMENTS = """
+state n: 0..12 = 0
+state done: Bool = false
+timeout t
+    require n < 12
+    n := n + 1
+action f
+    fair
+    require n < 12
+    done := true
+order E from zero
+state a: E = zero
+state b: E = zero
+state x: Bool = false
+action up
+    fair
+    require b == zero
+    b := b.next
+action u(e in {a, b})
+    strongly fair
+    require n == 12 and not x
+    x := true
+action r
+    fair
+    x := false
+liveness L
+    eventually done
+instance i
+    allow deadlock
+    timeouts <= 1
+    E = 3
+"""
+TWO_MESSAGES = """
+order E from zero
+message P(e: E) from A to B
+network lossy, duplicating, reordering
+strongly fair handlers
+single role A
+    durable k: 0..12 = 0
+    durable ok: Bool = false
+    timeout t
+        require k < 12
+        k := k + 1
+    action f
+        fair
+        require k < 12
+        ok := true
+    action s
+        fair
+        require k == 12
+        send P(zero) to B
+        send P(zero.next) to B
+single role B
+    durable x: Bool = false
+    on P
+        require not x
+        x := true
+    action r
+        fair
+        x := false
+liveness L
+    eventually A.ok
+instance i
+    allow deadlock
+    timeouts <= 1
+    E = 3
+"""
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [(TWO_ELEMENTS, VIOLATED), (TWO_MESSAGES, WARNING), (IDLE_AT_FIRST, WARNING)],
+    ids=["step", "on", "idle"],
+)
+def test_a_replay_that_neglects_one_choice_refutes_no_run(text, expected, monkeypatch):
+    monkeypatch.setattr(EndlessRuns, "find", lambda *_: None)
+    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.near_loose_ends", lambda *_: None)
+    assert answer(text) is expected
+
+
 def test_a_finite_run_of_the_wider_system_is_replayed():
     text = replaced(RETRIES, ("eventually Client.confirmed", "initially Client.tries == 0: always Client.tries < 3"))
     found = result(verdict_of(text), "L")

@@ -104,6 +104,8 @@ class _Trial(LoopRuns):
 
     def certain(self, run: RepeatedRun) -> Judgement | None:
         """The judgement of a run that comes back to a state, or is shown to go on forever."""
+        if run.is_closed and self.adapts and run.neglects_only_choices(_loop_start(run)):
+            return self.untried("it is fair only if its steps take turns among their choices", run)
         if run.is_closed:
             return self.closed(run)
         if len(run.rounds) > LEAST_ROUNDS:

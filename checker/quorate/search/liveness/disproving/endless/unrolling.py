@@ -18,6 +18,7 @@ from quorate.search.liveness.disproving.endless.view import ClauseView, Key
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairStep, Group
+from quorate.search.liveness.replay import loop_from_state, unserved
 
 
 class Stuck(Exception):
@@ -161,9 +162,20 @@ class RepeatedRun:
             waiting = self._still_waiting(waiting, step)
         self.rounds.append(len(self.steps))
 
+    def neglects_only_choices(self, start: int) -> bool:
+        """Whether the steps from a state on are unfair only to other choices of their own actions, and each of those
+        choices can avoid the goal. Rounds that take turns among them may then be fair."""
+        loop = loop_from_state(self.system, self.execution, start)
+        taken = {step.action for step in loop.steps}
+        others = (step for each in loop.enabled for step in each.steps if step.taken.action in taken)
+        neglected = unserved(self.system, loop)
+        return bool(neglected) and neglected <= {step.group for step in self._avoiding_goal(others)}
+
     def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
         """The step to a state like the target of an edge, or else one with its choices, apart from elements."""
         wanted = self._source.system.facts.of_choices(edge.step.taken).shape
+        if edge.step.group is None:  # no name of a group has put the right elements first
+            steps = sorted(steps, key=lambda step: label_of(step.taken) != label_of(edge.step.taken))
         steps = sorted(steps, key=lambda step: self.system.facts.of_choices(step.taken).shape != wanted)
         return self._like(edge, steps) or steps[0]
 

@@ -55,6 +55,8 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
             attempt.loose_ends.append(LooseEnd(view.target, run, view.outline(run.states[-1]).tops))
             if not isinstance(judgement := judge_loop(view, candidate, attempt, exact=False), Refuted):
                 return judgement
+            if replay.skips_idle_step():
+                return _unfinished_run(view, wider, run, "a strongly fair step of its loop has no effect at first")
     except OBSTACLES as obstacle:
         if not replay.path:
             raise
@@ -113,6 +115,19 @@ class _Replay:
                 else:
                     yield self.run
                     self.path.pop()
+
+    def skips_idle_step(self) -> bool:
+        """Whether the loop lacks a strongly fair action, other than a handler, that later rounds may need."""
+        start, actions = self._wider.loop_from, self._wider.instance.spec.actions
+        for wanted, (step, state) in zip(self._wider.run.steps[start:], self.path[start + 1 :], strict=True):
+            action = actions[wanted.action]
+            if step is None and not action.handles and action.fairness and action.fairness.strength == "strong":
+                own = self._system.bounds.spec.actions
+                if all(
+                    own[each.taken.action].qualified != action.qualified for each in self._system.enabled(state).steps
+                ):
+                    return True
+        return False
 
     def _agrees(self, state: State, number: int) -> bool:
         return all(state[ours] == self._states[number][theirs] for ours, theirs in self._shared)
