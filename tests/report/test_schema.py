@@ -44,8 +44,9 @@ def described(hint, schema, above=()):
     elif dataclasses.is_dataclass(hint):
         names, hints = [field.name for field in dataclasses.fields(hint)], typing.get_type_hints(hint)
         names = [name for name in names if (hint, name) != (Trace, "origin")]  # files do not store it
+        names += ["model_values"] * (hint is Verdict)  # it follows from the values
         yield path, names, schema["properties"]
-        for name in (name for name in names if name in schema["properties"] and name != "states"):
+        for name in (name for name in names if name in schema["properties"] and name in hints and name != "states"):
             yield from described(hints[name], schema["properties"][name], (*above, (hint, name)))
 
 

@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import html
 import json
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from quorate.cli import run
+from quorate.report.formats.json import NotAVerdict, verdict_from_json, verdict_to_json
+from quorate.report.text.state_changes import brief
 from quorate.source import SpecError
 from quorate.tla import importer
 from quorate.tla.comparison import Difference
+from quorate.tla.shown import shown
+from quorate.tla.values import Function, ModelValue, Order
 
 from tests.edits import replaced
 from tests.tla.importing import verdict_of, written
@@ -342,6 +347,74 @@ def test_each_report_can_be_written(option, quorate):
     assert quorate(f"check Lock.tla {option} report", config="INVARIANT Unused")[0] == 1
     (text,) = (each.read_text() for each in (Path("report"), *Path("report").glob("*")) if each.is_file())
     assert "Take" in text and "translation" not in text
+
+
+VALUES = r"""---- MODULE Lock ----
+EXTENDS Naturals, Sequences, TLC
+CONSTANTS User, Nil, Strict
+VARIABLES db, holder, queue, waits, is_open
+Init == /\ db = [users |-> [u \in User |-> [debt |-> 1, state |-> "at rest"]], tag |-> "none", value |-> 0]
+        /\ holder = Nil /\ queue = <<>> /\ waits = [u \in User |-> 0] /\ is_open = Strict
+Next == \E u \in User, how \in {"fast"} :
+        /\ db' = [db EXCEPT !.users[u].debt = 2] /\ holder' = "Nil" /\ is_open' = FALSE
+        /\ queue' = Append(queue, [len |-> 1, how |-> how]) /\ waits' = IF is_open THEN <<>> ELSE waits
+Spec == Init /\ [][Next]_<<db, holder, queue, waits, is_open>>
+Free == holder = Nil \/ \E u \in User : db.users[u].state # "at rest"
+====
+"""
+VALUES_CONFIG = "SPECIFICATION Spec INVARIANT Free CONSTANTS User = {u1, u2} Nil = Nil Strict = TRUE"
+CHANGES = [
+    '(u: u1, how: "fast")',
+    "db.users[u1].debt: 1 → 2",
+    'queue[1]: + [how |-> "fast", len |-> 1]',
+    "waits: (u1 :> 0 @@ u2 :> 0) → <<>>",
+    "is_open: TRUE → FALSE",
+]
+
+
+def test_a_report_writes_values_as_tla(quorate):
+    code, output = quorate("check Lock.tla --html run.html --watch waits", VALUES, VALUES_CONFIG)
+    text, page = " ".join(output.split()), html.unescape(Path("run.html").read_text())
+    assert code == 1 and "watch waits: (u1 :> 0 @@ u2 :> 0)" in text, output
+    for part in (*CHANGES, 'holder: Nil → "Nil"', 'holder = "Nil"', "Strict TRUE", '"at rest"'):
+        assert part in text and part in page, part
+    assert "at_rest" not in text
+
+
+def test_a_saved_verdict_keeps_the_notation_and_the_form_of_its_values(quorate):
+    direct = quorate("check Lock.tla --json v.json", VALUES, VALUES_CONFIG)[1]
+    (stored,) = json.loads(Path("v.json").read_text())["verdicts"]
+    first, last = stored["properties"][0]["trace"]["states"]
+    assert (first["holder"], last["holder"], last["is_open"]) == ("Nil", '"Nil"', False)
+    assert last["queue"] == {"seq": [{"map": [["how", "fast"], ["len", 1]]}], "first": 1}
+    assert stored["model_values"] == ["Nil", "u1", "u2"]
+    assert quorate("show v.json")[1].split("violated:")[0] == direct.split("violated:")[0]
+    assert verdict_to_json(verdict_from_json(stored)) == stored
+    with pytest.raises(NotAVerdict, match="not a string of TLA"):
+        verdict_from_json(json.loads(replaced(json.dumps(stored), ('"fast"', '"\\"fast"'))))
+
+
+def test_itf_has_plain_strings_and_records(quorate):
+    quorate("check Lock.tla --itf run.json", VALUES, VALUES_CONFIG)
+    last = json.loads(Path("run.json").read_text())["states"][-1]
+    assert last["queue"] == [{"how": "fast", "len": {"#bigint": "1"}}] and last["is_open"] is False
+    assert last["db"]["users"]["#map"][0] == ["u1", {"debt": {"#bigint": "2"}, "state": "at rest"}]
+    text = " ".join(quorate("show run.json --full")[1].split())
+    assert all(part in text for part in (*CHANGES, 'tag |-> "none"')), text
+
+
+@pytest.mark.parametrize(
+    ("value", "text"),
+    [
+        (frozenset({(1, True), ()}), "{<<>>, <<1, TRUE>>}"),
+        ('a "b"\\\n', r'"a \"b\"\\\n"'),
+        (Function({"len": 1, "items": ()}), "[len |-> 1, items |-> <<>>]"),
+        (Function({"len": 1, "a b": 1}), '("len" :> 1 @@ "a b" :> 1)'),
+        (Function(dict.fromkeys(map(ModelValue, "abc"), 0)), "(a :> 0 @@ b :> 0 @@ c :> 0)"),
+    ],
+)
+def test_a_shown_value_carries_its_notation(value, text):
+    assert brief(shown(value, Order(["len items"]))) == text
 
 
 def test_a_constant_can_be_set(quorate):

@@ -18,7 +18,7 @@ from heapq import nlargest
 
 from quorate.report.arrivals import marks
 from quorate.report.html.diagram import actors, end
-from quorate.report.text.state_changes import brief
+from quorate.report.text.state_changes import brief, selector
 from quorate.report.text.style import printable
 from quorate.report.text.trace import DEFAULT_VIEW, View, changed, event, message, sends
 from quorate.support.frozen import frozen
@@ -120,7 +120,7 @@ class _Teller:
         name = variable.full_name
         if variable.role is not None and keys:
             name, keys = f"{show(keys[0])}.{variable.short_name}", keys[1:]
-        name += "".join(f"[{brief(key)}]" for key in keys)
+        name += "".join(map(selector, keys))
         return EndValue(self._clipped(f"{f'old({name})' if part.old else name} = {brief(value)}"), since)
 
     # --- steps --------------------------------------------------------------------------------------

@@ -1,9 +1,8 @@
-"""The values of a written spec as values of TLA+, and these as reports show them."""
+"""The values of a written spec as values of TLA+."""
 
 from __future__ import annotations
 
 import itertools
-import json
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, partial
 from typing import Any
@@ -30,7 +29,7 @@ from quorate.tla.translate.types import (
     components,
     find,
 )
-from quorate.tla.values import Function, ModelValue, Order, Value, entries, function
+from quorate.tla.values import Function, ModelValue, Value, entries, function
 from quorate.tla.write.spec import Written
 from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue
 
@@ -131,19 +130,3 @@ class Decoder:
         if isinstance(total.domain, Product):
             return itertools.product(*(elements(self._sorts[name]) for name in total.domain.sorts))
         return total.domain.values.union(*(elements(self._sorts[name]) for name in total.domain.sorts))
-
-
-def shown(value: Value, order: Order) -> ShownValue:
-    """A record is shown as a map, because it has no name. A string has quotes unless it is a word."""
-    match value:
-        case int():
-            return value
-        case ModelValue(name):
-            return name
-        case str():
-            return value if value.isidentifier() and value.isascii() else json.dumps(value)
-        case frozenset():
-            return SetValue(tuple(shown(each, order) for each in order.sorted(value)))
-        case tuple():
-            return SeqValue(tuple(shown(each, order) for each in value))
-    return MapValue(tuple((shown(key, order), shown(value[key], order)) for key in order.sorted(value)))

@@ -12,13 +12,14 @@ from typing import Any
 from quorate.interpret.replay import place
 from quorate.source import Source, Span
 from quorate.tla.comparison import Difference, Misfit
-from quorate.tla.decoding import Decoder, shown
+from quorate.tla.decoding import Decoder
 from quorate.tla.errors import PerhapsUndefined, Undefined
 from quorate.tla.samples import Row, Samples
+from quorate.tla.shown import shown
 from quorate.tla.translate.properties import Kind
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import Written
-from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict
+from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show
 from quorate.verdict.check import ERROR_NAMES
 from quorate.verdict.trace import ReadPart, Watched
 
@@ -156,7 +157,9 @@ class Runs:
 
     def renamed(self, verdict: Verdict) -> Verdict:
         """The verdict in the words of the module. It omits settings such as `a = a`."""
-        settings = ((self._written.constants.get(name, name), self._text(value)) for name, value in verdict.sizes)
+        order = self._translation.model.order
+        constants = {name: (each.word, order.text(each.value)) for name, each in self._written.constants.items()}
+        settings = (constants.get(name, (name, self._text(value))) for name, value in verdict.sizes)
         notes = (_DEADLOCK_ADVICE if _TERMINAL_ADVICE in note else note for note in verdict.notes)
         sizes = tuple((name, value) for name, value in settings if name != value)
         renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=tuple(notes)))
@@ -189,8 +192,22 @@ class Runs:
         elements, order = self._written.elements, self._translation.model.order
         return re.sub(r"\w+", lambda found: order.text(elements[found[0]]) if found[0] in elements else found[0], text)
 
-    def _value(self, value: ShownValue) -> ShownValue:
-        return shown(self._decoder.value(value, ()), self._translation.model.order)
+    def _formula(self, text: str) -> str:
+        """A formula of the spec with the literals of the module. A word after `.` or before `:` is not a value."""
+        literals = {"true": True, "false": False, **self._written.types.atoms, **self._written.elements}
+        texts = {word: show(shown(value, self._translation.model.order)) for word, value in literals.items()}
+        return re.sub(r"(?<![\w.])\w+\b(?![:(])", lambda found: texts.get(found[0], found[0]), text)
+
+    def _value(self, value: ShownValue, expression: str = "") -> ShownValue:
+        """The value of an expression of the spec. Its type in the module is known only if it is a variable."""
+        variable = self._written.variables.get(expression)
+        type_ = () if variable is None else self._translation.ty.variable(variable)
+        return shown(self._decoder.value(value, type_), self._translation.model.order)
+
+    def _watched(self, watched: Watched) -> Watched:
+        gaps = dict(watched.undefined)
+        values = (None if n in gaps else self._value(each, watched.expression) for n, each in enumerate(watched.values))
+        return replace(watched, values=tuple(values))
 
     def _trace(self, trace: Trace) -> Trace:
         order, declared = self._translation.model.order, {self._written.variables[v.name]: v for v in trace.variables}
@@ -199,6 +216,7 @@ class Runs:
             variables=tuple(replace(declared[name], name=name) for name in self._reference.variables),
             states=tuple(tuple(shown(each, order) for each in row) for row in self._rows(trace)),
             steps=tuple(map(self._step, trace.steps)),
+            watched=tuple(map(self._watched, trace.watched)),
             origin=None,
         )
 
@@ -210,12 +228,12 @@ class Runs:
         return replace(step, action=case.word, arguments=arguments, place=self._part(step.place))
 
     def _clause(self, clause: Clause, *, is_whole: bool) -> Clause:
-        """Its parts keep the notation of the spec."""
+        """Its parts keep the operators of the spec."""
         span = self.origin(clause.place.line) if clause.place and clause.place.file == self._source.name else None
         names = self._written.variables
         return Clause(
-            self._translation.model.modules.code(span) if span and is_whole else self._text(clause.text),
-            tuple((self._text(name), self._value(value)) for name, value in clause.witnesses),
+            self._translation.model.modules.code(span) if span and is_whole else self._formula(clause.text),
+            tuple((self._formula(name), self._value(value, name)) for name, value in clause.witnesses),
             self._part(clause.place),
             tuple(self._clause(each, is_whole=False) for each in clause.because),
             tuple(

@@ -1,7 +1,9 @@
-"""Values of the language as reports show them, and their form in JSON."""
+"""Values of the language and of TLA+ as reports show them, and their form in JSON."""
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Iterable
 from typing import Any, TypeAlias, assert_never
 
@@ -50,12 +52,39 @@ class Hexadecimal(int):
     """A number that a log writes in base 16. `show` does the same, and JSON has the number."""
 
 
-# Elements of sorts and enumerators are their names; elements of orders are plain integers; none is None.
-ShownValue: TypeAlias = bool | int | str | RecordValue | SetValue | BagValue | SeqValue | MapValue | None
+@frozen
+class TlaLiteral:
+    """A Boolean or a string of TLA+. It differs from each number and each model value."""
+
+    value: bool | str
+
+
+class TlaSequence(SeqValue):
+    """A tuple or a sequence of TLA+."""
+
+
+class TlaFunction(MapValue):
+    """A record of TLA+, or another function that is not a sequence."""
+
+    @property
+    def fields(self) -> dict[str, ShownValue]:
+        """The entries by name if it is a record, and otherwise none."""
+        named = {name: value for key, value in self.entries if (name := field_name(key))}
+        return named if len(named) == len(self.entries) else {}
+
+
+# Elements of sorts, enumerators and model values are their names; elements of orders are plain integers; none is None.
+ShownValue: TypeAlias = bool | int | str | RecordValue | SetValue | BagValue | SeqValue | MapValue | TlaLiteral | None
+
+
+def field_name(key: ShownValue) -> str | None:
+    """The text of a key, if it is a string of TLA+ that can name the field of a record."""
+    text = key.value if isinstance(key, TlaLiteral) else None
+    return text if isinstance(text, str) and re.fullmatch(r"[0-9_]*[A-Za-z]\w*", text, re.ASCII) else None
 
 
 def show(value: ShownValue) -> str:
-    """A value on one line, in the notation of the language. A bag is a map to the numbers of copies."""
+    """A value on one line, in the notation of the language or of TLA+. A bag is a map to the numbers of copies."""
     match value:
         case None:
             return "none"
@@ -65,6 +94,14 @@ def show(value: ShownValue) -> str:
             return hex(value)
         case int() | str():
             return str(value)
+        case TlaLiteral(literal):
+            return json.dumps(literal, ensure_ascii=False) if isinstance(literal, str) else str(literal).upper()
+        case TlaSequence(items):
+            return "<<" + ", ".join(map(show, items)) + ">>"
+        case TlaFunction() if named := value.fields:
+            return "[" + ", ".join(f"{name} |-> {show(v)}" for name, v in named.items()) + "]"
+        case TlaFunction(entries):
+            return "(" + " @@ ".join(f"{show(k)} :> {show(v)}" for k, v in entries) + ")"
         case RecordValue(name, fields):
             return f"{name}({', '.join(show(v) for _, v in fields)})" if fields else name
         case SetValue(items):
@@ -99,6 +136,9 @@ def value_to_json(value: ShownValue) -> Any:
     match value:
         case None | bool() | int() | str():
             return value
+        case TlaLiteral(literal):
+            is_word = isinstance(literal, bool) or (literal.isidentifier() and literal.isascii())
+            return literal if is_word else json.dumps(literal)
         case RecordValue(name, fields):
             return {"record": name, "fields": {k: value_to_json(v) for k, v in fields}}
         case SetValue(items):
@@ -115,7 +155,7 @@ def value_to_json(value: ShownValue) -> Any:
 
 
 def value_from_json(data: Any) -> ShownValue:
-    """The inverse of `value_to_json`. Raises ValueError for other JSON."""
+    """The inverse of `value_to_json`. It drops the notation of TLA+. Raises ValueError for other JSON."""
     match data:
         case None | bool() | int() | str():
             return data

@@ -4,6 +4,8 @@ Numbers are `#bigint`, sets `#set` and maps `#map`. A bag is a map to numbers. A
 tag is its name. `none`, elements of sorts and enumerators are strings. The fields `from` and `to` of a message are
 named `sender` and `receiver`. The `#meta` objects contain everything else: property, clauses, actions, messages,
 digest, and the fields that were `renamed` in this way.
+
+A record of TLA+ is an object. Its strings and its `model_values` are strings.
 """
 
 from __future__ import annotations
@@ -16,6 +18,7 @@ from typing import Any, assert_never
 
 from quorate.report.formats.json import JsonObject
 from quorate.report.formats.step_names import stored_event
+from quorate.report.formats.tla_notation import model_values
 from quorate.report.results import Report, Result
 from quorate.support.frozen import frozen
 from quorate.verdict import (
@@ -31,7 +34,7 @@ from quorate.verdict import (
     Step,
     Trace,
 )
-from quorate.verdict.values import stored_text
+from quorate.verdict.values import TlaFunction, TlaLiteral, stored_text
 
 DESCRIPTION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 
@@ -129,6 +132,8 @@ def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
         },
         "renamed": _renamed(shown.trace),
     }
+    if (names := model_values(shown.trace)) is not None:
+        meta["model_values"] = names
     if result.digest:
         meta["digest"] = result.digest
     if verdict.seed is not None:
@@ -179,6 +184,10 @@ def value_to_itf(value: ShownValue) -> Any:
             return value
         case int():
             return {"#bigint": str(value)}
+        case TlaLiteral(literal):
+            return literal
+        case TlaFunction() if named := value.fields:
+            return {name: value_to_itf(v) for name, v in named.items()}
         case RecordValue(name, fields):
             return {"tag": name, "value": {_field(key, value): value_to_itf(v) for key, v in fields}}
         case SetValue(items):

@@ -1,7 +1,8 @@
 """The trace in a file that `itf` has written.
 
 ITF has no types. So a bag outside of the network becomes a map, and each sequence starts at index 1. The file also
-lacks the step that closes a loop, so the trace is always a finite one.
+lacks the step that closes a loop, so the trace is always a finite one. A string of TLA+ with the name of a model value
+becomes that model value.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from typing import Any
 
 from quorate.report.formats.json import NotAVerdict, trace_from_json, trace_to_json
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, Variable
+from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 
 _ENDS = {"sender": "from", "receiver": "to"}
 
@@ -22,13 +24,15 @@ def is_itf(data: object) -> bool:
 def read_itf(data: Any) -> Trace:
     """The trace of a document. Raises NotAVerdict if it is damaged, or from another tool."""
     try:
-        return trace_from_json(trace_to_json(_Reader(data).trace()))  # this checks all types
+        trace = _Reader(data).trace()
+        trace_from_json(trace_to_json(trace))  # this checks all types
     except NotAVerdict:
         raise
     except KeyError as error:
         raise NotAVerdict(f"it is not ITF as `--itf` writes it: {error} is missing") from None
     except (LookupError, TypeError, ValueError, AttributeError):
         raise NotAVerdict("it is not ITF as `--itf` writes it, with a description of each step") from None
+    return trace
 
 
 def omitted_end(data: object) -> str:
@@ -51,6 +55,7 @@ class _Reader:
         renamed = data["#meta"]["renamed"] if "renamed" in data["#meta"] else _evident_ends(self.steps)
         self.ends = {(tag, end) for tag, ends in renamed.items() for end in ends}
         """The fields that stand for `from` and `to`, each with the name of its message."""
+        self.model_values = data["#meta"].get("model_values")
 
     def trace(self) -> Trace:
         states, described = self.data["states"], self.data["#meta"]["variables"]
@@ -71,6 +76,8 @@ class _Reader:
         return RecordValue(tag, tuple((_ENDS[k] if (tag, k) in self.ends else k, self.value(v)) for k, v in fields))
 
     def value(self, data: object) -> ShownValue:
+        if self.model_values is not None and (own := self.tla_value(data)) is not None:
+            return own
         match data:
             case "none":
                 return None
@@ -86,6 +93,19 @@ class _Reader:
                 return MapValue(tuple((self.value(key), self.value(value)) for key, value in pairs))
             case _:
                 return self.record(data)
+
+    def tla_value(self, data: object) -> ShownValue:
+        """A value of a module. None for a number or a set, which is read as in a spec."""
+        match data:
+            case bool() | str():
+                return data if data in self.model_values else TlaLiteral(data)
+            case list(items):
+                return TlaSequence(tuple(map(self.value, items)))
+            case {"#map": list(pairs)}:
+                return TlaFunction(tuple((self.value(key), self.value(value)) for key, value in pairs))
+            case dict() if not data.keys() & {"#bigint", "#set"}:
+                return TlaFunction(tuple((TlaLiteral(name), self.value(value)) for name, value in data.items()))
+        return None
 
 
 def _evident_ends(steps: list[Any]) -> dict[str, list[str]]:

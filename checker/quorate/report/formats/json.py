@@ -6,14 +6,15 @@ Every dataclass of `verdict` becomes an object with the same field names. The sc
 from __future__ import annotations
 
 import dataclasses
+import json
 import math
 import types
 import typing
 from collections.abc import Mapping
 from enum import Enum
-from functools import cache
 from typing import Any, TypeVar
 
+from quorate.report.formats.tla_notation import field_types, model_values, quote_clashing_strings, restore_notation
 from quorate.report.results import Report, Result, of_verdict
 from quorate.source import Diagnostic, Span
 from quorate.verdict import (
@@ -29,6 +30,7 @@ from quorate.verdict import (
     value_from_json,
     value_to_json,
 )
+from quorate.verdict.values import TlaLiteral
 
 FORMAT = "quorate.verdicts"
 VERSION = 1
@@ -89,7 +91,10 @@ def verdict_to_json(verdict: Verdict) -> JsonObject:
     """One complete verdict; `verdict_from_json` is the inverse."""
     optional = ("contributions", "view", "assumes_view", "coverage", "agenda", "error_free", "scope", "is_large")
     later = ("left_out", "error_free_but_liveness", "is_safe_without_ranges")
-    return {name: value for name, value in encode(verdict).items() if value or name not in (*optional, *later)}
+    names = model_values(verdict)
+    members = encode(quote_clashing_strings(verdict, names) if names else verdict)
+    members = {name: value for name, value in members.items() if value or name not in (*optional, *later)}
+    return members if names is None else members | {"model_values": names}
 
 
 def trace_to_json(trace: Trace) -> JsonObject:
@@ -139,7 +144,7 @@ def _span_to_json(span: Span) -> JsonObject:
 
 def encode(data: Any) -> Any:
     match data:
-        case RecordValue() | SetValue() | BagValue() | SeqValue() | MapValue():
+        case RecordValue() | SetValue() | BagValue() | SeqValue() | MapValue() | TlaLiteral():
             return value_to_json(data)
         case Trace():
             return trace_to_json(data)
@@ -183,7 +188,7 @@ def read_outcomes(data: object) -> tuple[tuple[Result, ...], int]:
 
 def _result_from_json(data: Any, verdicts: dict[int, Verdict]) -> Result:
     fields, names = _object(data, "result"), ("file", "name", "kind", "outcome", "message", "known")
-    members = {name: _decode(_hints(Result)[name], fields.get(name), name) for name in names}
+    members = {name: _decode(field_types(Result)[name], fields.get(name), name) for name in names}
     return Result(**members, verdict=verdicts.get(_decode(int | None, fields.get("verdict"), "verdict")))
 
 
@@ -206,7 +211,14 @@ def read_document(data: object) -> tuple[Verdict, ...] | Trace:
 
 def verdict_from_json(data: Any) -> Verdict:
     """The inverse of `verdict_to_json`; raises NotAVerdict on anything else."""
-    return decode(Verdict, data)
+    verdict = decode(Verdict, data)
+    if "model_values" not in data:
+        return verdict
+    names = _decode(tuple[str, ...], data["model_values"], "model_values")
+    try:
+        return restore_notation(verdict, names)
+    except json.JSONDecodeError as error:
+        raise NotAVerdict(f"not a string of TLA+: {error.doc!r}") from None
 
 
 def decode(kind: type[_T], data: Any) -> _T:
@@ -219,9 +231,9 @@ def decode(kind: type[_T], data: Any) -> _T:
 def trace_from_json(data: Any) -> Trace:
     """The inverse of `trace_to_json`; raises NotAVerdict on anything else."""
     fields = _object(data, "trace")
-    variables: tuple[Variable, ...] = _decode(_hints(Trace)["variables"], fields.get("variables"), "variables")
-    steps = _decode(_hints(Trace)["steps"], fields.get("steps"), "steps")
-    constants = _decode(_hints(Trace)["constants"], fields.get("constants"), "constants")
+    variables: tuple[Variable, ...] = _decode(field_types(Trace)["variables"], fields.get("variables"), "variables")
+    steps = _decode(field_types(Trace)["steps"], fields.get("steps"), "steps")
+    constants = _decode(field_types(Trace)["constants"], fields.get("constants"), "constants")
     states = _decode(tuple[Any, ...], fields.get("states"), "states")
     if len(states) != len(steps) + 1:
         raise NotAVerdict(f"a trace of {len(steps)} steps has {len(steps) + 1} states, not {len(states)}")
@@ -234,10 +246,10 @@ def trace_from_json(data: Any) -> Trace:
         raise NotAVerdict(f"`loop_from` is {loop_from}, but the last state is {len(steps)}")
     if loop_from is not None and found[loop_from] != found[-1]:
         raise NotAVerdict(f"`loop_from` is {loop_from}, but the last state differs from state {loop_from}")
-    repeats = _decode(_hints(Trace)["repeats"], fields.get("repeats"), "repeats")
+    repeats = _decode(field_types(Trace)["repeats"], fields.get("repeats"), "repeats")
     if repeats is not None and (loop_from is not None or not 0 <= repeats.start < len(steps)):
         raise NotAVerdict(f"`repeats` starts at state {repeats.start}, which is not before a step, or beside a loop")
-    watched = _decode(_hints(Trace)["watched"], fields.get("watched", []), "watched")
+    watched = _decode(field_types(Trace)["watched"], fields.get("watched", []), "watched")
     if any(len(each.values) != len(states) for each in watched):
         raise NotAVerdict("a watched expression must have one value for each state")
     return Trace(variables, found, steps, constants, loop_from, repeats, watched)
@@ -311,15 +323,10 @@ def _decode_fields(class_: type, data: Mapping[str, Any]) -> Any:
     values = {}
     for field in dataclasses.fields(class_):
         if field.name in data:
-            values[field.name] = _decode(_hints(class_)[field.name], data[field.name], field.name)
+            values[field.name] = _decode(field_types(class_)[field.name], data[field.name], field.name)
         elif field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING:
             raise NotAVerdict(f"{field.name!r} is missing")
     return class_(**values)
-
-
-@cache
-def _hints(class_: type) -> dict[str, Any]:
-    return typing.get_type_hints(class_)
 
 
 def _value(data: Any) -> ShownValue:

@@ -6,7 +6,8 @@ from dataclasses import replace
 
 from quorate.report.text.state_changes import brief
 from quorate.report.text.trace import event
-from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step
+from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, value_from_json, value_to_json
+from quorate.verdict.values import TlaLiteral
 
 _MOST_KEYS = 8  # with the same value, that are listed one by one
 
@@ -21,6 +22,8 @@ def stored_event(step: Step) -> str:
 def _stored(value: ShownValue) -> ShownValue:
     """The value, in which each map is replaced by its text."""
     match value:
+        case TlaLiteral():
+            return value_from_json(value_to_json(value))
         case RecordValue():
             return _record(value)
         case SetValue(items):

@@ -17,6 +17,7 @@ from quorate.report.text.style import printable
 from quorate.report.text.trace import message
 from quorate.support.frozen import frozen
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
+from quorate.verdict.values import TlaLiteral
 
 EVENT = 18
 """The distance of an event from the top of its row, in pixels."""
@@ -230,7 +231,8 @@ def _witnesses(clauses: Sequence[Clause]) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     for clause in clauses:
         for name, value in clause.witnesses:
-            if isinstance(value, str | int) and not isinstance(value, bool) and name not in found.get(show(value), ()):
+            is_name = isinstance(value, str | int | TlaLiteral) and not isinstance(value, bool)
+            if is_name and name not in found.get(show(value), ()):
                 found.setdefault(show(value), []).append(name)
     return found
 

@@ -6,6 +6,7 @@ from collections import Counter
 
 from quorate.support.frozen import frozen
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
+from quorate.verdict.values import TlaFunction, TlaSequence, field_name
 
 SHORT = 28
 """A value of at most this number of characters is shown in full instead of as a difference."""
@@ -24,10 +25,8 @@ def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[C
     if before == after and type(before) is type(after):
         return []
     match before, after:
-        case MapValue(old), MapValue(new) if [k for k, _ in old] == [k for k, _ in new]:
-            return _entries(old, new, arrow)
-        case MapValue(old), MapValue(new):
-            return _sparse_entries(dict(old), dict(new), arrow)
+        case MapValue(old), MapValue(new):  # in TLA+, `f[a, b]` is one entry
+            return _entries(dict(old), dict(new), arrow, joins_keys=not isinstance(after, TlaFunction))
         case RecordValue(), RecordValue() if _is_long(before, after) and before.name == after.name:
             pairs = zip(before.fields, after.fields, strict=True)
             return [
@@ -48,6 +47,8 @@ def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[C
 def brief(value: ShownValue) -> str:
     """A value on one line. Records and messages with more than two fields show the names of the fields."""
     match value:
+        case TlaFunction() | TlaSequence():
+            return show(value)
         case RecordValue(name, fields) if len(fields) > 2:
             return f"{name}({', '.join(f'{k}: {brief(v)}' for k, v in fields)})"
         case RecordValue(name, fields):
@@ -64,6 +65,11 @@ def brief(value: ShownValue) -> str:
             return _brief_map(entries)
         case _:
             return show(value)
+
+
+def selector(*keys: ShownValue) -> str:
+    """The path to the entries at these keys: `[n1, n2]`, or `.term` for the field of a record of TLA+."""
+    return f".{name}" if (name := field_name(keys[0])) else f"[{', '.join(map(brief, keys))}]"
 
 
 def _brief_map(entries: tuple[tuple[ShownValue, ShownValue], ...]) -> str:
@@ -84,25 +90,17 @@ def _is_long(before: ShownValue, after: ShownValue) -> bool:
 
 
 def _entries(
-    old: tuple[tuple[ShownValue, ShownValue], ...], new: tuple[tuple[ShownValue, ShownValue], ...], arrow: str
+    old: dict[ShownValue, ShownValue], new: dict[ShownValue, ShownValue], arrow: str, *, joins_keys: bool
 ) -> list[Change]:
-    """Changes of a map's values. Keys with equal changes share one line."""
-    alike: dict[tuple[Change, ...], list[str]] = {}
-    for (key, before), (_, after) in zip(old, new, strict=True):
-        if found := tuple(changes(before, after, arrow)):
-            alike.setdefault(found, []).append(brief(key))
+    """Entries that were added, changed and removed. With `joins_keys`, keys with equal changes share one line."""
+    alike: dict[tuple[tuple[Change, ...], ShownValue], list[ShownValue]] = {}
+    for key, before in old.items():
+        if found := tuple(changes(before, new.get(key, before), arrow)):
+            alike.setdefault((found, None if joins_keys else key), []).append(key)
     return [
-        Change(f"[{', '.join(keys)}]{change.path}", change.text) for found, keys in alike.items() for change in found
-    ]
-
-
-def _sparse_entries(old: dict[ShownValue, ShownValue], new: dict[ShownValue, ShownValue], arrow: str) -> list[Change]:
-    """Entries that were added, changed and removed."""
-    both = [key for key in old if key in new]
-    return [
-        *(Change(f"[{brief(key)}]", f"+ {brief(value)}") for key, value in new.items() if key not in old),
-        *_entries(tuple((key, old[key]) for key in both), tuple((key, new[key]) for key in both), arrow),
-        *(Change(f"[{brief(key)}]", f"- {brief(value)}") for key, value in old.items() if key not in new),
+        *(Change(selector(key), f"+ {brief(value)}") for key, value in new.items() if key not in old),
+        *(Change(selector(*keys) + each.path, each.text) for (found, _), keys in alike.items() for each in found),
+        *(Change(selector(key), f"- {brief(value)}") for key, value in old.items() if key not in new),
     ]
 
 

@@ -14,6 +14,7 @@ from quorate.report.text.style import printable
 from quorate.report.text.trace import message
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Variable, show
+from quorate.verdict.values import field_name
 
 _MANY = 6  # if there are more nodes than this and than variables, each node has a row
 
@@ -67,17 +68,21 @@ def tables(trace: Trace) -> tuple[Table, ...]:
     groups: dict[tuple[str, ...], list[int]] = {}
     plain, networks = [], []
     for i, variable in enumerate(trace.variables):
-        value = trace.states[0][i]
         if variable.network:
             networks.append(i)
-        elif isinstance(value, MapValue) and value.entries and not value.sparse:
-            keys = tuple(show(key) for key, _ in value.entries)
+        elif keys := _fixed_keys([state[i] for state in trace.states]):
             groups.setdefault((variable.role or "", *keys), []).append(i)
         else:
             plain.append(i)
     found = [_grid(trace, printable(name[0]), name[1:], members) for name, members in groups.items()]
     found += [_list(trace, title, members) for title, members in (("", plain), ("Network", networks)) if members]
     return tuple(found)
+
+
+def _fixed_keys(values: Sequence[ShownValue]) -> tuple[str, ...]:
+    """The keys of a variable as texts, if all its values are maps with the same keys."""
+    found = {tuple(k for k, _ in v.entries) if isinstance(v, MapValue) and not v.sparse else () for v in values}
+    return tuple(field_name(key) or show(key) for key in found.pop()) if len(found) == 1 else ()
 
 
 def _grid(trace: Trace, title: str, keys: tuple[str, ...], members: list[int]) -> Table:

@@ -49,7 +49,7 @@ class Written:
     elements: Mapping[str, Value]
     actions: Mapping[str, Case]
     properties: Mapping[str, Property]
-    constants: Mapping[str, str]
+    constants: Mapping[str, Constant]
 
 
 def write(translation: Translation, ranges: Ranges, style: Style) -> Written:
@@ -95,8 +95,8 @@ class _Writer:
         found = [line for line, before in zip(found, [("", None), *found], strict=False) if line[0] or before[0]]
         text = "".join(f"{line}\n" for line, _ in found)
         by_name = {name: item for item, name in self._elements.items()}
-        words = {self._names.value(each, each.word): each.word for each in self._expressions.constants}
-        return Written(text, [span for _, span in found], self._types, variables, by_name, actions, properties, words)
+        named = {self._names.value(each, each.word): each for each in self._expressions.constants}
+        return Written(text, [span for _, span in found], self._types, variables, by_name, actions, properties, named)
 
     def _section(self, fill: Callable[[], None]) -> list[_Line]:
         self._lines = []
