@@ -630,6 +630,49 @@ def test_a_loop_is_not_dropped_when_the_budget_ends(work, monkeypatch):
     assert answer(BACKOFF) is not CLEAN
 
 
+THIRD_START = """
+single role C
+    fault crash
+    volatile up: Bool = false
+    durable boots: 0..3 = 0
+    durable busy: Bool = false
+    durable done: Bool = false
+    action boot
+        fair
+        require not up
+        up := true
+        boots := min(boots + 1, 3)
+    action ask
+        fair
+        require up and not busy
+        busy := true
+    action answer
+        fair
+        require busy
+        busy := false
+        done := done or boots < 3
+liveness L
+    assuming no C.crash
+    eventually C.done
+instance i
+    crashes <= 1
+"""
+
+
+@pytest.mark.parametrize(
+    "edit",
+    [
+        ("    eventually", "    assuming always eventually taken C.answer\n    eventually"),
+        ("liveness L", "strongly fair any C.answer or C.ask\nliveness L"),
+        ("liveness L", "fair any C.answer or C.boot\nliveness L"),
+    ],
+)
+def test_a_wider_run_is_replayed_with_its_copies_of_actions(edit):
+    text = replaced(THIRD_START, edit)
+    assert (answer(text), answer(replaced(text, ("crashes <= 1", "crashes <= 2")))) == (WARNING, VIOLATED)
+    assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
+
+
 def verdict_of_design(name):
     spec = load(Path(__file__).parent / "designs" / f"{name}.spec").spec
     return check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))

@@ -7,7 +7,7 @@ the receipt of a duplicate, needs no counterpart.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from quorate.bounds import EndOf
 from quorate.interpret.instance import Instance
@@ -133,9 +133,13 @@ class _Replay:
         return all(state[ours] == self._states[number][theirs] for ours, theirs in self._shared)
 
     def _moves(self, state: State, number: int) -> Iterator[tuple[Taken | None, State]]:
-        """The ways to follow the step with this number: with its choices, with others, or not at all."""
+        """The ways to follow the step with this number: with its choices, with others, or not at all.
+
+        The copies of an action lead to the same states, but serve other fairness conditions. So its own copy is first.
+        """
         bounds, wanted = self._system.bounds, self._wider.run.steps[number]
-        name = self._wider.instance.spec.actions[wanted.action].qualified
+        theirs = self._wider.instance.spec.actions
+        name, copy = theirs[wanted.action].qualified, _copy_number(theirs, wanted.action)
         actions = [n for n, each in enumerate(bounds.spec.actions) if each.qualified == name and not bounds.excludes(n)]
         steps = [each.taken for action in actions for each in self._system.steps_of_action(state, action)]
         machine = self._system.interpreter.machine(state)
@@ -145,5 +149,11 @@ class _Replay:
         if self.stopped is None and not {*map(EndOf, node_orders(bounds.spec))}.issuperset(cuts):
             self.stopped = self.run
         steps.sort(key=lambda step: label_of(step)[1] != label_of(wanted)[1])
+        steps.sort(key=lambda step: _copy_number(bounds.spec.actions, step.action) != copy)
         yield from ((step, step.state) for step in steps)
         yield None, state
+
+
+def _copy_number(actions: Sequence[ir.ActionDecl], action: int) -> int:
+    """The number of earlier actions with the same name."""
+    return sum(each.qualified == actions[action].qualified for each in actions[:action])
